@@ -39,7 +39,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
 
   private static final int LONGEST_ERROR = 600;
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final String version;
   private final TimeSource time;
   private final PlanRuns runs;
@@ -49,13 +49,13 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   /**
    * @param version the PIVM version to record
    */
-  public AssistantTools(Workspace site, String version, TimeSource time) {
-    this(site, version, time, PATIENCE);
+  public AssistantTools(Workspace workspace, String version, TimeSource time) {
+    this(workspace, version, time, PATIENCE);
   }
 
-  AssistantTools(Workspace site, String version, TimeSource time, Duration patience) {
+  AssistantTools(Workspace workspace, String version, TimeSource time, Duration patience) {
     this.calls = new LongCalls(time, patience);
-    this.site = site;
+    this.workspace = workspace;
     this.version = version;
     this.time = time;
     this.runs = new PlanRuns(time);
@@ -64,8 +64,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   @Override
   public ToolAnswer call(From from, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException {
-    var behalf = new CallerRights(UserRights.ofProxmox(), from.server(), progress);
-    return call(from.client(), tool, arguments, behalf);
+    var callerRights = new CallerRights(UserRights.ofProxmox(), from.server(), progress);
+    return call(from.client(), tool, arguments, callerRights);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
    *
    * @param client the assistant's own name
    */
-  ToolAnswer call(String client, String tool, Json.Obj arguments, CallerRights behalf)
+  ToolAnswer call(String client, String tool, Json.Obj arguments, CallerRights callerRights)
       throws InterruptedException {
     Json.Obj known =
         offer.tools().stream()
@@ -92,16 +92,16 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
           arguments.text("topic", ""), arguments.text("find", ""), arguments.text("cursor", ""));
     }
     if (!LONG.contains(tool)) {
-      return call(client, tool, arguments, behalf, time.now());
+      return call(client, tool, arguments, callerRights, time.now());
     }
     String plan = arguments.text("plan", "");
-    var progress = new CallerRights.Heard(behalf.progress());
-    var heard = new CallerRights(behalf.user(), behalf.page(), progress);
+    var progress = new CallerRights.Heard(callerRights.progress());
+    var heard = new CallerRights(callerRights.user(), callerRights.page(), progress);
     Instant begun = time.now();
     try {
       ToolAnswer answer =
           calls.answer(
-              String.join(" ", tool, plan, client, behalf.user().user()),
+              String.join(" ", tool, plan, client, callerRights.user().user()),
               () -> call(client, tool, arguments, heard, begun));
       return answer == null ? ToolPlanText.stillPlanning(plan) : answer;
     } finally {
@@ -115,27 +115,27 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
    * @param begun when the client started to wait
    */
   private ToolAnswer call(
-      String client, String tool, Json.Obj arguments, CallerRights behalf, Instant begun)
+      String client, String tool, Json.Obj arguments, CallerRights callerRights, Instant begun)
       throws InterruptedException {
     var caller =
         new ManagerCaller(
             new Actor.Assistant(UntrustedText.name(client)), version, NetworkConfirmation.NOBODY);
-    try (var scene =
+    try (var context =
         COMPARING.contains(tool)
-            ? ToolContext.counting(site, caller, time.now())
-            : new ToolContext(site, caller)) {
+            ? ToolContext.counting(workspace, caller, time.now())
+            : new ToolContext(workspace, caller)) {
       ToolAnswer answer;
       try {
-        var plans = new PlanTools(scene, caller, runs, time, behalf, begun);
-        answer = call(scene, plans, tool, arguments);
+        var plans = new PlanTools(context, caller, runs, time, callerRights, begun);
+        answer = call(context, plans, tool, arguments);
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
       } catch (InterruptedException cancelled) {
         // Any runs that the call has started continue in the background.
-        note(scene, client, tool, arguments, behalf, "cancelled");
+        note(context, client, tool, arguments, callerRights, "cancelled");
         throw cancelled;
       }
-      note(scene, client, tool, arguments, behalf, answer.text());
+      note(context, client, tool, arguments, callerRights, answer.text());
       return answer;
     } catch (PivmException | ProxmoxException | UncheckedIOException away) {
       return refusal(away);
@@ -144,24 +144,24 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
 
   /** Records the call. If the disk is full, the assistant still gets its answer. */
   private void note(
-      ToolContext scene,
+      ToolContext context,
       String client,
       String tool,
       Json.Obj arguments,
-      CallerRights behalf,
+      CallerRights callerRights,
       String answer) {
     try {
-      new CallLog(scene.store())
+      new CallLog(context.store())
           .add(
               new CallLog.Entry(
                   time.now(),
                   UntrustedText.name(client),
-                  behalf.user().user(),
+                  callerRights.user().user(),
                   tool,
                   JsonText.write(arguments),
                   answer));
     } catch (UncheckedIOException full) {
-      site.remark("warning: an assistant's call can't be recorded: " + full.getMessage());
+      workspace.remark("warning: an assistant's call can't be recorded: " + full.getMessage());
     }
   }
 
@@ -178,40 +178,42 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     return shown.length() <= LONGEST_ERROR ? shown : shown.substring(0, LONGEST_ERROR) + "…";
   }
 
-  private static ToolAnswer call(ToolContext scene, PlanTools plans, String tool, Json.Obj said)
+  private static ToolAnswer call(ToolContext context, PlanTools plans, String tool, Json.Obj said)
       throws InterruptedException {
     String cursor = said.text("cursor", "");
     return switch (tool) {
       case "cluster_status" ->
           said.has("if_down")
-              ? new OutageTool(scene).answer(said.text("if_down", ""))
-              : new StatusTool(scene).answer(said.text("node", ""));
-      case "list_guests" -> new GuestListTool(scene).list(said);
+              ? new OutageTool(context).answer(said.text("if_down", ""))
+              : new StatusTool(context).answer(said.text("node", ""));
+      case "list_guests" -> new GuestListTool(context).list(said);
       case "show_guest" ->
-          new GuestTools(scene).show(guest(scene, said), said.text("part", "summary"));
+          new GuestTools(context).show(guest(context, said), said.text("part", "summary"));
       case "show_infrastructure" ->
-          new InfrastructureTool(scene).answer(said.text("kind", ""), said.text("id", ""), cursor);
+          new InfrastructureTool(context)
+              .answer(said.text("kind", ""), said.text("id", ""), cursor);
       case "plan_change" -> plans.change(said);
       case "plan_task" -> plans.task(said);
       case "apply_plan" -> plans.apply(said.text("plan", ""));
       case "show_plan" -> plans.show(said.text("plan", ""), said.flag("wait"));
       case "list_changes" ->
           said.text("field", "").isEmpty()
-              ? new ChangesTool(scene).answer(said.text("since", ""), said.text("find", ""), cursor)
-              : new ChangesTool(scene).reason(said.text("find", ""), said.text("field", ""));
+              ? new ChangesTool(context)
+                  .answer(said.text("since", ""), said.text("find", ""), cursor)
+              : new ChangesTool(context).reason(said.text("find", ""), said.text("field", ""));
       case "read_untrusted" ->
-          new UntrustedTool(scene).answer(said.text("source", ""), said.text("id", ""), cursor);
+          new UntrustedTool(context).answer(said.text("source", ""), said.text("id", ""), cursor);
       default -> throw new IllegalArgumentException(tool + " has no code");
     };
   }
 
-  private static int guest(ToolContext scene, Json.Obj said) {
+  private static int guest(ToolContext context, Json.Obj said) {
     if (said.has("vmid") == said.has("name")) {
       throw new PivmException(ExitCode.WRONG_USAGE, "show_guest needs either vmid or name.");
     }
     return said.has("vmid")
         ? (int) said.integer("vmid", 0)
-        : scene.manager().guest(said.text("name", ""));
+        : context.manager().guest(said.text("name", ""));
   }
 
   /** Returns the number of finished steps of a plan; -1 if this process isn't running it. */

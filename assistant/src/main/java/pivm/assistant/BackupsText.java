@@ -17,13 +17,13 @@ import pivm.engine.report.BackupText;
 import pivm.proxmox.json.Json;
 
 /** Describes the guests' backups in the tools' answers. */
-record BackupsText(ToolContext scene) {
+record BackupsText(ToolContext context) {
   private static final int MOST_SHOWN = 3;
 
   /** Compares the backups of all guests with the backup jobs. */
   List<String> all(List<Json.Obj> data) {
-    BackupStatus status = BackupCoverage.read(scene.manager(), scene.seen());
-    var text = new BackupText(scene.dates());
+    BackupStatus status = BackupCoverage.read(context.manager(), context.seen());
+    var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>(List.of(text.summary(status)));
     for (State state : State.values()) {
       List<GuestBackup> guests = status.in(state);
@@ -51,7 +51,7 @@ record BackupsText(ToolContext scene) {
     if (!disks.isEmpty()) {
       lines.add("Disks that no job backs up: " + disks);
     }
-    lines.addAll(UntrustedText.unread(status.unread(), scene.seen()));
+    lines.addAll(UntrustedText.unread(status.unread(), context.seen()));
     List<BackupJob> jobs = status.jobs();
     if (jobs != null) {
       jobs.forEach(job ->
@@ -78,27 +78,27 @@ record BackupsText(ToolContext scene) {
   /** Lists the latest backups of a guest. */
   List<String> of(int vmid) {
     List<UnreadPart> unread = new ArrayList<>();
-    List<Backup> found = reader().of(vmid, scene.seen(), unread);
+    List<Backup> found = reader().of(vmid, context.seen(), unread);
     List<String> lines = new ArrayList<>();
     lines.add(
         found.isEmpty()
-            ? BackupStatus.isListed(scene.seen(), vmid) && unread.isEmpty()
+            ? BackupStatus.isListed(context.seen(), vmid) && unread.isEmpty()
                 ? "No backups."
                 : "This account can't see any backups."
             : "Backups: "
                 + found.stream()
                     .limit(MOST_SHOWN)
-                    .map(one -> scene.dates().moment(one.at()))
+                    .map(one -> context.dates().moment(one.at()))
                     .collect(Collectors.joining(", "))
                 + (found.size() > MOST_SHOWN
                     ? " and " + (found.size() - MOST_SHOWN) + " older"
                     : "")
                 + ".");
-    lines.addAll(UntrustedText.unread(unread, scene.seen()));
+    lines.addAll(UntrustedText.unread(unread, context.seen()));
     return lines;
   }
 
   private BackupReader reader() {
-    return new BackupReader(scene.manager().connection().proxmox());
+    return new BackupReader(context.manager().connection().proxmox());
   }
 }

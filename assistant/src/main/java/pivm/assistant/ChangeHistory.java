@@ -33,7 +33,7 @@ final class ChangeHistory {
   private static final int MOST_NAMED = 4;
   private static final int MOST_KINDS = 8;
 
-  private final ToolContext scene;
+  private final ToolContext context;
   private final String find;
   private final Map<String, String> approvers;
   private final Map<String, String> undone;
@@ -51,11 +51,11 @@ final class ChangeHistory {
   /**
    * @param find the search text; only changes that contain it are listed
    */
-  ChangeHistory(ToolContext scene, String find, Instant since) {
-    this.undone = scene.manager().undoneSince(since);
-    this.scene = scene;
+  ChangeHistory(ToolContext context, String find, Instant since) {
+    this.undone = context.manager().undoneSince(since);
+    this.context = context;
     this.find = find.toLowerCase(Locale.ROOT);
-    this.approvers = new PlanRecords(scene.store()).approvers();
+    this.approvers = new PlanRecords(context.store()).approvers();
   }
 
   /**
@@ -63,20 +63,20 @@ final class ChangeHistory {
    *
    * @param run null if PIVM didn't make it
    */
-  void add(ActivityEntry deed, @Nullable Run run) {
-    String by = run == null ? UntrustedText.value(deed.by()) : by(run);
-    String failed = deed.failed() ? " (failed)" : "";
-    String what = shown(deed.about() + " " + deed.what());
-    if (!keep(deed.at(), by, what, deed.failed())) {
+  void add(ActivityEntry entry, @Nullable Run run) {
+    String by = run == null ? UntrustedText.value(entry.by()) : by(run);
+    String failed = entry.failed() ? " (failed)" : "";
+    String what = shown(entry.about() + " " + entry.what());
+    if (!keep(entry.at(), by, what, entry.failed())) {
       return;
     }
     if (run == null) {
-      lines.add(new Line(deed.at(), by + ": " + what + failed));
+      lines.add(new Line(entry.at(), by + ": " + what + failed));
     } else {
-      runs.computeIfAbsent(run.id(), _ -> new RunLine(run, deed.at(), new LinkedHashMap<>()))
+      runs.computeIfAbsent(run.id(), _ -> new RunLine(run, entry.at(), new LinkedHashMap<>()))
           .objects()
-          .computeIfAbsent(shown(deed.what()) + failed, _ -> new TreeSet<>())
-          .add(shown(deed.about()));
+          .computeIfAbsent(shown(entry.what()) + failed, _ -> new TreeSet<>())
+          .add(shown(entry.about()));
     }
   }
 
@@ -102,7 +102,7 @@ final class ChangeHistory {
 
   /** Adds an applied plan that only changed manifests. */
   void add(PlanRecord plan) {
-    String what = UntrustedText.change(PlanTopic.words(plan), scene.seen());
+    String what = UntrustedText.change(PlanTopic.words(plan), context.seen());
     add(plan.at(), who(plan.by(), plan.person()), "manifests, " + what);
   }
 
@@ -134,7 +134,7 @@ final class ChangeHistory {
   List<String> lines() {
     return Stream.concat(lines.stream(), runs.values().stream().map(this::line))
         .sorted(Comparator.comparing(Line::at).reversed())
-        .map(line -> scene.dates().moment(line.at()) + " " + line.text())
+        .map(line -> context.dates().moment(line.at()) + " " + line.text())
         .toList();
   }
 
@@ -173,7 +173,7 @@ final class ChangeHistory {
   }
 
   private String shown(String text) {
-    return UntrustedText.change(text, scene.seen()).strip();
+    return UntrustedText.change(text, context.seen()).strip();
   }
 
   private String by(Run run) {

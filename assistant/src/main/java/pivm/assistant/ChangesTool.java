@@ -31,7 +31,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /** {@code list_changes}: lists all changes, whether or not they were made with PIVM. */
-record ChangesTool(ToolContext scene) {
+record ChangesTool(ToolContext context) {
   private static final int MOST_RUNS = 10;
 
   /** Older commits are listed without their content. */
@@ -42,20 +42,20 @@ record ChangesTool(ToolContext scene) {
     if (from == null) {
       return ToolAnswer.error("since must be 24h, 7d or a date such as 2026-12-17.");
     }
-    var manager = scene.manager();
+    var manager = context.manager();
     ClusterActivity all =
         ClusterActivity.since(
-                from, manager.connection().proxmox(), manager.around().shell(), scene.seen())
-            .withOwnEdits(new History(scene.store()), from, scene.seen());
-    var runs = new TaskRuns(new History(scene.store()), from);
-    var history = new ChangeHistory(scene, find, from);
-    for (ActivityEntry deed : all.deeds()) {
-      Run run = runs.of(deed);
-      if (run == null || !isSafetySnapshot(deed, run)) {
-        history.add(deed, run);
+                from, manager.connection().proxmox(), manager.context().shell(), context.seen())
+            .withOwnEdits(new History(context.store()), from, context.seen());
+    var runs = new TaskRuns(new History(context.store()), from);
+    var history = new ChangeHistory(context, find, from);
+    for (ActivityEntry entry : all.deeds()) {
+      Run run = runs.of(entry);
+      if (run == null || !isSafetySnapshot(entry, run)) {
+        history.add(entry, run);
       }
     }
-    new PlanRecords(scene.store())
+    new PlanRecords(context.store())
         .all().stream()
             .filter(plan -> plan.state() == PlanRecord.State.DONE && plan.run().isEmpty())
             .filter(plan -> plan.resolved().has("changes") && !plan.at().isBefore(from))
@@ -63,7 +63,7 @@ record ChangesTool(ToolContext scene) {
     List<String> gaps = new ArrayList<>(all.gaps());
     try {
       int read = 0;
-      var commits = ManifestCommits.of(scene.site());
+      var commits = ManifestCommits.of(context.workspace());
       for (Commit commit : commits.since(from)) {
         history.add(commit, read++ < MOST_DIFFS ? commits.fields(commit) : new TreeMap<>());
       }
@@ -73,10 +73,10 @@ record ChangesTool(ToolContext scene) {
 
     List<String> listed = history.lines();
     List<String> lines = new ArrayList<>();
-    lines.add(CountedNouns.of(listed.size(), "change") + " since " + scene.dates().moment(from));
+    lines.add(CountedNouns.of(listed.size(), "change") + " since " + context.dates().moment(from));
     // This note goes on the first page, so that the assistant doesn't assume that the list is
     // complete.
-    gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
+    gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, context.seen())));
     List<String> undoable = history.undoable();
     if (!undoable.isEmpty()) {
       lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
@@ -90,11 +90,11 @@ record ChangesTool(ToolContext scene) {
    * Each change causes up to four safety snapshot tasks. Listing these tasks would drown out the
    * changes themselves.
    */
-  private static boolean isSafetySnapshot(ActivityEntry deed, Run run) {
-    Upid task = Upid.parse(deed.task());
+  private static boolean isSafetySnapshot(ActivityEntry entry, Run run) {
+    Upid task = Upid.parse(entry.task());
     return task != null
         && task.type().endsWith("snapshot")
-        && !deed.failed()
+        && !entry.failed()
         && run.steps().stream()
             .flatMap(step -> step.intents().stream())
             .allMatch(sent ->
@@ -114,12 +114,12 @@ record ChangesTool(ToolContext scene) {
     if (guest.isEmpty()) {
       return ToolAnswer.error("field needs find: the guest's VMID or name.");
     }
-    int vmid = scene.manager().guest(guest);
+    int vmid = context.manager().guest(guest);
     GuestReasons found =
-        ReasonFinder.of(scene.manager(), vmid, field.equalsIgnoreCase("ram") ? "memory" : field);
+        ReasonFinder.of(context.manager(), vmid, field.equalsIgnoreCase("ram") ? "memory" : field);
     boolean text = found.fields().stream().anyMatch(one -> ToolPlanText.isText(one.field()));
     List<String> lines =
-        new ReasonText(scene.dates(), text ? _ -> "(read_untrusted)" : UntrustedText::value)
+        new ReasonText(context.dates(), text ? _ -> "(read_untrusted)" : UntrustedText::value)
             .lines(found);
     return ToolAnswer.of(AnswerPages.of(lines, ""))
         .with(
@@ -129,7 +129,7 @@ record ChangesTool(ToolContext scene) {
   }
 
   private @Nullable Instant moment(String words) {
-    Instant now = scene.manager().around().time().now();
+    Instant now = context.manager().context().time().now();
     if (words.matches("\\d{1,4}[hd]")) {
       long number = Long.parseLong(words.substring(0, words.length() - 1));
       return now.minus(words.endsWith("h") ? Duration.ofHours(number) : Duration.ofDays(number));

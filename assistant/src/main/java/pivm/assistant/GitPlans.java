@@ -25,7 +25,7 @@ import pivm.proxmox.json.Json;
  * Handles plans for a cluster that follows a git repository. Such a plan is applied only after a
  * person has merged it.
  */
-record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, TimeSource time) {
+record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, TimeSource time) {
   private static final Duration PATIENCE = Duration.ofSeconds(45);
   private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -37,7 +37,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
    */
   ToolAnswer propose(Json.Obj arguments, Set<Integer> planned, UserRights user)
       throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(scene.site());
+    Workspace settings = FollowedManifests.settings(context.workspace());
     if (settings == null) {
       return PlanTools.right(
           "This cluster follows a repository, so only merged commits change it. Its agent runs on"
@@ -58,7 +58,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
       }
       GitPlanRecords.Proposed proposed = git.propose(arguments, resolved);
       List<String> lines = new ArrayList<>(ToolPlanText.of(proposed));
-      lines.addAll(lines.size() - 1, scene.schedules().timers(ScheduleNotes.kinds(resolved)));
+      lines.addAll(lines.size() - 1, context.schedules().timers(ScheduleNotes.kinds(resolved)));
       return ToolAnswer.of(lines)
           .with(
               PlanData.with(
@@ -84,7 +84,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
 
   /** Reports whether the proposal was merged, and what the result was. */
   ToolAnswer show(PlanRecord kept, boolean wait) throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(scene.site());
+    Workspace settings = FollowedManifests.settings(context.workspace());
     String head = "Plan " + kept.id();
     if (settings == null) {
       return ToolAnswer.of(head + " needs: person\n" + ToolPlanText.merging(kept))

@@ -19,12 +19,12 @@ import pivm.engine.report.GuestStates;
 import pivm.proxmox.json.Json;
 
 /** {@code list_guests}. */
-record GuestListTool(ToolContext scene) {
+record GuestListTool(ToolContext context) {
   private static final int MOST_NAMED = 8;
 
   ToolAnswer list(Json.Obj asked) throws InterruptedException {
-    SortedMap<Integer, GuestState> states = GuestStates.of(scene.report(), scene.dates());
-    Inventory seen = scene.seen();
+    SortedMap<Integer, GuestState> states = GuestStates.of(context.report(), context.dates());
+    Inventory seen = context.seen();
     String find = asked.text("find", "").strip();
     List<String> words =
         new ArrayList<>(
@@ -32,7 +32,7 @@ record GuestListTool(ToolContext scene) {
     words.add(asked.has("node") ? "node:" + asked.text("node", "") : "");
     words.removeAll(List.of("", "node:"));
     GuestSearch.Listing listing =
-        new GuestSearch(scene.manager()).list(seen, words, asked.text("show", ""));
+        new GuestSearch(context.manager()).list(seen, words, asked.text("show", ""));
     List<ObservedGuest> found =
         listing.guests().stream()
             .filter(
@@ -96,7 +96,7 @@ record GuestListTool(ToolContext scene) {
                 + " on "
                 + guest.node()
                 + ": "
-                + UntrustedText.sentence(aspect.text(guest), scene.seen()))
+                + UntrustedText.sentence(aspect.text(guest), context.seen()))
         .toList();
   }
 

@@ -33,23 +33,23 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code show_guest}. */
-record GuestTools(ToolContext scene) {
+record GuestTools(ToolContext context) {
   private static final int MOST_RUNS = 10;
 
   ToolAnswer show(int vmid, String part) throws InterruptedException {
     GuestState state =
-        GuestStates.of(scene.report(), scene.dates()).getOrDefault(vmid, GuestState.SYNC);
-    ObservedGuest known = scene.seen().guest(vmid);
+        GuestStates.of(context.report(), context.dates()).getOrDefault(vmid, GuestState.SYNC);
+    ObservedGuest known = context.seen().guest(vmid);
     if (known == null) {
       return ToolAnswer.error(
           "There is no guest "
               + vmid
               + ", or you can't see it. To list all guests, use list_guests.");
     }
-    ObservedGuest fresh = scene.manager().connection().observer().guest(vmid);
+    ObservedGuest fresh = context.manager().connection().observer().guest(vmid);
     ObservedGuest guest = fresh == null ? known : fresh;
-    GuestLoad load = new LoadReader(scene.manager().connection().proxmox()).guest(guest);
-    var text = new LoadText(scene.dates(), UntrustedText::path);
+    GuestLoad load = new LoadReader(context.manager().connection().proxmox()).guest(guest);
+    var text = new LoadText(context.dates(), UntrustedText::path);
     List<String> lines = new ArrayList<>();
     lines.add(
         guest.type().manifestName()
@@ -91,7 +91,7 @@ record GuestTools(ToolContext scene) {
     load.full().stream()
         .map(full -> DiskGrowth.of(guest, full))
         .map(growth ->
-            growth.byAgent() && scene.mayGrowFileSystems(guest.vmid())
+            growth.byAgent() && context.mayGrowFileSystems(guest.vmid())
                 ? "To grow the disk and its file system: " + request + " " + growth.field()
                 : growth.text(request))
         .distinct()
@@ -102,9 +102,9 @@ record GuestTools(ToolContext scene) {
   private Json.Obj data(ObservedGuest guest, GuestState state, @Nullable GuestConfig config)
       throws InterruptedException {
     List<Json.Obj> differences =
-        scene.report().changes().stream()
+        context.report().changes().stream()
             .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
-            .map(change -> PlanData.change(change, scene.seen()))
+            .map(change -> PlanData.change(change, context.seen()))
             .toList();
     Json.Builder values = Json.object();
     List<Json> pending = new ArrayList<>();
@@ -122,7 +122,7 @@ record GuestTools(ToolContext scene) {
   private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config)
       throws InterruptedException {
     List<String> lines = new ArrayList<>();
-    for (Change change : scene.report().changes()) {
+    for (Change change : context.report().changes()) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
           if (field.effect() != ChangeEffect.PENDING) {
@@ -160,19 +160,19 @@ record GuestTools(ToolContext scene) {
       ObservedGuest read = guest.withConfig(config);
       var network =
           new GuestAspect.Network(
-              new AddressReader(scene.manager().connection().proxmox()).read(List.of(read)));
+              new AddressReader(context.manager().connection().proxmox()).read(List.of(read)));
       lines.add(
           UntrustedText.sentence(
               network.text(read) + ". Start: " + new GuestAspect.Start().text(read) + ".",
-              scene.seen()));
+              context.seen()));
     }
     lines.add(snapshots(guest.vmid()));
-    lines.addAll(new BackupsText(scene).of(guest.vmid()));
+    lines.addAll(new BackupsText(context).of(guest.vmid()));
     return lines;
   }
 
   private String snapshots(int vmid) throws InterruptedException {
-    List<Snapshot> all = scene.snapshots(vmid);
+    List<Snapshot> all = context.snapshots(vmid);
     return all == null
         ? "Its snapshots can't be read."
         : all.isEmpty()
@@ -183,7 +183,7 @@ record GuestTools(ToolContext scene) {
                         UntrustedText.name(found.name())
                             + (found.taken() == null
                                 ? ""
-                                : " (" + scene.dates().moment(found.taken()) + ")"))
+                                : " (" + context.dates().moment(found.taken()) + ")"))
                     .collect(Collectors.joining(", "))
                 + ".";
   }
@@ -210,7 +210,7 @@ record GuestTools(ToolContext scene) {
 
   private List<String> history(int vmid) {
     List<String> lines = new ArrayList<>();
-    for (Run run : new History(scene.store()).runsAbout(vmid)) {
+    for (Run run : new History(context.store()).runsAbout(vmid)) {
       JournalRecord.RunStarted start = run.started();
       JournalRecord.RunEnded end = run.ended();
       if (start != null && lines.size() < MOST_RUNS) {
@@ -219,13 +219,13 @@ record GuestTools(ToolContext scene) {
                 .filter(change -> PastChanges.isAbout(change, String.valueOf(vmid)))
                 .toList();
         lines.add(
-            scene.dates().moment(start.at())
+            context.dates().moment(start.at())
                 + " "
                 + UntrustedText.name(start.actor())
                 + ", "
                 + (end == null ? "not ended" : end.result())
                 + ": "
-                + UntrustedText.change(String.join(", ", about), scene.seen()));
+                + UntrustedText.change(String.join(", ", about), context.seen()));
       }
     }
     return lines.isEmpty()

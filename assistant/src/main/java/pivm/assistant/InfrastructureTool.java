@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.image.ImageState;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
@@ -26,7 +26,7 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
-record InfrastructureTool(ToolContext scene) {
+record InfrastructureTool(ToolContext context) {
 
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {
     List<Json.Obj> data = new ArrayList<>();
@@ -35,13 +35,13 @@ record InfrastructureTool(ToolContext scene) {
           case "image" -> images(id, data);
           case "network" -> networks(id, data);
           case "container_updates" -> containers(data);
-          case "backups" -> new BackupsText(scene).all(data);
+          case "backups" -> new BackupsText(context).all(data);
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
         };
-    lines.addAll(scene.schedules().timers(List.of(kind)));
+    lines.addAll(context.schedules().timers(List.of(kind)));
     if (kind.equals("storage")) {
-      lines.addAll(new StorageUsage(scene).lines(id));
+      lines.addAll(new StorageUsage(context).lines(id));
     }
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
@@ -52,9 +52,10 @@ record InfrastructureTool(ToolContext scene) {
    * manifest entries.
    */
   private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data) {
-    Set<String> declared = scene.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
+    Set<String> declared =
+        context.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
     List<String> lines = new ArrayList<>();
-    for (Json.Obj listed : scene.manager().connection().proxmox().call(row.listing()).objects()) {
+    for (Json.Obj listed : context.manager().connection().proxmox().call(row.listing()).objects()) {
       String name = row.id(listed);
       if ((id.isEmpty() || id.equals(name)) && !row.rules().isOwn(name)) {
         String shown = name.matches("[\\w./-]{1,64}") ? name : UntrustedText.name(name);
@@ -76,9 +77,9 @@ record InfrastructureTool(ToolContext scene) {
   }
 
   private List<String> images(String id, List<Json.Obj> data) throws InterruptedException {
-    scene.guests();
+    context.guests();
     List<ImageState> states =
-        scene.manager().imageStates(scene.seen()).stream()
+        context.manager().imageStates(context.seen()).stream()
             .filter(one -> id.isEmpty() || one.os().equals(id))
             .toList();
     List<String> lines = new ArrayList<>();
@@ -100,19 +101,19 @@ record InfrastructureTool(ToolContext scene) {
               + (one.place().isEmpty() ? "" : " in " + UntrustedText.value(one.place()))
               + (one.note().isEmpty()
                   ? ""
-                  : "; " + UntrustedText.sentence(one.note(), scene.seen())));
+                  : "; " + UntrustedText.sentence(one.note(), context.seen())));
     }
     lines.add("Change: plan_change, kind image. Fetch: plan_task fetch_images, all_images.");
     return lines;
   }
 
   private List<String> networks(String id, List<Json.Obj> data) throws InterruptedException {
-    Inventory seen = scene.seen();
+    Inventory seen = context.seen();
     List<String> lines = new ArrayList<>();
-    boolean declared = !scene.manager().declared().of(ResourceKinds.NETWORK).isEmpty();
+    boolean declared = !context.manager().declared().of(ResourceKinds.NETWORK).isEmpty();
     PlanReport report = null;
     if (declared) {
-      Proposal planned = scene.manager().plan(Request.Reconcile.of(ResourceKinds.NETWORK));
+      PreparedPlan planned = context.manager().plan(Request.Reconcile.of(ResourceKinds.NETWORK));
       report = ToolContext.report(planned);
     }
     for (String node : seen.nodes().keySet()) {
@@ -139,7 +140,7 @@ record InfrastructureTool(ToolContext scene) {
         }
       }
     }
-    lines.addAll(new NetworkSegments(scene).lines());
+    lines.addAll(new NetworkSegments(context).lines());
     lines.add(
         declared ? "Declared in git." : "No networks are declared, so PIVM doesn't change them.");
     lines.add("Change: plan_change, kind network, id NODE/INTERFACE, or NODE.");
@@ -150,7 +151,7 @@ record InfrastructureTool(ToolContext scene) {
   private String nameServers(String node) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node + "/dns");
-      Json.Obj said = scene.manager().connection().proxmox().call(call).asObject();
+      Json.Obj said = context.manager().connection().proxmox().call(call).asObject();
       return Stream.of("dns1", "dns2", "dns3")
           .map(key -> said.text(key, ""))
           .filter(one -> !one.isEmpty())
@@ -187,7 +188,7 @@ record InfrastructureTool(ToolContext scene) {
   }
 
   private List<Json.Obj> read(String path) {
-    return scene.manager().connection().proxmox().call(ApiCall.get(path)).objects();
+    return context.manager().connection().proxmox().call(ApiCall.get(path)).objects();
   }
 
   /** Returns {@code schedule=Sun 04:00, reboot=never}. */
@@ -198,7 +199,7 @@ record InfrastructureTool(ToolContext scene) {
   }
 
   private List<String> containers(List<Json.Obj> data) {
-    ContainerUpdates said = scene.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
+    ContainerUpdates said = context.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of containers and VMs");
     Json.Obj settings =
@@ -211,10 +212,10 @@ record InfrastructureTool(ToolContext scene) {
     data.add(settings);
     lines.add(words(settings));
     List<Json.Obj> last =
-        scene
+        context
             .manager()
             .containerUpdates()
-            .last(null, scene.manager().around().time().now())
+            .last(null, context.manager().context().time().now())
             .objects();
     long failed = last.stream().filter(one -> !one.flag("good")).count();
     lines.add(
@@ -224,14 +225,14 @@ record InfrastructureTool(ToolContext scene) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
-    lines.add(scene.schedules().guests(said));
+    lines.add(context.schedules().guests(said));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;
   }
 
   private List<String> hosts(String id, List<Json.Obj> data) {
-    HostUpdates said = scene.manager().declared().of(ResourceKinds.HOST_UPDATES);
+    HostUpdates said = context.manager().declared().of(ResourceKinds.HOST_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of hosts");
     Json.Obj settings =
@@ -243,7 +244,7 @@ record InfrastructureTool(ToolContext scene) {
             .build();
     data.add(settings);
     lines.add(words(settings) + ", one node at a time");
-    for (String node : scene.seen().nodes().keySet()) {
+    for (String node : context.seen().nodes().keySet()) {
       if (id.isEmpty() || id.equals(node)) {
         lines.add(node + ": " + waiting(node));
       }

@@ -18,17 +18,17 @@ import pivm.proxmox.config.Subnet;
  * Describes the bridges and VLANs that guests use, and explains how to connect a guest to a
  * different bridge or VLAN.
  */
-record NetworkSegments(ToolContext scene) {
+record NetworkSegments(ToolContext context) {
   private static final int MOST_NAMED = 5;
   private static final int LAST_HOST = 254;
 
   private record Member(ObservedGuest guest, NetworkCard card) {}
 
   List<String> lines() {
-    var connection = scene.manager().connection();
+    var connection = context.manager().connection();
     GuestFinder.Found found =
         new GuestFinder(connection.proxmox(), connection.observer())
-            .find(scene.seen(), List.of(), true);
+            .find(context.seen(), List.of(), true);
     SortedMap<String, List<Member>> segments = new TreeMap<>();
     for (ObservedGuest guest : found.guests()) {
       for (NetworkCard card : NetworkCard.of(guest.config())) {
@@ -40,7 +40,7 @@ record NetworkSegments(ToolContext scene) {
     }
     List<String> lines = new ArrayList<>();
     segments.forEach((segment, members) -> lines.add(line(segment, members)));
-    lines.addAll(UntrustedText.unread(found.unread(), scene.seen()));
+    lines.addAll(UntrustedText.unread(found.unread(), context.seen()));
     if (segments.size() > 1) {
       lines.add(
           "To make a guest reachable from another VLAN, add a card there, without gw so that its routes stay: net1=name=eth1,bridge=BRIDGE,tag=VLAN,ip=ADDRESS (VM: net1=virtio,bridge=BRIDGE,tag=VLAN)."

@@ -32,7 +32,7 @@ import pivm.proxmox.json.Json;
  *
  * @param planned VMIDs that other plans use
  */
-record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
+record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
   private static final String SERVICE = "service";
   private static final String IMAGE = "image";
   private static final String NAMING =
@@ -83,7 +83,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
       throw RequestCompletion.refused(
           "The id of a new guest must be a VMID. Leave it out to get the next free one.");
     }
-    if (scene.seen().guest(vmid) != null) {
+    if (context.seen().guest(vmid) != null) {
       throw RequestCompletion.refused(
           "VMID " + vmid + " is taken. Leave out id to get the next free one.");
     }
@@ -106,7 +106,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     set.putIfAbsent("hostname", AutoName.of(service, vmid));
     List<Json> all = new ArrayList<>();
     if (!set.containsKey("template") && !defaults.containsKey("template")) {
-      FoundImage found = scene.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
+      FoundImage found = context.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
       set.put("template", found.volume());
       if (found.declaration() != null) {
         all.add(image(found.declaration()));
@@ -127,7 +127,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     String name = PACKAGES.get(service);
     if (name != null
         && !set.containsKey("setup.packages")
-        && scene.manager().connection().node() != null) {
+        && context.manager().connection().node() != null) {
       made.put("packages", Json.array(List.of(Json.of(name))));
       if (service.equals("web")) {
         made.put("port", 80);
@@ -154,7 +154,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     if (like == null) {
       return;
     }
-    DesiredGuest model = scene.manager().declared().guests().guest(scene.manager().guest(like));
+    DesiredGuest model = context.manager().declared().guests().guest(context.manager().guest(like));
     if (model == null) {
       throw RequestCompletion.refused(
           "like requires a guest that is in git; add it with update_git.");
@@ -205,7 +205,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
       String storage =
           defaults.getOrDefault(
               "storage",
-              DefaultStorage.suggestions(scene.seen()).stream().findFirst().orElse("local"));
+              DefaultStorage.suggestions(context.seen()).stream().findFirst().orElse("local"));
       // A cloud image's own disk has little free space.
       if (!storage.contains(":")) {
         set.putIfAbsent("storage", storage + ":" + USUAL_GIB);
@@ -227,7 +227,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
    */
   private Map<String, String> defaults() {
     try {
-      Path file = GuestManifests.of(scene.site()).main();
+      Path file = GuestManifests.of(context.workspace()).main();
       var names = new TreeMap<String, String>();
       if (Files.exists(file)
           && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj whole) {
@@ -247,7 +247,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
 
   /** Returns the same VMID for the same request, so that asking twice creates only one plan. */
   private int free() {
-    var seen = scene.seen();
+    var seen = context.seen();
     if (!seen.rights().everything() && !seen.rights().has("/vms", "VM.Audit")) {
       throw RequestCompletion.refused(
           "This account can't see every guest, so a free VMID can't be determined.");
@@ -255,8 +255,8 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     var taken = new TreeSet<>(seen.guests().keySet());
     taken.addAll(seen.cluster().claims().keySet());
     taken.addAll(planned);
-    scene.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
-    int id = scene.site().settings().whole(SettingKeys.FIRST_VMID);
+    context.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
+    int id = context.workspace().settings().whole(SettingKeys.FIRST_VMID);
     while (taken.contains(id)) {
       id++;
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.move.StayingGuests;
@@ -18,7 +18,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Builds the notes and suggested next steps that are shown after a plan. */
-record NextSteps(ToolContext scene) {
+record NextSteps(ToolContext context) {
 
   private static final Pattern END_OF_MAINTENANCE =
       Pattern.compile("pivm node maintenance (\\S+) --end");
@@ -35,14 +35,14 @@ record NextSteps(ToolContext scene) {
           "To keep the guest unchanged and restore the backup as a separate copy, use"
               + " restore_copy.");
     }
-    Proposal proposal = draft.proposal();
-    if (proposal != null
-        && proposal.request() instanceof Request.UpdateAll
-        && !proposal.settled().isEmpty()) {
+    PreparedPlan prepared = draft.proposal();
+    if (prepared != null
+        && prepared.request() instanceof Request.UpdateAll
+        && !prepared.settled().isEmpty()) {
       lines.add(
           "To include the running VMs this time only, plan again with the targets all and all_vms.");
     }
-    lines.addAll(PlanNotes.of(draft, note -> UntrustedText.sentence(note, scene.seen())));
+    lines.addAll(PlanNotes.of(draft, note -> UntrustedText.sentence(note, context.seen())));
     if (task.equals("update")
         && LaterStart.of(resolved) == null
         && resolved.list("targets").stream()
@@ -59,7 +59,7 @@ record NextSteps(ToolContext scene) {
     if (resolved.text("task", "").equals("empty_node")) {
       lines.addAll(switchingOff(resolved));
     }
-    lines.addAll(scene.schedules().timers(ScheduleNotes.kinds(resolved)));
+    lines.addAll(context.schedules().timers(ScheduleNotes.kinds(resolved)));
     lines.addAll(always(resolved));
     return lines;
   }
@@ -78,7 +78,7 @@ record NextSteps(ToolContext scene) {
         String.valueOf(resolved.list("targets").getFirst().asText()).replaceFirst("^node:", "");
     try {
       MaintenanceForecast now =
-          scene
+          context
               .manager()
               .maintenance()
               .forecast(new Request.Maintenance(node, false, "", StayingGuests.NONE, false));

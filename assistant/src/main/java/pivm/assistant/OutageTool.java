@@ -15,15 +15,15 @@ import pivm.proxmox.json.Json;
  * {@code cluster_status} with {@code if_down}: predicts what happens if a node fails or the power
  * is cut.
  */
-record OutageTool(ToolContext scene) {
+record OutageTool(ToolContext context) {
   private static final int MOST_NAMED = 20;
 
   /**
    * @param down a node, or {@code all}
    */
   ToolAnswer answer(String down) {
-    Inventory seen = scene.seen();
-    var connection = scene.manager().connection();
+    Inventory seen = context.seen();
+    var connection = context.manager().connection();
     OutageForecast forecast =
         OutageReader.forecast(connection.proxmox(), connection.observer(), seen);
     Outage outage = down.equalsIgnoreCase("all") ? forecast.powerCut() : forecast.failure(down);
@@ -35,7 +35,7 @@ record OutageTool(ToolContext scene) {
     }
     List<String> lines = new ArrayList<>(List.of(OutageText.headline(outage)));
     lines.addAll(OutageText.remarks(outage));
-    for (OutageText.SameOutcome group : new OutageText(scene.dates()).groups(outage)) {
+    for (OutageText.SameOutcome group : new OutageText(context.dates()).groups(outage)) {
       String reason =
           group.reason().isEmpty() ? "" : " (" + UntrustedText.sentence(group.reason(), seen) + ")";
       lines.add(

@@ -29,7 +29,7 @@ import pivm.proxmox.json.Json;
  * Compares the tags, VLAN and backup job of each new guest with those of existing guests that
  * provide the same service.
  */
-record PeerNotes(ToolContext scene) {
+record PeerNotes(ToolContext context) {
   private static final String LIKE = "like=";
   private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
   private static final int MOST_NAMED = 3;
@@ -188,7 +188,7 @@ record PeerNotes(ToolContext scene) {
    */
   private List<Json.Obj> jobs() {
     try {
-      return scene
+      return context
           .manager()
           .connection()
           .proxmox()

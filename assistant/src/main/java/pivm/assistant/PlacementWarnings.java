@@ -15,7 +15,7 @@ import pivm.engine.report.LoadText;
 /**
  * Warns when a plan places guests on nodes that {@code cluster_status} shows as slow or at risk.
  */
-record PlacementWarnings(ToolContext scene) {
+record PlacementWarnings(ToolContext context) {
   /**
    * Returns a warning for each slow or at-risk node. Makes no API calls if the plan doesn't place
    * any guests.
@@ -34,11 +34,11 @@ record PlacementWarnings(ToolContext scene) {
     if (nodes.isEmpty()) {
       return List.of();
     }
-    ClusterHealth health = scene.health(seen);
+    ClusterHealth health = context.health(seen);
     List<String> lines = new ArrayList<>();
-    for (NodeLoad load : new LoadReader(scene.manager().connection().proxmox()).nodes(nodes)) {
+    for (NodeLoad load : new LoadReader(context.manager().connection().proxmox()).nodes(nodes)) {
       List<String> problems = new ArrayList<>();
-      String shortage = new LoadText(scene.dates()).shortage(load);
+      String shortage = new LoadText(context.dates()).shortage(load);
       if (shortage != null) {
         problems.add(shortage);
       }

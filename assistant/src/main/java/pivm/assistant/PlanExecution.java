@@ -19,11 +19,11 @@ import pivm.proxmox.TimeSource;
 
 /** Implements {@code apply_plan}, the only tool that changes a cluster. */
 record PlanExecution(
-    ToolContext scene,
+    ToolContext context,
     ManagerCaller caller,
     PlanRuns runs,
     TimeSource time,
-    CallerRights behalf,
+    CallerRights callerRights,
     PlanStatus status,
     Instant end) {
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -42,9 +42,10 @@ record PlanExecution(
     PlanDraft draft;
     try {
       draft =
-          PlanDraft.of(scene.site().at(kept.directory(), kept.options()), kept.resolved(), caller);
+          PlanDraft.of(
+              context.workspace().at(kept.directory(), kept.options()), kept.resolved(), caller);
     } catch (PivmException changed) {
-      String why = UntrustedText.sentence(String.join(" ", changed.lines()), scene.seen());
+      String why = UntrustedText.sentence(String.join(" ", changed.lines()), context.seen());
       return status.stale(kept, why);
     }
     boolean begun = false;
@@ -70,7 +71,7 @@ record PlanExecution(
         done = runs.done(id)) {
       if (done != told) {
         told = done;
-        behalf.progress().done(done);
+        callerRights.progress().done(done);
       }
       runs.await(id, LOOK);
     }
@@ -101,9 +102,9 @@ record PlanExecution(
                 + " needs: "
                 + verdict.needs().word()
                 + "\nNothing was done. "
-                + UntrustedText.sentence(verdict.why(), scene.seen())
+                + UntrustedText.sentence(verdict.why(), context.seen())
                 + "\n"
-                + ToolPlanText.next(kept.id(), verdict.needs(), behalf.link(kept.id())),
+                + ToolPlanText.next(kept.id(), verdict.needs(), callerRights.link(kept.id())),
             verdict.needs() == Needs.RETRY,
             status.data(kept, verdict.needs()));
   }
@@ -117,7 +118,8 @@ record PlanExecution(
     if (!outside.isEmpty()) {
       return new ApprovalNeed(Needs.RIGHT, outside);
     }
-    String lost = UserRights.lost(kept, draft, scene.manager().connection().proxmox(), time.now());
+    String lost =
+        UserRights.lost(kept, draft, context.manager().connection().proxmox(), time.now());
     if (lost != null) {
       records().withdraw(kept.id());
       return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");
@@ -126,6 +128,6 @@ record PlanExecution(
   }
 
   private PlanRecords records() {
-    return new PlanRecords(scene.store());
+    return new PlanRecords(context.store());
   }
 }

@@ -10,7 +10,7 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -30,33 +30,33 @@ final class PlanStatus {
   private static final int SHORTEST_RUN = 4;
   private static final int MOST_CHANGES = 25;
 
-  private final ToolContext scene;
+  private final ToolContext context;
   private final ManagerCaller caller;
   private final PlanRuns runs;
   private final TimeSource time;
   private final PlanRecords records;
   private final GitPlans git;
-  private final CallerRights behalf;
+  private final CallerRights callerRights;
   private final Instant end;
 
   /**
    * @param end when an answer is due
    */
   PlanStatus(
-      ToolContext scene,
+      ToolContext context,
       ManagerCaller caller,
       PlanRuns runs,
       TimeSource time,
-      CallerRights behalf,
+      CallerRights callerRights,
       Instant end) {
     this.end = end;
-    this.behalf = behalf;
-    this.scene = scene;
+    this.callerRights = callerRights;
+    this.context = context;
     this.caller = caller;
     this.runs = runs;
     this.time = time;
-    this.records = new PlanRecords(scene.store());
-    this.git = new GitPlans(scene, caller, records, time);
+    this.records = new PlanRecords(context.store());
+    this.git = new GitPlans(context, caller, records, time);
   }
 
   /** {@code show_plan}. */
@@ -81,7 +81,7 @@ final class PlanStatus {
                   head
                       + "done\n"
                       + kept.told()
-                      + new NextSteps(scene)
+                      + new NextSteps(context)
                           .done(kept.resolved()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
@@ -91,7 +91,7 @@ final class PlanStatus {
           ToolAnswer.error(
                   head
                       + "needs: retry, it was only partly applied\n"
-                      + UntrustedText.sentence(kept.told(), scene.seen()).replace("↵", "\n")
+                      + UntrustedText.sentence(kept.told(), context.seen()).replace("↵", "\n")
                       + (kept.run().isEmpty()
                           ? ""
                           : "\nTask output: read_untrusted output " + kept.id()))
@@ -117,7 +117,7 @@ final class PlanStatus {
 
   /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */
   private ToolAnswer run(String id) throws InterruptedException {
-    Run run = id.length() < SHORTEST_RUN ? null : new History(scene.store()).run(id).orElse(null);
+    Run run = id.length() < SHORTEST_RUN ? null : new History(context.store()).run(id).orElse(null);
     JournalRecord.RunStarted start = run == null ? null : run.started();
     if (run == null || start == null) {
       return unknown(id);
@@ -130,12 +130,12 @@ final class PlanStatus {
             + " by "
             + UntrustedText.value(start.actor())
             + ", "
-            + scene.dates().moment(start.at())
+            + context.dates().moment(start.at())
             + ": "
             + (end == null ? "not ended" : end.result()));
     start.changes().stream()
         .limit(MOST_CHANGES)
-        .forEach(change -> lines.add(UntrustedText.change(change, scene.seen())));
+        .forEach(change -> lines.add(UntrustedText.change(change, context.seen())));
     if (start.changes().size() > MOST_CHANGES) {
       lines.add("and " + (start.changes().size() - MOST_CHANGES) + " more: list_changes");
     }
@@ -149,14 +149,14 @@ final class PlanStatus {
     // Undoing a snapshot would delete it instead of rolling back to it.
     return !kept.run().isEmpty()
         && !kept.resolved().text("task", "").equals("snapshot")
-        && new History(scene.store()).run(kept.run()).map(this::canUndo).orElse(false);
+        && new History(context.store()).run(kept.run()).map(this::canUndo).orElse(false);
   }
 
   private boolean canUndo(Run run) {
     JournalRecord.RunStarted start = run.started();
     return start != null
         && RunChanges.of(run).canBeUndone()
-        && !scene.manager().undoneSince(start.at()).containsKey(run.id());
+        && !context.manager().undoneSince(start.at()).containsKey(run.id());
   }
 
   private ToolAnswer running(PlanRecord kept, String head) {
@@ -164,7 +164,7 @@ final class PlanStatus {
     int total = runs.total(kept.id());
     if (done == null
         && LaterStart.of(kept.resolved()) != null
-        && scene.manager().changing() != null) {
+        && context.manager().changing() != null) {
       return ToolAnswer.of(head + "running as scheduled").with(data(kept, Needs.NOTHING));
     }
     if (done == null && !kept.told().isEmpty()) {
@@ -190,7 +190,8 @@ final class PlanStatus {
 
   private ToolAnswer open(PlanRecord kept) throws InterruptedException {
     try (PlanDraft draft =
-        PlanDraft.of(scene.site().at(kept.directory(), kept.options()), kept.resolved(), caller)) {
+        PlanDraft.of(
+            context.workspace().at(kept.directory(), kept.options()), kept.resolved(), caller)) {
       return draft.isStill(kept) ? shown(draft, kept) : stale(kept, draft.whyChanged(kept));
     }
   }
@@ -208,7 +209,8 @@ final class PlanStatus {
             "Plan "
                 + kept.id()
                 + ": approved and scheduled\n"
-                + ScheduledPlans.outlook(scene.site().at(kept.directory(), kept.options()), kept)
+                + ScheduledPlans.outlook(
+                    context.workspace().at(kept.directory(), kept.options()), kept)
                 + (AssistantPolicy.of(records.store()).stopped()
                     ? " It won't start while assistants are stopped."
                     : "")
@@ -222,31 +224,31 @@ final class PlanStatus {
     }
     ApprovalNeed verdict = judged(draft, kept);
     records.judged(kept.id(), verdict.needs());
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     List<String> notes = new ArrayList<>();
-    if (proposal != null) {
-      notes.addAll(new PlacementWarnings(scene).of(proposal.planned()));
-      notes.addAll(new PeerNotes(scene).of(draft.resolved(), proposal.planned()));
-      notes.addAll(PeerNotes.twins(kept.asked(), draft.resolved(), proposal.planned()));
+    if (prepared != null) {
+      notes.addAll(new PlacementWarnings(context).of(prepared.planned()));
+      notes.addAll(new PeerNotes(context).of(draft.resolved(), prepared.planned()));
+      notes.addAll(PeerNotes.twins(kept.asked(), draft.resolved(), prepared.planned()));
     }
-    notes.addAll(new NextSteps(scene).planned(draft));
+    notes.addAll(new NextSteps(context).planned(draft));
     return new ToolAnswer(
         String.join(
-            "\n", ToolPlanText.of(draft, kept.id(), verdict, behalf.link(kept.id()), notes)),
+            "\n", ToolPlanText.of(draft, kept.id(), verdict, callerRights.link(kept.id()), notes)),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(kept, verdict.needs()),
-            proposal == null ? null : proposal.planned(),
+            prepared == null ? null : prepared.planned(),
             draft.lines()));
   }
 
   Json.Obj data(PlanRecord kept, Needs needs) {
-    return PlanData.of(kept, needs, needs == Needs.PERSON ? behalf.link(kept.id()) : "");
+    return PlanData.of(kept, needs, needs == Needs.PERSON ? callerRights.link(kept.id()) : "");
   }
 
   /** Returns true if this client created the plan. */
   boolean isOwn(PlanRecord kept) {
-    return kept.isOf(caller.actor().label(), behalf.user().user());
+    return kept.isOf(caller.actor().label(), callerRights.user().user());
   }
 
   /**
@@ -255,7 +257,7 @@ final class PlanStatus {
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);
-    return limit == null ? behalf.user().against(draft) : limit;
+    return limit == null ? callerRights.user().against(draft) : limit;
   }
 
   /**

@@ -39,12 +39,12 @@ final class PlanTools {
   private static final DateTimeFormatter MINUTE =
       DateTimeFormatter.ofPattern("yyyyMMdd_HHmm").withZone(ZoneOffset.UTC);
 
-  private final ToolContext scene;
+  private final ToolContext context;
   private final ManagerCaller caller;
   private final TimeSource time;
   private final PlanRecords records;
   private final GitPlans git;
-  private final CallerRights behalf;
+  private final CallerRights callerRights;
 
   private final PlanStatus status;
   private final PlanExecution execution;
@@ -53,21 +53,21 @@ final class PlanTools {
    * @param begun when the client started to wait
    */
   PlanTools(
-      ToolContext scene,
+      ToolContext context,
       ManagerCaller caller,
       PlanRuns runs,
       TimeSource time,
-      CallerRights behalf,
+      CallerRights callerRights,
       Instant begun) {
     Instant end = begun.plus(PATIENCE);
-    this.behalf = behalf;
-    this.scene = scene;
+    this.callerRights = callerRights;
+    this.context = context;
     this.caller = caller;
     this.time = time;
-    this.records = new PlanRecords(scene.store());
-    this.git = new GitPlans(scene, caller, records, time);
-    this.status = new PlanStatus(scene, caller, runs, time, behalf, end);
-    this.execution = new PlanExecution(scene, caller, runs, time, behalf, status, end);
+    this.records = new PlanRecords(context.store());
+    this.git = new GitPlans(context, caller, records, time);
+    this.status = new PlanStatus(context, caller, runs, time, callerRights, end);
+    this.execution = new PlanExecution(context, caller, runs, time, callerRights, status, end);
   }
 
   /** {@code apply_plan}. */
@@ -86,7 +86,7 @@ final class PlanTools {
 
   ToolAnswer change(Json.Obj arguments) throws InterruptedException {
     PlanRecord same = same(arguments);
-    GitSource source = scene.manager().source();
+    GitSource source = context.manager().source();
     if (source != null && source.pauseAt(now()) == null) {
       if (arguments.flag("one_by_one")) {
         throw RequestCompletion.refused(
@@ -96,9 +96,9 @@ final class PlanTools {
       ToolAnswer refusal = refusal();
       return same != null
           ? status.show(same.id(), false)
-          : refusal != null ? refusal : git.propose(arguments, planned(), behalf.user());
+          : refusal != null ? refusal : git.propose(arguments, planned(), callerRights.user());
     }
-    var completion = new RequestCompletion(scene, planned());
+    var completion = new RequestCompletion(context, planned());
     return plan(
         arguments,
         same == null ? completion.withFileSystems(completion.changes(arguments)) : same.resolved());
@@ -225,7 +225,7 @@ final class PlanTools {
     }
     List<String> targets =
         arguments.list("targets").stream().map(one -> String.valueOf(one.asText())).toList();
-    List<Snapshot> all = scene.snapshots(scene.manager().guests(targets).first());
+    List<Snapshot> all = context.snapshots(context.manager().guests(targets).first());
     return all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name();
   }
 
@@ -236,7 +236,7 @@ final class PlanTools {
     List<Json> runs = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
       if (target.equals(Json.of("last"))) {
-        for (Run run : new History(scene.store()).latestFirst()) {
+        for (Run run : new History(context.store()).latestFirst()) {
           return List.of(Json.of(run.id()));
         }
         throw new PivmException(
@@ -271,7 +271,7 @@ final class PlanTools {
     if (refusal != null) {
       return refusal;
     }
-    try (PlanDraft draft = PlanDraft.of(scene.site(), resolved, caller)) {
+    try (PlanDraft draft = PlanDraft.of(context.workspace(), resolved, caller)) {
       if (draft.isEmpty()) {
         return ToolAnswer.of(ToolPlanText.nothing(draft)).with(PlanData.needs(Needs.NOTHING));
       }
@@ -279,11 +279,12 @@ final class PlanTools {
       if (!outside.isEmpty()) {
         return right(outside + " Nothing was planned. Tell the user.");
       }
-      PlanRecord kept = draft.keep(records, scene.site(), asked, by(), behalf.user().user(), now());
+      PlanRecord kept =
+          draft.keep(records, context.workspace(), asked, by(), callerRights.user().user(), now());
       return status.shown(draft, kept);
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {
-        return right(UntrustedText.sentence(String.join(" ", refused.lines()), scene.seen()));
+        return right(UntrustedText.sentence(String.join(" ", refused.lines()), context.seen()));
       }
       throw refused;
     }

@@ -31,7 +31,7 @@ import pivm.proxmox.schema.GuestKeys;
  *
  * @param planned VMIDs that other plans use
  */
-record RequestCompletion(ToolContext scene, Set<Integer> planned) {
+record RequestCompletion(ToolContext context, Set<Integer> planned) {
   private static final Pattern STORAGE = Pattern.compile("storage=([a-zA-Z][\\w.-]*)(:.*)?");
   private static final Pattern DISK =
       Pattern.compile("(storage|options[.](scsi|virtio|sata|ide)\\d+)=");
@@ -47,7 +47,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
       } else if (!asked.text("kind", "").equals("guest")) {
         changes.add(asked);
       } else if (action.equals("create")) {
-        changes.addAll(new NewGuestCompletion(scene, planned).created(named(asked)));
+        changes.addAll(new NewGuestCompletion(context, planned).created(named(asked)));
       } else if (action.equals("change")) {
         Json.Obj meant = meant(renamed(named(asked)), action);
         keepsStorage(meant);
@@ -90,7 +90,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     for (String word : words(change)) {
       Matcher named = STORAGE.matcher(word);
       for (int vmid : named.matches() ? vmids(change) : Set.<Integer>of()) {
-        ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
+        ObservedGuest guest = context.manager().connection().observer().guest(vmid);
         List<GuestDisk> disks = guest == null ? List.of() : GuestDisk.of(guest);
         if (!disks.isEmpty()
             && disks.stream().noneMatch(disk -> named.group(1).equals(disk.storage()))) {
@@ -106,15 +106,15 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   private boolean isVm(int vmid) {
-    ObservedGuest guest = scene.seen().guest(vmid);
+    ObservedGuest guest = context.seen().guest(vmid);
     return guest != null && guest.type() == GuestType.QEMU;
   }
 
   private boolean canGrow(int vmid) {
-    ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
+    ObservedGuest guest = context.manager().connection().observer().guest(vmid);
     return guest != null
-        && scene.mayGrowFileSystems(vmid)
-        && new LoadReader(scene.manager().connection().proxmox())
+        && context.mayGrowFileSystems(vmid)
+        && new LoadReader(context.manager().connection().proxmox())
             .fileSystems(guest, new ArrayList<>()).stream()
                 .anyMatch(one -> DiskGrowth.of(guest, one).byAgent());
   }
@@ -173,7 +173,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     }
     SequencedMap<List<String>, List<String>> alike = new LinkedHashMap<>();
     for (int vmid : vmids(change)) {
-      DesiredGuest entry = scene.manager().declared().guests().guest(vmid);
+      DesiredGuest entry = context.manager().declared().guests().guest(vmid);
       try {
         alike
             .computeIfAbsent(
@@ -196,7 +196,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   private List<Json> adopted(Json.Obj change) {
     var foreign = new ArrayList<String>();
     for (String vmid : change.text("id", "").split(",")) {
-      if (scene.manager().declared().guests().guest(Integer.parseInt(vmid)) == null) {
+      if (context.manager().declared().guests().guest(Integer.parseInt(vmid)) == null) {
         foreign.add(vmid);
       }
     }
@@ -218,7 +218,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     if (id.isEmpty()) {
       throw refused("No guest was specified: set id to its VMID.");
     }
-    var vmids = scene.manager().guests(List.of(id));
+    var vmids = context.manager().guests(List.of(id));
     Json.Obj meant =
         change.with("id", Json.of(String.join(",", vmids.stream().map(String::valueOf).toList())));
     if (action.equals("change")
@@ -232,7 +232,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
       return meant;
     }
     var fields = new TreeSet<String>();
-    scene.report().changes().stream()
+    context.report().changes().stream()
         .filter(one -> one.vmid() != null && vmids.contains(one.vmid()))
         .flatMap(one -> one.fields().stream())
         .forEach(field -> fields.add(field.path()));

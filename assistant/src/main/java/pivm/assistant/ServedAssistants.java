@@ -35,8 +35,8 @@ import pivm.server.service.AccessRefused;
 public final class ServedAssistants implements AssistantProvider {
 
   @Override
-  public Open open(Workspace site, String version) {
-    return new Desk(site, version, TimeSource.system());
+  public Open open(Workspace workspace, String version) {
+    return new Desk(workspace, version, TimeSource.system());
   }
 
   private static final class Desk implements Open {
@@ -50,7 +50,7 @@ public final class ServedAssistants implements AssistantProvider {
     private static final int MOST_CALLS = 16;
 
     private final Map<String, Semaphore> open = new ConcurrentHashMap<>();
-    private final Workspace site;
+    private final Workspace workspace;
     private final ManagerCaller caller;
     private final TimeSource time;
     private final AssistantTools assistant;
@@ -61,12 +61,12 @@ public final class ServedAssistants implements AssistantProvider {
 
     private record Known(AccessRights rights, Instant at) {}
 
-    Desk(Workspace site, String version, TimeSource time) {
-      this.site = site;
+    Desk(Workspace workspace, String version, TimeSource time) {
+      this.workspace = workspace;
       this.caller =
           new ManagerCaller(new Actor.Assistant("server"), version, NetworkConfirmation.NOBODY);
       this.time = time;
-      this.assistant = new AssistantTools(site, version, time);
+      this.assistant = new AssistantTools(workspace, version, time);
     }
 
     @Override
@@ -96,8 +96,8 @@ public final class ServedAssistants implements AssistantProvider {
       if (why != null && askedAt.plus(FRESH).isAfter(time.now())) {
         throw why;
       }
-      try (ClusterManager manager = ClusterManager.open(site, caller)) {
-        kept = manager.around().store();
+      try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
+        kept = manager.context().store();
         store = kept;
         return kept;
       } catch (PivmException | ProxmoxException unreachable) {
@@ -169,7 +169,7 @@ public final class ServedAssistants implements AssistantProvider {
       if (before != null && before.at().plus(FRESH).isAfter(now)) {
         return before.rights();
       }
-      try (ClusterManager manager = ClusterManager.open(site, caller)) {
+      try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
         var proxmox = manager.connection().proxmox();
         Json.Obj account = proxmox.call(ApiCall.get("/access/users/" + user)).asObject();
         long until = account.integer("expire", 0);

@@ -39,14 +39,14 @@ import pivm.proxmox.json.Json;
  * {@code cluster_status}: reports the health of the cluster and anything that needs a person's
  * attention.
  */
-record StatusTool(ToolContext scene) {
+record StatusTool(ToolContext context) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;
 
   ToolAnswer answer(String node) throws InterruptedException {
-    Collection<GuestState> states = GuestStates.of(scene.report(), scene.dates()).values();
-    Inventory seen = scene.seen();
-    ClusterHealth health = scene.health(seen);
+    Collection<GuestState> states = GuestStates.of(context.report(), context.dates()).values();
+    Inventory seen = context.seen();
+    ClusterHealth health = context.health(seen);
     if (!node.isEmpty()) {
       Node found =
           seen.nodes().values().stream()
@@ -62,7 +62,7 @@ record StatusTool(ToolContext scene) {
     }
     Map<String, NodeLoad> loads = loads(seen.nodes().values());
     Inventory roomy =
-        scene
+        context
             .manager()
             .connection()
             .observer()
@@ -103,7 +103,7 @@ record StatusTool(ToolContext scene) {
   private List<String> busy(Inventory seen) {
     List<String> busy = new ArrayList<>();
     try {
-      new LoadReader(scene.manager().connection().proxmox())
+      new LoadReader(context.manager().connection().proxmox())
           .cpus()
           .forEach((vmid, cpu) -> {
             ObservedGuest guest = seen.guest(vmid);
@@ -126,24 +126,24 @@ record StatusTool(ToolContext scene) {
   /** Reads the load of each online node, keyed by node name. */
   private Map<String, NodeLoad> loads(Collection<Node> nodes) {
     List<String> online = nodes.stream().filter(Node::online).map(Node::name).toList();
-    return new LoadReader(scene.manager().connection().proxmox())
+    return new LoadReader(context.manager().connection().proxmox())
         .nodes(online).stream().collect(Collectors.toMap(NodeLoad::node, load -> load));
   }
 
   private boolean lacks(@Nullable NodeLoad load) {
-    return load != null && new LoadText(scene.dates()).shortage(load) != null;
+    return load != null && new LoadText(context.dates()).shortage(load) != null;
   }
 
   private Json.Obj data(
       ClusterHealth health, Inventory seen, Collection<Node> nodes, Map<String, NodeLoad> loads) {
-    AssistantPolicy policy = AssistantPolicy.of(scene.store());
+    AssistantPolicy policy = AssistantPolicy.of(context.store());
     Json.Builder form = Json.object().put("cluster", String.valueOf(health.cluster()));
     Boolean quorate = health.quorate();
     if (quorate != null) {
       form.put("quorum", quorate);
     }
     List<Json> plans =
-        new PlanRecords(scene.store())
+        new PlanRecords(context.store())
             .all().stream()
                 .filter(PlanRecord::waitsForPerson)
                 .map(one -> Json.of(one.id()))
@@ -207,7 +207,7 @@ record StatusTool(ToolContext scene) {
 
   private List<String> table(
       ClusterHealth health, Inventory seen, Collection<Node> nodes, Map<String, NodeLoad> loads) {
-    var text = new LoadText(scene.dates());
+    var text = new LoadText(context.dates());
     List<String> rows =
         new ArrayList<>(
             List.of(
@@ -305,23 +305,23 @@ record StatusTool(ToolContext scene) {
   }
 
   private List<String> waiting() {
-    List<PlanRecord> all = new PlanRecords(scene.store()).all();
+    List<PlanRecord> all = new PlanRecords(context.store()).all();
     List<String> lines = new ArrayList<>();
     plans(
         lines,
         "Approved, for apply_plan: ",
         all,
         one -> isOpen(one) && one.approved() && !ScheduledPlans.includes(one));
-    new ScheduledPlans(scene.store())
-        .lines(scene.site())
-        .forEach(line -> lines.add(UntrustedText.sentence(line, scene.seen())));
+    new ScheduledPlans(context.store())
+        .lines(context.workspace())
+        .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
     plans(lines, "Needs a person's approval: ", all, PlanRecord::waitsForPerson);
     plans(
         lines,
         "Proposed in git (show_plan shows if it is merged): ",
         all,
         one -> one.state() == PlanRecord.State.PROPOSED);
-    AssistantPolicy policy = AssistantPolicy.of(scene.store());
+    AssistantPolicy policy = AssistantPolicy.of(context.store());
     lines.add(
         "You may: "
             + policy.mode().word()
@@ -352,7 +352,7 @@ record StatusTool(ToolContext scene) {
               + " allocated.");
     }
     Inventory roomy =
-        scene
+        context
             .manager()
             .connection()
             .observer()
@@ -382,7 +382,7 @@ record StatusTool(ToolContext scene) {
   private @Nullable Integer updates(Node node) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node.name() + "/apt/update");
-      return scene.manager().connection().proxmox().call(call).objects().size();
+      return context.manager().connection().proxmox().call(call).objects().size();
     } catch (ProxmoxException untold) {
       return null;
     }

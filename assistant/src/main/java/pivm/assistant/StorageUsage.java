@@ -16,18 +16,18 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.NameList;
 
 /** Describes how full the storages are, and which guests have the largest disks on one of them. */
-record StorageUsage(ToolContext scene) {
+record StorageUsage(ToolContext context) {
   private static final int MOST_NAMED = 8;
 
   /**
    * @param id empty for all storages
    */
   List<String> lines(String id) {
-    var connection = scene.manager().connection();
+    var connection = context.manager().connection();
     Inventory seen =
         connection
             .observer()
-            .details(scene.seen(), PlanningNeeds.room(scene.seen().nodes().keySet()));
+            .details(context.seen(), PlanningNeeds.room(context.seen().nodes().keySet()));
     var uses = new TreeMap<String, List<String>>();
     for (StoragePlace place : StoragePlace.of(seen)) {
       if (id.isEmpty() || id.equals(place.storage().id())) {
@@ -56,7 +56,7 @@ record StorageUsage(ToolContext scene) {
   }
 
   private List<String> largest(String id, Inventory seen) {
-    var connection = scene.manager().connection();
+    var connection = context.manager().connection();
     GuestFinder.Found found =
         new GuestFinder(connection.proxmox(), connection.observer()).find(seen, List.of(), true);
     List<String> guests =

@@ -11,7 +11,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -30,14 +30,14 @@ import pivm.gitops.plan.ScheduleNotes;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
-  private final Workspace site;
+  private final Workspace workspace;
   private final ClusterManager manager;
-  private @Nullable Proposal guests;
+  private @Nullable PreparedPlan guests;
   private @Nullable Inventory seen;
 
-  ToolContext(Workspace site, ManagerCaller caller) {
-    this.site = site;
-    this.manager = ClusterManager.open(site, caller);
+  ToolContext(Workspace workspace, ManagerCaller caller) {
+    this.workspace = workspace;
+    this.manager = ClusterManager.open(workspace, caller);
   }
 
   /**
@@ -46,24 +46,24 @@ final class ToolContext implements AutoCloseable {
    *
    * @param now the current time, used to check whether the agent is suspended
    */
-  static ToolContext counting(Workspace site, ManagerCaller caller, Instant now)
+  static ToolContext counting(Workspace workspace, ManagerCaller caller, Instant now)
       throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(site);
+    Workspace settings = FollowedManifests.settings(workspace);
     if (settings == null) {
-      return new ToolContext(site, caller);
+      return new ToolContext(workspace, caller);
     }
     try (ClusterManager agent = ClusterManager.open(settings, caller)) {
       GitSource source = agent.source();
       return new ToolContext(
           source == null || source.pauseAt(now) != null
-              ? site
-              : FollowedManifests.shown(settings, agent.around().store()),
+              ? workspace
+              : FollowedManifests.shown(settings, agent.context().store()),
           caller);
     }
   }
 
-  Workspace site() {
-    return site;
+  Workspace workspace() {
+    return workspace;
   }
 
   ClusterManager manager() {
@@ -71,15 +71,15 @@ final class ToolContext implements AutoCloseable {
   }
 
   Store store() {
-    return manager.around().store();
+    return manager.context().store();
   }
 
   ScheduleNotes schedules() {
-    return new ScheduleNotes(site, manager.declared());
+    return new ScheduleNotes(workspace, manager.declared());
   }
 
   DateText dates() {
-    return new DateText(ZoneId.systemDefault(), manager.around().time().now(), false);
+    return new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
   }
 
   /** Returns all guests, without their configurations. */
@@ -96,14 +96,14 @@ final class ToolContext implements AutoCloseable {
   ClusterHealth health(Inventory inventory) {
     return ClusterHealth.of(
         inventory,
-        site.settings().healthLimits(),
+        workspace.settings().healthLimits(),
         new ConditionReader(manager.connection().proxmox()).read(inventory),
-        manager.around().time().now());
+        manager.context().time().now());
   }
 
   /** Compares the guests with their manifest entries. */
-  Proposal guests() throws InterruptedException {
-    Proposal known = guests;
+  PreparedPlan guests() throws InterruptedException {
+    PreparedPlan known = guests;
     if (known == null) {
       known = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
       guests = known;
@@ -116,8 +116,8 @@ final class ToolContext implements AutoCloseable {
     return report(guests());
   }
 
-  static PlanReport report(Proposal proposal) {
-    return report(proposal.planned());
+  static PlanReport report(PreparedPlan prepared) {
+    return report(prepared.planned());
   }
 
   static PlanReport report(PlanningResult planned) {
@@ -128,7 +128,7 @@ final class ToolContext implements AutoCloseable {
   /** Returns true if the cluster can only be changed by merging a commit. */
   boolean followsGit() {
     GitSource source = manager.source();
-    return source != null && source.pauseAt(manager.around().time().now()) == null;
+    return source != null && source.pauseAt(manager.context().time().now()) == null;
   }
 
   /**

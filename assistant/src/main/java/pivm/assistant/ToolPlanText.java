@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
@@ -44,18 +44,18 @@ final class ToolPlanText {
       PlanDraft draft, String id, ApprovalNeed verdict, String link, List<String> afterwards) {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + id + " needs: " + verdict.needs().word());
-    Proposal proposal = draft.proposal();
-    if (proposal == null || proposal.planned().plan().isEmpty()) {
+    PreparedPlan prepared = draft.proposal();
+    if (prepared == null || prepared.planned().plan().isEmpty()) {
       lines.addAll(settings(draft.lines()));
     } else {
       String empty = draft.installs() ? EMPTY : EMPTY + ": this requires PIVM on a node";
-      lines.addAll(changes(proposal, draft.resolved(), empty));
+      lines.addAll(changes(prepared, draft.resolved(), empty));
     }
     if (!verdict.why().isEmpty()) {
       String why =
-          proposal == null
+          prepared == null
               ? verdict.why()
-              : UntrustedText.sentence(verdict.why(), proposal.planned().inventory());
+              : UntrustedText.sentence(verdict.why(), prepared.planned().inventory());
       if (lines.stream().noneMatch(line -> line.contains(why.replaceFirst("[.]$", "")))) {
         lines.add(why);
       }
@@ -80,22 +80,22 @@ final class ToolPlanText {
 
   /** Explains why there is nothing to plan. */
   static String nothing(PlanDraft draft) {
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     if (draft.resolved().text("task", "").equals("fetch_images")) {
       return draft.hasImages()
           ? "Nothing to do: all declared images are present in their newest versions."
           : "No images are declared. Fields: read_docs image. The image for a new guest is"
               + " downloaded automatically.";
     }
-    if (proposal == null) {
+    if (prepared == null) {
       return "Nothing to do: the manifests already contain this.";
     }
-    Inventory seen = proposal.planned().inventory();
+    Inventory seen = prepared.planned().inventory();
     List<String> why = new ArrayList<>();
-    proposal.settled().forEach(one -> why.add(UntrustedText.sentence(one, seen)));
-    why.addAll(leftOut(proposal, seen));
-    why.addAll(remains(proposal, seen));
-    if (why.isEmpty() && proposal.request() instanceof Request.UpdateVms) {
+    prepared.settled().forEach(one -> why.add(UntrustedText.sentence(one, seen)));
+    why.addAll(leftOut(prepared, seen));
+    why.addAll(remains(prepared, seen));
+    if (why.isEmpty() && prepared.request() instanceof Request.UpdateVms) {
       return "Nothing to do: no running VM is selected (see vms and exclude in container_updates).";
     }
     return "Nothing to do: "
@@ -162,18 +162,18 @@ final class ToolPlanText {
     return lines;
   }
 
-  private static List<String> changes(Proposal proposal, Json.Obj resolved, String empty) {
-    Inventory seen = proposal.planned().inventory();
+  private static List<String> changes(PreparedPlan prepared, Json.Obj resolved, String empty) {
+    Inventory seen = prepared.planned().inventory();
     List<String> more = new ArrayList<>();
-    proposal.settled().forEach(one -> more.add(UntrustedText.sentence(one, seen) + "."));
-    more.addAll(leftOut(proposal, seen));
-    more.addAll(remains(proposal, seen));
-    return changes(proposal.planned(), resolved, empty, more);
+    prepared.settled().forEach(one -> more.add(UntrustedText.sentence(one, seen) + "."));
+    more.addAll(leftOut(prepared, seen));
+    more.addAll(remains(prepared, seen));
+    return changes(prepared.planned(), resolved, empty, more);
   }
 
   /** Lists changes that an undo can't revert, and what a person can do about them. */
-  private static List<String> remains(Proposal proposal, Inventory seen) {
-    return proposal.remains().stream()
+  private static List<String> remains(PreparedPlan prepared, Inventory seen) {
+    return prepared.remains().stream()
         .map(one -> "can't be undone: " + one.subject() + ", " + one.what() + NextSteps.way(one))
         .map(one -> UntrustedText.sentence(one, seen))
         .toList();
@@ -196,9 +196,9 @@ final class ToolPlanText {
   }
 
   /** Combines guests that are left out for the same reason. */
-  private static List<String> leftOut(Proposal proposal, Inventory seen) {
+  private static List<String> leftOut(PreparedPlan prepared, Inventory seen) {
     var reasons = new TreeMap<String, List<String>>();
-    proposal
+    prepared
         .leftOut()
         .forEach((vmid, why) ->
             reasons

@@ -29,14 +29,14 @@ import pivm.proxmox.json.Json;
  * {@code read_untrusted}: the only tool that returns untrusted text. Each call to this tool is
  * recorded.
  */
-record UntrustedTool(ToolContext scene) {
+record UntrustedTool(ToolContext context) {
   private static final int SHORTEST_COMMIT = 4;
   private static final String TASK =
       "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
 
   ToolAnswer answer(String source, String id, String cursor) throws InterruptedException {
     // The call is recorded first, because the text may have been read even if an error occurs.
-    AssistantPolicy.read(scene.store(), true);
+    AssistantPolicy.read(context.store(), true);
     String text =
         switch (source) {
           case "description" -> description(id);
@@ -61,11 +61,11 @@ record UntrustedTool(ToolContext scene) {
   }
 
   private String commit(String id) throws InterruptedException {
-    if (scene.manager().source() != null) {
-      return FollowedManifests.commit(scene.site(), id).title();
+    if (context.manager().source() != null) {
+      return FollowedManifests.commit(context.workspace(), id).title();
     }
     try {
-      return ManifestCommits.of(scene.site()).since(Instant.EPOCH).stream()
+      return ManifestCommits.of(context.workspace()).since(Instant.EPOCH).stream()
           .filter(commit -> id.length() >= SHORTEST_COMMIT && commit.id().startsWith(id))
           .findFirst()
           .orElseThrow(() ->
@@ -82,7 +82,7 @@ record UntrustedTool(ToolContext scene) {
 
   private String description(String id) {
     int vmid = id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;
-    ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
+    ObservedGuest guest = context.manager().connection().observer().guest(vmid);
     if (guest == null || guest.config() == null) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -100,7 +100,7 @@ record UntrustedTool(ToolContext scene) {
     String node = task.replaceFirst(TASK, "$1");
     ApiCall call = ApiCall.get("/nodes/" + node + "/tasks/" + task + "/log").with("limit", 2000);
     var text = new ArrayList<String>();
-    for (Json.Obj line : scene.manager().connection().proxmox().call(call).objects()) {
+    for (Json.Obj line : context.manager().connection().proxmox().call(call).objects()) {
       text.add(line.text("t", ""));
     }
     return String.join("\n", text);
@@ -120,7 +120,7 @@ record UntrustedTool(ToolContext scene) {
     }
     try {
       var text = new StringBuilder();
-      for (Path file : ManifestFile.of(scene.site(), wanted).files()) {
+      for (Path file : ManifestFile.of(context.workspace(), wanted).files()) {
         text.append(Files.readString(file));
       }
       return UntrustedText.ENCRYPTED.matcher(text).replaceAll("\"(encrypted)\"");
@@ -131,10 +131,10 @@ record UntrustedTool(ToolContext scene) {
 
   /** Returns the output of a run's tasks. */
   private String output(String id) {
-    PlanRecord kept = new PlanRecords(scene.store()).find(id);
+    PlanRecord kept = new PlanRecords(context.store()).find(id);
     String name = kept == null || kept.run().isEmpty() ? id : kept.run();
     Run run =
-        new History(scene.store())
+        new History(context.store())
             .run(name)
             .orElseThrow(() ->
                 new PivmException(

@@ -23,7 +23,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.Store;
@@ -45,7 +45,7 @@ final class Place implements AutoCloseable {
 
   final Simulation simulation;
   final Path folder;
-  private final Workspace site;
+  private final Workspace workspace;
   private final AssistantTools assistant;
   private @Nullable Store store;
 
@@ -74,17 +74,17 @@ final class Place implements AutoCloseable {
       environment.put(
           "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
     }
-    site = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
-    assistant = new AssistantTools(site, "test", TimeSource.system());
+    workspace = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
+    assistant = new AssistantTools(workspace, "test", TimeSource.system());
   }
 
   /** What a process of its own reaches the cluster by. */
   Map<String, String> environment() {
-    return site.environment();
+    return workspace.environment();
   }
 
-  Workspace site() {
-    return site;
+  Workspace workspace() {
+    return workspace;
   }
 
   private Path manifest() {
@@ -230,15 +230,15 @@ final class Place implements AutoCloseable {
     if (kept == null || kept.state() != PlanRecord.State.OPEN) {
       return false;
     }
-    try (PlanDraft draft = PlanDraft.toApprove(site, kept, "test")) {
+    try (PlanDraft draft = PlanDraft.toApprove(workspace, kept, "test")) {
       if (!draft.isStill(kept)) {
         return false;
       }
-      Proposal proposal = draft.proposal();
+      PreparedPlan prepared = draft.proposal();
       List<Answer> answers =
-          proposal == null
+          prepared == null
               ? List.of()
-              : PlanApprovals.questions(proposal.planned()).stream()
+              : PlanApprovals.questions(prepared.planned()).stream()
                   .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
                   .toList();
       return draft.approve(records, kept, person.actor(), answers);
@@ -253,9 +253,9 @@ final class Place implements AutoCloseable {
     var client = new Actor.Assistant("test-client");
     try (PlanDraft draft =
         PlanDraft.of(
-            site, resolved, new ManagerCaller(client, "test", NetworkConfirmation.NOBODY))) {
+            workspace, resolved, new ManagerCaller(client, "test", NetworkConfirmation.NOBODY))) {
       return draft
-          .keep(new PlanRecords(store()), site, resolved, client.label(), "", Instant.now())
+          .keep(new PlanRecords(store()), workspace, resolved, client.label(), "", Instant.now())
           .id();
     }
   }
@@ -274,8 +274,8 @@ final class Place implements AutoCloseable {
     Store known = store;
     if (known == null) {
       var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
-      try (ClusterManager manager = ClusterManager.open(site, person)) {
-        known = manager.around().store();
+      try (ClusterManager manager = ClusterManager.open(workspace, person)) {
+        known = manager.context().store();
         store = known;
       }
     }

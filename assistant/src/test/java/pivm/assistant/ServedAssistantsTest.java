@@ -168,7 +168,7 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
       var in =
           new ByteArrayInputStream(
               (hello.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
-      new StdioServer().serve(place.site(), "null", false, in, out);
+      new StdioServer().serve(place.workspace(), "null", false, in, out);
       assertThat(JsonText.read(out.toString(StandardCharsets.UTF_8)))
           .isEqualTo(JsonText.read(post(token, hello).body()));
     }
@@ -257,7 +257,7 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
   @Test
   void aTokenHasNoMoreRightsThanItsUser() throws Exception {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
-    try (ClusterManager manager = ClusterManager.open(place.site(), person)) {
+    try (ClusterManager manager = ClusterManager.open(place.workspace(), person)) {
       var proxmox = manager.connection().proxmox();
       proxmox.call(ApiCall.post("/access/users").with("userid", "ops@pve"));
       proxmox.call(ApiCall.post("/access/users").with("userid", "guest@pve"));

@@ -21,7 +21,8 @@ class SlowClusterTest {
   void aPlanIsAppliedOnceThoughItsClientCouldNotWait() throws Exception {
     try (var place = new Place(folder, false);
         var hasty =
-            new AssistantTools(place.site(), "test", TimeSource.system(), Duration.ofMillis(300))) {
+            new AssistantTools(
+                place.workspace(), "test", TimeSource.system(), Duration.ofMillis(300))) {
       place.allow(Mode.OPERATE);
       String plan = Place.plan(place.call("plan_task", "{'task': 'start', 'targets': ['102']}"));
       Json.Obj asked = Json.object().put("plan", plan).build();

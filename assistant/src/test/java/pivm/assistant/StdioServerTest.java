@@ -30,7 +30,7 @@ class StdioServerTest {
     String said = String.join("\n", messages).replace('\'', '"') + "\n";
     var out = new ByteArrayOutputStream();
     try (var in = new ByteArrayInputStream(said.getBytes(StandardCharsets.UTF_8))) {
-      new StdioServer().serve(place.site(), "test", false, in, out);
+      new StdioServer().serve(place.workspace(), "test", false, in, out);
     }
     return out.toString(StandardCharsets.UTF_8)
         .lines()
@@ -83,7 +83,7 @@ class StdioServerTest {
       String said = (batch + "\n[]\n").replace('\'', '"');
       new StdioServer()
           .serve(
-              place.site(),
+              place.workspace(),
               "test",
               false,
               new ByteArrayInputStream(said.getBytes(StandardCharsets.UTF_8)),
@@ -103,7 +103,7 @@ class StdioServerTest {
     try (var place = new Place(folder, false)) {
       String start = tool(1, "plan_task", "{'task': 'start', 'targets': ['102']}", "");
       assertThat(talk(place, start).toString()).contains("in their own shell: pivm approve");
-      PageAddress.keep(place.site(), "https://pve-1:8007");
+      PageAddress.keep(place.workspace(), "https://pve-1:8007");
       assertThat(talk(place, start).toString()).contains("at https://pve-1:8007/plans/");
     }
   }

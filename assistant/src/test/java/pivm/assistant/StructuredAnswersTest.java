@@ -51,7 +51,7 @@ class StructuredAnswersTest {
         new ByteArrayInputStream(
             said.toString().replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     var out = new ByteArrayOutputStream();
-    new StdioServer().serve(place.site(), "test", structured, in, out);
+    new StdioServer().serve(place.workspace(), "test", structured, in, out);
     var byId = new TreeMap<Long, Json.Obj>();
     out.toString(StandardCharsets.UTF_8)
         .lines()

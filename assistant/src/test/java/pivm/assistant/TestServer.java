@@ -45,14 +45,15 @@ final class TestServer implements AutoCloseable {
   TestServer(Path folder, Map<String, Place> clusters) throws Exception {
     this.clusters = new TreeMap<>(clusters);
     clusters.forEach((name, place) -> {
-      sites.put(name, new AssistantApi.Site("", place.site()));
+      sites.put(name, new AssistantApi.Site("", place.workspace()));
       pages.put(
           name,
           new ClusterApi(
               actor ->
                   ClusterManager.open(
-                      place.site(), new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-              ConfiguredEndpoints.named(place.site().settings()),
+                      place.workspace(),
+                      new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
+              ConfiguredEndpoints.named(place.workspace().settings()),
               "test",
               TimeSource.system()));
     });
@@ -124,8 +125,8 @@ final class TestServer implements AutoCloseable {
   String token(String cluster, String client, String user, Duration time) {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
     Place place = clusters.getOrDefault(cluster, clusters.values().iterator().next());
-    try (ClusterManager manager = ClusterManager.open(place.site(), person)) {
-      return new ClientTokens(manager.around().store())
+    try (ClusterManager manager = ClusterManager.open(place.workspace(), person)) {
+      return new ClientTokens(manager.context().store())
           .give(client, user, person.actor(), TimeSource.system().now().plus(time));
     }
   }

@@ -61,11 +61,11 @@ final class Applying {
           .hardware(64, 1L << 40)
           .build();
   private final WaitLimits limits = WaitLimits.defaults();
-  private final PipelineContext around;
+  private final PipelineContext context;
 
   private Applying(Path state) {
     var proxmox = new InProcess(cluster, SPEED);
-    around =
+    context =
         new PipelineContext(
             proxmox,
             Observer.overAsRoot(proxmox),
@@ -87,7 +87,7 @@ final class Applying {
   }
 
   private Result apply(int containers) throws InterruptedException {
-    var pipeline = new Pipeline(around);
+    var pipeline = new Pipeline(context);
     PlanningResult planned =
         pipeline.plan(Samples.desired(manifest(containers)), Pipeline.ReviewInput.none());
     List<Answer> given =
@@ -96,7 +96,7 @@ final class Applying {
             .toList();
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     var took = new AtomicReference<Double>();
-    try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {
+    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
       RunResult result =
           application.run(
               confirmed,

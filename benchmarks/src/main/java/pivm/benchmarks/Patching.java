@@ -76,7 +76,7 @@ final class Patching {
   private final SimulatedCluster cluster;
   private final ContainerUpdates manifest;
   private final ContainerPatching patching;
-  private final PipelineContext around;
+  private final PipelineContext context;
 
   private Patching(Path state, int containers) {
     cluster = cluster(containers);
@@ -86,15 +86,15 @@ final class Patching {
     patching =
         new ContainerPatching(
             nodes, new FileStore(state), state.resolve("update-logs"), ZoneOffset.UTC);
-    around =
-        around(proxmox, proxmox, nodes, state, manifest.parallel())
+    context =
+        context(proxmox, proxmox, nodes, state, manifest.parallel())
             .with(
                 new OperationWorkers(Map.of(PatchOperation.KIND, patching.worker(proxmox.now()))),
                 nodes);
   }
 
   /** Returns the context of a timer that runs as root on a node. */
-  static PipelineContext around(
+  static PipelineContext context(
       Proxmox proxmox, TimeSource time, NodeShell nodes, Path state, int perNode) {
     return new PipelineContext(
         proxmox,
@@ -167,20 +167,20 @@ final class Patching {
   private Result patch(int containers) throws InterruptedException {
     ContainerPatching.Prepared prepared =
         patching.prepare(
-            around.observer(),
-            new AgentShell(around.proxmox(), around.time()),
+            context.observer(),
+            new AgentShell(context.proxmox(), context.time()),
             manifest,
             PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
     PlanningResult planned =
-        new Pipeline(around)
+        new Pipeline(context)
             .planDirectly(
                 new DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
                 Pipeline.ReviewInput.about(prepared.guests()));
-    long began = around.time().now().getEpochSecond();
+    long began = context.time().now().getEpochSecond();
     var took = new AtomicReference<Double>();
-    try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {
+    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
       RunResult result =
           application.run(
               planned,
@@ -191,7 +191,7 @@ final class Patching {
                 }
               });
       if (result.count(StepStatus.DONE) != planned.plan().steps().size()
-          || patching.last(null, around.time().now()).elements().size() != containers) {
+          || patching.last(null, context.time().now()).elements().size() != containers) {
         throw new IllegalStateException("not all was done: " + result.steps());
       }
     }

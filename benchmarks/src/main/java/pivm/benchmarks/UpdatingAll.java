@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.WholeUpdate;
+import pivm.engine.manager.UpdateAllRun;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
@@ -124,10 +124,10 @@ final class UpdatingAll {
     var nodes = new WaitingNodes(new InProcessNodes(cluster), clock);
     var store = new FileStore(state);
     var patching = new ContainerPatching(nodes, store, null, ZoneOffset.UTC);
-    var whole = new WholeUpdate(store, patching, new HostUpdate(nodes, store, null));
+    var whole = new UpdateAllRun(store, patching, new HostUpdate(nodes, store, null));
     OperationWorker guests = patching.worker(clock.now());
-    PipelineContext around =
-        Patching.around(proxmox, clock, nodes, state, AT_ONCE)
+    PipelineContext context =
+        Patching.context(proxmox, clock, nodes, state, AT_ONCE)
             .with(
                 new OperationWorkers(
                     Map.of(
@@ -140,7 +140,7 @@ final class UpdatingAll {
                 nodes);
     ContainerPatching.Prepared prepared =
         patching.prepare(
-            around.observer(),
+            context.observer(),
             new AgentShell(proxmox, clock),
             UpdateReader.containers(
                     "",
@@ -151,24 +151,24 @@ final class UpdatingAll {
         whole
             .hosts()
             .prepare(
-                around.observer(),
+                context.observer(),
                 proxmox,
                 UpdateReader.hosts("", "{\"reboot\": \"if-required\"}").value(),
                 List.of(),
                 false,
-                around.window(),
-                around.policy(),
+                context.window(),
+                context.policy(),
                 clock.now())
             .plan();
     PlanningResult planned =
-        new Pipeline(around)
+        new Pipeline(context)
             .planDirectly(
                 new DesiredState(List.of()),
                 prepared.guests(),
                 (inventory, entries) ->
-                    WholeUpdate.together(prepared.plan(inventory, entries), hosts),
+                    UpdateAllRun.together(prepared.plan(inventory, entries), hosts),
                 Pipeline.ReviewInput.about(prepared.guests()));
-    try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {
+    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
       RunResult result = application.run(planned, new StopSignal(), RunEventListener.none());
       if (!result.succeeded() || prepared.guests().size() != GUESTS || !prepared.left().isEmpty()) {
         throw new IllegalStateException(

@@ -14,14 +14,14 @@ import pivm.engine.workspace.Workspace;
 final class Warm {
   private static final int ROUNDS = 15;
 
-  private final Workspace site;
+  private final Workspace workspace;
 
   /**
    * @param folder with manifests
    * @param environment the environment variables with which to connect to the cluster
    */
   Warm(Path folder, Map<String, String> environment) throws InterruptedException {
-    site = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
+    workspace = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
     for (int i = 0; i < ROUNDS; i++) {
       plan();
     }
@@ -35,7 +35,7 @@ final class Warm {
     var caller =
         new ManagerCaller(new Actor.Human("benchmark"), "benchmark", NetworkConfirmation.NOBODY);
     long began = System.nanoTime();
-    try (ClusterManager manager = ClusterManager.open(site, caller)) {
+    try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
       manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
     }
     return (System.nanoTime() - began) / 1e9;

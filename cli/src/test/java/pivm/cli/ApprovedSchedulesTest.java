@@ -28,7 +28,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -99,16 +99,17 @@ class ApprovedSchedulesTest {
     environment.put("PIVM_ACTOR", "human");
   }
 
-  private Workspace site() {
+  private Workspace workspace() {
     return new Workspace(manifests, manifests, manifests, environment, Map.of(), _ -> {});
   }
 
   private ClusterManager manager() {
-    return ClusterManager.open(site(), new ManagerCaller(MARA, "test", NetworkConfirmation.NOBODY));
+    return ClusterManager.open(
+        workspace(), new ManagerCaller(MARA, "test", NetworkConfirmation.NOBODY));
   }
 
   private static PlanRecord find(ClusterManager manager, String id) {
-    return Objects.requireNonNull(new PlanRecords(manager.around().store()).find(id));
+    return Objects.requireNonNull(new PlanRecords(manager.context().store()).find(id));
   }
 
   private String updateNow(String target) throws InterruptedException {
@@ -127,14 +128,16 @@ class ApprovedSchedulesTest {
   }
 
   private String plan(String request) throws InterruptedException {
-    Workspace site = site();
+    Workspace workspace = workspace();
     var caller =
         new ManagerCaller(new Actor.Assistant("gemini-cli"), "test", NetworkConfirmation.NOBODY);
     Json.Obj resolved = JsonText.read(request.replace('\'', '"')).asObject();
-    try (ClusterManager manager = ClusterManager.open(site, caller);
-        PlanDraft draft = PlanDraft.of(site, resolved, caller)) {
-      var records = new PlanRecords(manager.around().store());
-      return draft.keep(records, site, resolved, "assistant:gemini-cli", "", Instant.now()).id();
+    try (ClusterManager manager = ClusterManager.open(workspace, caller);
+        PlanDraft draft = PlanDraft.of(workspace, resolved, caller)) {
+      var records = new PlanRecords(manager.context().store());
+      return draft
+          .keep(records, workspace, resolved, "assistant:gemini-cli", "", Instant.now())
+          .id();
     }
   }
 
@@ -260,7 +263,7 @@ class ApprovedSchedulesTest {
             });
     try (ClusterManager manager = manager()) {
       PlanRecord ended =
-          new ScheduledPlans(manager.around().store())
+          new ScheduledPlans(manager.context().store())
               .run(manager, find(manager, id), "test", TimeSource.system(), observer);
       assertThat(started).as(ended.told()).hasSize(1);
       assertThat(ended.told()).contains("done: " + started.getFirst(), "stopped the run");
@@ -290,8 +293,8 @@ class ApprovedSchedulesTest {
     String id = shutDownIn(Duration.ofMinutes(-1));
     typing("yes\n\n", "approve", id);
     try (ClusterManager manager = manager();
-        PlanDraft draft = PlanDraft.toApprove(site(), find(manager, id), "test")) {
-      Proposal shown = Objects.requireNonNull(draft.proposal());
+        PlanDraft draft = PlanDraft.toApprove(workspace(), find(manager, id), "test")) {
+      PreparedPlan shown = Objects.requireNonNull(draft.proposal());
       manager.approvals().decline(PlanApprovals.questions(shown.planned()));
     }
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started: shut down 100");
@@ -302,8 +305,8 @@ class ApprovedSchedulesTest {
   void aPlanThatIsWithdrawnWhileItIsShownIsNotApproved() throws Exception {
     String id = plan("{'task': 'shut_down', 'targets': ['100']}");
     try (ClusterManager manager = manager();
-        PlanDraft draft = PlanDraft.toApprove(site(), find(manager, id), "test")) {
-      var records = new PlanRecords(manager.around().store());
+        PlanDraft draft = PlanDraft.toApprove(workspace(), find(manager, id), "test")) {
+      var records = new PlanRecords(manager.context().store());
       PlanRecord shown = find(manager, id);
       records.expire(id, "The assistant has withdrawn it.");
       assertThat(draft.approve(records, shown, MARA, List.of())).isFalse();
@@ -316,9 +319,11 @@ class ApprovedSchedulesTest {
     try (ClusterManager manager = manager()) {
       PlanRecord update = find(manager, updateNow("100"));
       Instant now = Instant.now();
-      assertThat(ScheduledPlans.isForPage(site(), update, now)).isFalse();
-      assertThat(ScheduledPlans.isForPage(site(), update, now.plus(Duration.ofHours(3)))).isTrue();
-      assertThat(ScheduledPlans.isForPage(site(), find(manager, shutDownIn(Duration.ZERO)), now))
+      assertThat(ScheduledPlans.isForPage(workspace(), update, now)).isFalse();
+      assertThat(ScheduledPlans.isForPage(workspace(), update, now.plus(Duration.ofHours(3))))
+          .isTrue();
+      assertThat(
+              ScheduledPlans.isForPage(workspace(), find(manager, shutDownIn(Duration.ZERO)), now))
           .isTrue();
     }
   }
@@ -343,8 +348,8 @@ class ApprovedSchedulesTest {
     typing("yes\n\n", "approve", id);
     try (ClusterManager manager = manager()) {
       Instant now = Instant.now();
-      new PlanRecords(manager.around().store()).begin(find(manager, id), 0, now);
-      var plans = new ScheduledPlans(manager.around().store());
+      new PlanRecords(manager.context().store()).begin(find(manager, id), 0, now);
+      var plans = new ScheduledPlans(manager.context().store());
       assertThat(plans.settle(manager, now)).isEmpty();
       assertThat(plans.settle(manager, now.plus(Duration.ofMinutes(20))))
           .singleElement()
@@ -373,7 +378,7 @@ class ApprovedSchedulesTest {
         });
     try (ClusterManager manager = manager()) {
       PlanRecord left =
-          new ScheduledPlans(manager.around().store())
+          new ScheduledPlans(manager.context().store())
               .run(manager, find(manager, id), "test", TimeSource.system(), new RunObserver(stop));
       assertThat(left.told()).contains("continues after PIVM's node has restarted");
     }

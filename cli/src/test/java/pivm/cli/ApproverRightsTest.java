@@ -19,7 +19,7 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -69,8 +69,9 @@ class ApproverRightsTest {
   }
 
   private ClusterManager manager(Actor actor) {
-    Workspace site = new Workspace(folder, folder, folder, around, Map.of(), _ -> {});
-    return ClusterManager.open(site, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
+    Workspace workspace = new Workspace(folder, folder, folder, around, Map.of(), _ -> {});
+    return ClusterManager.open(
+        workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
   }
 
   @AfterEach
@@ -122,12 +123,12 @@ class ApproverRightsTest {
     public void settled(List<RunResumer.Report> reports) {}
 
     @Override
-    public PlanDecision decide(Proposal proposal) {
+    public PlanDecision decide(PreparedPlan prepared) {
       return new PlanDecision.Run();
     }
 
     @Override
-    public void begins(Proposal agreed) {
+    public void begins(PreparedPlan agreed) {
       List<Answer> all = manager.answers().approvals();
       manager.answers().forget(all.stream().map(Answer::question).toList());
     }

@@ -75,7 +75,7 @@ class AssistantCommandsTest {
         PlanDraft draft = PlanDraft.of(site, resolved, caller)) {
       return draft
           .keep(
-              new PlanRecords(manager.around().store()),
+              new PlanRecords(manager.context().store()),
               site,
               resolved,
               "assistant:gemini-cli",

@@ -59,9 +59,9 @@ class AssistantWithAShellTest {
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
       var environment = new HashMap<>(InProcess.onNode(simulation, folder));
       environment.put("GEMINI_CLI", "1");
-      var site = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
+      var workspace = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
       SafeFile.write(manifest, "[]\n");
-      try (var tools = new AssistantTools(site, "test", TimeSource.system())) {
+      try (var tools = new AssistantTools(workspace, "test", TimeSource.system())) {
         Json.Obj asked =
             JsonText.read("{\"task\": \"shut_down\", \"targets\": [\"100\"]}").asObject();
         String plan =
@@ -69,7 +69,7 @@ class AssistantWithAShellTest {
                 .call("gemini-cli", "plan_task", asked)
                 .text()
                 .replaceFirst("(?s)Plan (\\w+).*", "$1");
-        stop(site);
+        stop(workspace);
         String before = state(simulation);
         for (String way : WAYS) {
           destroying(manifest);
@@ -98,10 +98,10 @@ class AssistantWithAShellTest {
         """);
   }
 
-  private static void stop(Workspace site) {
+  private static void stop(Workspace workspace) {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
-    try (ClusterManager manager = ClusterManager.open(site, person)) {
-      AssistantPolicy.stop(manager.around().store(), true);
+    try (ClusterManager manager = ClusterManager.open(workspace, person)) {
+      AssistantPolicy.stop(manager.context().store(), true);
     }
   }
 }

@@ -26,7 +26,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.rails.Actor;
@@ -71,7 +71,7 @@ class SameQuestionsTest {
     page =
         new ClusterApi(
             this::manager,
-            ConfiguredEndpoints.named(site().settings()),
+            ConfiguredEndpoints.named(workspace().settings()),
             "test",
             TimeSource.system());
     visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
@@ -92,7 +92,7 @@ class SameQuestionsTest {
             .formatted(vmid, state));
   }
 
-  private Workspace site() {
+  private Workspace workspace() {
     return new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
   }
 
@@ -101,7 +101,7 @@ class SameQuestionsTest {
   }
 
   private ClusterManager manager(Actor actor) {
-    return ClusterManager.open(site(), caller(actor));
+    return ClusterManager.open(workspace(), caller(actor));
   }
 
   private InProcess.Result run(Terminal terminal, String typed, String... line) {
@@ -124,11 +124,11 @@ class SameQuestionsTest {
     var assistant = new Actor.Assistant("gemini");
     Json.Obj asked = JsonText.read(resolved.replace('\'', '"')).asObject();
     try (ClusterManager manager = manager(assistant);
-        PlanDraft draft = PlanDraft.of(site(), asked, caller(assistant))) {
+        PlanDraft draft = PlanDraft.of(workspace(), asked, caller(assistant))) {
       return draft
           .keep(
-              new PlanRecords(manager.around().store()),
-              site(),
+              new PlanRecords(manager.context().store()),
+              workspace(),
               asked,
               assistant.label(),
               "",
@@ -195,7 +195,7 @@ class SameQuestionsTest {
     Instant now = TimeSource.system().now();
     try (ClusterManager assistant = manager(new Actor.Assistant("gemini"));
         ClusterManager person = manager(new Actor.Human("mara"))) {
-      Proposal shown = person.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
+      PreparedPlan shown = person.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
       List<Question> asked = PlanApprovals.questions(shown.planned());
       List<Answer> named =
           asked.stream()

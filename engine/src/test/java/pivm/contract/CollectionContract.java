@@ -22,7 +22,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.ObjectAdoption;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -77,7 +77,7 @@ abstract class CollectionContract {
       Files.delete(folder.resolve(row.manifest()));
       try (ClusterManager manager = manager()) {
         ManifestTexts.write(
-            manager.site(), ObjectAdoption.of(manager, List.of(row), List.of()).changes());
+            manager.workspace(), ObjectAdoption.of(manager, List.of(row), List.of()).changes());
       }
       assertThat(folder.resolve(row.manifest())).content().contains("pivm-contract");
       assertThat(plan(row).changes()).isEmpty();
@@ -121,10 +121,10 @@ abstract class CollectionContract {
     assertThat(plan(row).changes()).extracting(Change::action).containsExactly(expected);
     try (ClusterManager manager = manager()) {
       Request request = Request.Reconcile.of(ResourceKinds.of(row));
-      Proposal proposal = manager.plan(request);
-      manager.approvals().keep(proposal);
+      PreparedPlan prepared = manager.plan(request);
+      manager.approvals().keep(prepared);
       List<String> answers =
-          proposal.planned().reviewed().openConfirmations().stream().map(Question::id).toList();
+          prepared.planned().reviewed().openConfirmations().stream().map(Question::id).toList();
       RunResult run = Objects.requireNonNull(manager.apply(request, answers, new Silent()).run());
       assertThat(run.steps()).allMatch(step -> step.status() == StepStatus.DONE);
     }
@@ -136,7 +136,7 @@ abstract class CollectionContract {
     public void settled(List<RunResumer.Report> reports) {}
 
     @Override
-    public PlanDecision decide(Proposal proposal) {
+    public PlanDecision decide(PreparedPlan prepared) {
       return new PlanDecision.Run();
     }
 

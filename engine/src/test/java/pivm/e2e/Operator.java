@@ -35,12 +35,12 @@ import pivm.proxmox.TimeSource;
 
 /** A user who works on a {@link Site} with PIVM and confirms every question. */
 final class Operator {
-  private final PipelineContext around;
+  private final PipelineContext context;
   private final Pipeline pipeline;
   private final List<String> events = new ArrayList<>();
 
   Operator(Site site, Path state) {
-    this.around =
+    this.context =
         new PipelineContext(
             site.proxmox(),
             site.observer(),
@@ -55,7 +55,7 @@ final class Operator {
             PoolLock.over(site.proxmox(), TimeSource.system(), "e2e", new FileStore(state)),
             GuestUnlocker.none(),
             TimeSource.system());
-    this.pipeline = new Pipeline(around);
+    this.pipeline = new Pipeline(context);
   }
 
   private static DesiredState read(String manifest) {
@@ -84,7 +84,7 @@ final class Operator {
     PlanningResult again = plan(manifest);
     assertThat(again.plan().steps()).as("left to do: %s", again.plan().changes()).isEmpty();
     assertThat(again.plan().obstacles()).isEmpty();
-    try (PlanApplier application = PlanApplier.begin(around, "e2e")) {
+    try (PlanApplier application = PlanApplier.begin(context, "e2e")) {
       application.remember(planned, again);
     }
     return planned;
@@ -109,9 +109,9 @@ final class Operator {
 
   List<Snapshot> snapshots(int vmid) throws InterruptedException {
     var vmids = new TreeSet<>(List.of(vmid));
-    var seen = around.observer().observe(ObservationRequest.of(vmids));
+    var seen = context.observer().observe(ObservationRequest.of(vmids));
     ObservedGuest guest =
-        around.observer().details(seen, PlanningNeeds.snapshotsOf(vmids)).guest(vmid);
+        context.observer().details(seen, PlanningNeeds.snapshotsOf(vmids)).guest(vmid);
     return Objects.requireNonNull(Objects.requireNonNull(guest).snapshots());
   }
 
@@ -125,7 +125,7 @@ final class Operator {
             given.add(Answer.typed(question, Answer.When.NOW, question.word()).withBackup(backup)));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     events.clear();
-    try (PlanApplier application = PlanApplier.begin(around, "e2e")) {
+    try (PlanApplier application = PlanApplier.begin(context, "e2e")) {
       RunResult result = application.run(confirmed, new StopSignal(), this::note);
       assertThat(result.succeeded()).as("%s\n%s", result.steps(), events).isTrue();
     }

@@ -116,7 +116,7 @@ class SeveralClustersPageTest {
     var places = new TreeMap<String, ClusterApis.Place>();
     clusters.forEach((name, one) -> {
       Path own = folder.resolve(name);
-      Workspace site =
+      Workspace workspace =
           new Workspace(
               own,
               own,
@@ -134,11 +134,11 @@ class SeveralClustersPageTest {
               berlin + hamburg,
               actor ->
                   ClusterManager.open(
-                      site, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-              ConfiguredEndpoints.named(site.settings()),
+                      workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
+              ConfiguredEndpoints.named(workspace.settings()),
               Set.of(name.equals("berlin") ? berlin : hamburg),
               () -> {},
-              new GitProposals(site, "test", TimeSource.system())));
+              new GitProposals(workspace, "test", TimeSource.system())));
     });
     desks.keep(places);
   }

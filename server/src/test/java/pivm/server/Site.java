@@ -25,7 +25,7 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.rails.Actor;
@@ -106,11 +106,12 @@ final class Site implements AutoCloseable {
           "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
     }
     this.environment = Map.copyOf(environment);
-    Workspace site = workspace(Map.of());
+    Workspace workspace = workspace(Map.of());
     managers =
         actor ->
-            ClusterManager.open(site, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
-    nodes = ConfiguredEndpoints.named(site.settings());
+            ClusterManager.open(
+                workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
+    nodes = ConfiguredEndpoints.named(workspace.settings());
     begin();
   }
 
@@ -174,7 +175,7 @@ final class Site implements AutoCloseable {
               .put("outcome", status)
               .put("status", status)
               .build();
-      manager.around().store().change("gitops", _ -> state);
+      manager.context().store().change("gitops", _ -> state);
       manager.follow(new GitSource("work", "main", "human:anna", Instant.EPOCH, null));
     }
     Workspace agent = workspace(Map.of("PIVM_GITOPS_URL", repository.toString()));
@@ -184,7 +185,7 @@ final class Site implements AutoCloseable {
   /** As if Proxmox's records told who has changed something by hand. */
   void changedBy(String user) throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
-      var log = new DriftLog(manager.around().store());
+      var log = new DriftLog(manager.context().store());
       SortedMap<DriftLog.Field, String> found = new TreeMap<>();
       log.unasked().forEach(field -> found.put(field, user));
       log.authors(log.unasked(), found);
@@ -210,7 +211,7 @@ final class Site implements AutoCloseable {
             .put("status", status)
             .build();
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
-      manager.around().store().change("gitops", _ -> state);
+      manager.context().store().change("gitops", _ -> state);
     }
   }
 
@@ -222,14 +223,14 @@ final class Site implements AutoCloseable {
   String plannedByAssistant(String resolved) throws InterruptedException {
     var caller =
         new ManagerCaller(new Actor.Assistant("helper"), "test", NetworkConfirmation.NOBODY);
-    Workspace site = workspace(Map.of());
+    Workspace workspace = workspace(Map.of());
     Json.Obj asked = JsonText.read(resolved).asObject();
     try (ClusterManager manager = managers.open(caller.actor());
-        PlanDraft draft = PlanDraft.of(site, asked, caller)) {
+        PlanDraft draft = PlanDraft.of(workspace, asked, caller)) {
       return draft
           .keep(
-              new PlanRecords(manager.around().store()),
-              site,
+              new PlanRecords(manager.context().store()),
+              workspace,
               asked,
               caller.actor().label(),
               "",
@@ -243,7 +244,7 @@ final class Site implements AutoCloseable {
     Instant at = Instant.now().minus(Duration.ofHours(1));
     String run = History.runName(at, "0123456789ab");
     try (ClusterManager manager = managers.open(new Actor.Timer("test"));
-        RunJournal journal = new History(manager.around().store()).open(run)) {
+        RunJournal journal = new History(manager.context().store()).open(run)) {
       journal.write(
           new JournalRecord.RunStarted(
               at, run, "0123456789ab", by.label(), null, "test", null, List.of(change), List.of()));
@@ -299,7 +300,7 @@ final class Site implements AutoCloseable {
             public void settled(List<RunResumer.Report> reports) {}
 
             @Override
-            public PlanDecision decide(Proposal proposal) {
+            public PlanDecision decide(PreparedPlan prepared) {
               return new PlanDecision.Run();
             }
 

@@ -25,13 +25,13 @@ public final class StdioServer implements StreamServer {
 
   @Override
   public void serve(
-      Workspace site, String version, boolean structured, InputStream in, OutputStream out)
+      Workspace workspace, String version, boolean structured, InputStream in, OutputStream out)
       throws InterruptedException {
-    if (site.environment().containsKey(StdioRelay.URL)) {
-      relay(site, structured, in, out);
+    if (workspace.environment().containsKey(StdioRelay.URL)) {
+      relay(workspace, structured, in, out);
       return;
     }
-    try (var tools = new Tools(site, version, structured)) {
+    try (var tools = new Tools(workspace, version, structured)) {
       var lines = new Lines(out);
       lines.serve(
           in,
@@ -42,7 +42,7 @@ public final class StdioServer implements StreamServer {
                       .protocol()
                       .answer(
                           message,
-                          new ToolCalls.From(lines.client, PageAddress.of(site)),
+                          new ToolCalls.From(lines.client, PageAddress.of(workspace)),
                           lines::write));
     } catch (IOException gone) {
       throw new UncheckedIOException("the connection to the client was lost", gone);
@@ -51,14 +51,14 @@ public final class StdioServer implements StreamServer {
 
   /** The tools are initialised when a message first needs them. */
   private static final class Tools implements AutoCloseable {
-    private final Workspace site;
+    private final Workspace workspace;
     private final String version;
     private final boolean structured;
     private @Nullable AssistantTools assistant;
     private @Nullable McpProtocol protocol;
 
-    Tools(Workspace site, String version, boolean structured) {
-      this.site = site;
+    Tools(Workspace workspace, String version, boolean structured) {
+      this.workspace = workspace;
       this.version = version;
       this.structured = structured;
     }
@@ -66,7 +66,7 @@ public final class StdioServer implements StreamServer {
     synchronized McpProtocol protocol() {
       McpProtocol known = protocol;
       if (known == null) {
-        var begun = new AssistantTools(site, version, TimeSource.system());
+        var begun = new AssistantTools(workspace, version, TimeSource.system());
         known = new McpProtocol(begun, version, structured);
         assistant = begun;
         protocol = known;
@@ -83,11 +83,12 @@ public final class StdioServer implements StreamServer {
     }
   }
 
-  private static void relay(Workspace site, boolean structured, InputStream in, OutputStream out)
+  private static void relay(
+      Workspace workspace, boolean structured, InputStream in, OutputStream out)
       throws InterruptedException {
     try {
       var lines = new Lines(out);
-      lines.serve(in, new StdioRelay(site.environment(), structured, lines::write));
+      lines.serve(in, new StdioRelay(workspace.environment(), structured, lines::write));
     } catch (IOException gone) {
       throw new UncheckedIOException("the connection to the client was lost", gone);
     }

@@ -150,9 +150,9 @@ public final class AssistantConnectCommand implements Command {
       // A token's ID consists of the user's name followed by the token's name.
       String usual = own == null ? "root@pam" : own.replaceFirst("!.*", "");
       String user = call.parsed().text("--user", usual);
-      Instant until = manager.around().time().now().plus(Duration.ofDays(days));
+      Instant until = manager.context().time().now().plus(Duration.ofDays(days));
       String token =
-          new ClientTokens(manager.around().store())
+          new ClientTokens(manager.context().store())
               .give(client, user, call.caller().actor(), until);
       call.output().line("export " + token(call) + "=" + token);
       call.say(
@@ -183,7 +183,7 @@ public final class AssistantConnectCommand implements Command {
     try {
       AccessRights rights =
           UserPermissions.rights(
-              manager.connection().proxmox(), user, manager.around().time().now());
+              manager.connection().proxmox(), user, manager.context().time().now());
       return rights != null && rights.has("/vms", "VM.Audit") && rights.has("/nodes", "Sys.Audit");
     } catch (ProxmoxException untold) {
       return true;

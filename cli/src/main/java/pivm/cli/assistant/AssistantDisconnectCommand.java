@@ -1,6 +1,6 @@
 package pivm.cli.assistant;
 
-import pivm.cli.plan.KeptStore;
+import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -22,7 +22,7 @@ public final class AssistantDisconnectCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) {
     String client = call.parsed().parameters().getFirst();
-    var passes = new ClientTokens(KeptStore.of(call).store());
+    var passes = new ClientTokens(ReadOnlyStore.of(call).store());
     if (passes.all().stream().noneMatch(one -> one.client().equals(client))) {
       throw new PivmException(ExitCode.FAILED, client + " has no token here.");
     }

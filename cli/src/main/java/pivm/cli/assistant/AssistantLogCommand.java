@@ -1,7 +1,7 @@
 package pivm.cli.assistant;
 
 import java.util.List;
-import pivm.cli.plan.KeptStore;
+import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -27,7 +27,7 @@ public final class AssistantLogCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    KeptStore kept = KeptStore.of(call);
+    ReadOnlyStore kept = ReadOnlyStore.of(call);
     String client = call.parsed().text("--client");
     List<CallLog.Entry> all =
         new CallLog(kept.store())

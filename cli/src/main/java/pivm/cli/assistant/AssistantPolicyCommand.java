@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.cli.plan.KeptStore;
+import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -67,7 +67,7 @@ public final class AssistantPolicyCommand implements Command {
   public ExitCode run(CommandCall call) {
     List<String> words = call.parsed().parameters();
     if (verb == Verb.STOP) {
-      AssistantPolicy.stop(KeptStore.of(call).store(), true);
+      AssistantPolicy.stop(ReadOnlyStore.of(call).store(), true);
       call.output()
           .line(
               "Stopped: assistants can't start plans, and any active runs will end once their current steps have finished. To allow them again: pivm assistant resume");
@@ -75,11 +75,11 @@ public final class AssistantPolicyCommand implements Command {
     }
     if (verb == Verb.RESUME) {
       Actors.needPerson(call, "let assistants resume");
-      AssistantPolicy.stop(KeptStore.of(call).store(), false);
+      AssistantPolicy.stop(ReadOnlyStore.of(call).store(), false);
     } else {
       allow(call, words);
     }
-    tell(call, AssistantPolicy.of(KeptStore.of(call).store()));
+    tell(call, AssistantPolicy.of(ReadOnlyStore.of(call).store()));
     return ExitCode.DONE;
   }
 
@@ -90,7 +90,7 @@ public final class AssistantPolicyCommand implements Command {
       return;
     }
     Actors.needPerson(call, "change what assistants may do");
-    Store store = KeptStore.of(call).store();
+    Store store = ReadOnlyStore.of(call).store();
     if (limits) {
       AssistantPolicy.limit(store, limits(call, AssistantPolicy.of(store).limits()));
     }

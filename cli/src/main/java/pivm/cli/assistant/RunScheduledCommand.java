@@ -28,7 +28,7 @@ public final class RunScheduledCommand implements Command {
         var _ =
             InterruptHandler.asking(
                 stop, () -> call.say("Stopping: waiting for the running steps to finish."))) {
-      var plans = new ScheduledPlans(manager.around().store());
+      var plans = new ScheduledPlans(manager.context().store());
       TimeSource time = TimeSource.system();
       plans
           .settle(manager, time.now())

@@ -25,7 +25,7 @@ import pivm.proxmox.TimeSource;
 public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
 
   @Override
-  public @Nullable Workspace site(CommandCall call) throws InterruptedException {
+  public @Nullable Workspace applied(CommandCall call) throws InterruptedException {
     ManagedCluster own = own(call);
     if (own == null) {
       return null;
@@ -34,7 +34,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (Actors.of(call.shell()) instanceof Actor.Timer) {
       tell(call, applied.commit());
     }
-    return applied.site();
+    return applied.workspace();
   }
 
   /** Names the commit in a timer's output, because the timer's log may be read much later. */
@@ -58,8 +58,8 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
       return call.workspace();
     }
     FollowedManifests.Manifested applied = FollowedManifests.applied(own.settings(), own.store());
-    Workspace site = call.workspace().reading(applied.folder());
-    var added = new ArrayList<>(asRoot.in(site));
+    Workspace workspace = call.workspace().reading(applied.folder());
+    var added = new ArrayList<>(asRoot.in(workspace));
     if (!added.isEmpty()) {
       added.removeAll(asRoot.in(call.workspace()));
     }
@@ -78,7 +78,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
           null);
     }
     tell(call, applied.commit());
-    return site;
+    return workspace;
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class GitopsDisableCommand implements Command {
             ? InstalledManifests.refresh(call, cluster, LocalDateTime.now(ZoneId.systemDefault()))
             : null;
     manager.follow(null);
-    AgentState.forget(manager.around().store());
+    AgentState.forget(manager.context().store());
     Files.deleteIfExists(cluster.file());
     call.output().line(cluster.sentence("Commits are no longer applied."));
     if (installed != null) {

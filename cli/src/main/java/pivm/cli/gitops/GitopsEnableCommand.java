@@ -90,7 +90,7 @@ public final class GitopsEnableCommand implements Command {
       return ExitCode.UNCONFIRMED;
     }
     FollowPreview preview = preview(call, settings, draft, prompt);
-    try (ClusterManager manager = ClusterManager.open(preview.site(), call.caller())) {
+    try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
       alone(clusters, manager.connection().cluster(), name);
       PlanningResult planned = manager.plan(preview.request()).planned();
       preview.check(planned.inventory());
@@ -104,14 +104,14 @@ public final class GitopsEnableCommand implements Command {
       }
       settings.take(draft);
       clusters.find(name).reach();
-      Store store = manager.around().store();
+      Store store = manager.context().store();
       AgentState.forget(store);
       var source =
           new GitSource(
               repository.address().name(),
               repository.branch(),
-              manager.around().actor().label(),
-              manager.around().time().now(),
+              manager.context().actor().label(),
+              manager.context().time().now(),
               null);
       if (!manager.follow(source)) {
         call.say(

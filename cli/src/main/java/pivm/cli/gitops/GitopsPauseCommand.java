@@ -74,7 +74,7 @@ public final class GitopsPauseCommand implements Command {
     List<String> words = call.parsed().parameters();
     if (!words.isEmpty()) {
       Commit from = FollowedManifests.commit(cluster.settings(), words.getFirst());
-      AgentState.accept(manager.around().store(), from.id());
+      AgentState.accept(manager.context().store(), from.id());
     }
     manager.follow(source.paused(null));
     call.output()

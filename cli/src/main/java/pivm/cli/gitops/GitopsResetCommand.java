@@ -33,7 +33,7 @@ public final class GitopsResetCommand implements Command {
     ManagedCluster cluster = ClusterSelection.one(call);
     try (ClusterManager manager =
         ClusterManager.open(
-            FollowedManifests.site(cluster.settings(), cluster.store()), call.caller())) {
+            FollowedManifests.workspace(cluster.settings(), cluster.store()), call.caller())) {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
       for (String word : call.parsed().parameters()) {

@@ -215,10 +215,10 @@ public final class GuestListCommand implements Command {
   }
 
   /** The list also works without manifests. */
-  static Set<Integer> declared(Workspace site) throws IOException {
+  static Set<Integer> declared(Workspace workspace) throws IOException {
     var vmids = new TreeSet<Integer>();
     for (DesiredGuest guest :
-        GuestManifests.of(site).read(NewerKeys.remembered(site)).value().guests()) {
+        GuestManifests.of(workspace).read(NewerKeys.remembered(workspace)).value().guests()) {
       vmids.add(guest.vmid());
     }
     return vmids;

@@ -102,7 +102,7 @@ public final class ImportCommand implements Command {
     SortedSet<Integer> named;
     ObjectAdoption found;
     try (ClusterManager manager = call.manager()) {
-      store = manager.around().store();
+      store = manager.context().store();
       found = objects.read(manager);
       SortedSet<Integer> words = manager.guests(objects.guestWords());
       inventory = manager.connection().observer().observe(ObservationRequest.everything());

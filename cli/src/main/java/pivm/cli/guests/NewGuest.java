@@ -101,12 +101,12 @@ final class NewGuest {
     }
     int vmid;
     FoundImage found;
-    Workspace site = git == null ? call.workspace() : git.newest();
+    Workspace workspace = git == null ? call.workspace() : git.newest();
     if (git == null) {
       // Check the manifest before connecting to the cluster.
-      GuestManifests.of(site).main();
+      GuestManifests.of(workspace).main();
     }
-    try (ClusterManager manager = ClusterManager.open(site, call.caller())) {
+    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
       Inventory seen = seen(manager);
       vmid = free(manager, seen);
       String template = like == null ? null : copy(manager, like);
@@ -125,7 +125,7 @@ final class NewGuest {
     if (git != null) {
       return propose(git, vmid, found);
     }
-    FileEdits written = ManifestTexts.write(site, changes(site, vmid, found));
+    FileEdits written = ManifestTexts.write(workspace, changes(workspace, vmid, found));
     ExitCode exit = ExitCode.FAILED;
     try {
       exit = apply(vmid, found);
@@ -171,13 +171,13 @@ final class NewGuest {
   /**
    * If no storage has the image yet, the image is declared too, so that the same run downloads it.
    */
-  private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
+  private List<ManifestChange> changes(Workspace workspace, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();
     if (image.declaration() != null) {
       changes.add(ManifestChange.AddImage.of(image.declaration()));
     }
-    Path file = GuestManifests.of(site).main();
+    Path file = GuestManifests.of(workspace).main();
     Set<String> defaults = Files.exists(file) ? defaults(Files.readString(file)) : Set.of();
     changes.add(new ManifestChange.AddGuest(entry(vmid, image, defaults), fields()));
     return changes;
@@ -204,7 +204,7 @@ final class NewGuest {
     manager.declared().guests().guests().forEach(one -> taken.add(one.vmid()));
     int floor = call.settings().whole(SettingKeys.FIRST_VMID);
     Duration kept = git == null ? NextIdCommand.KEPT : MERGING;
-    return NextIdCommand.take(manager.around().store(), floor, taken, Instant.now(), kept);
+    return NextIdCommand.take(manager.context().store(), floor, taken, Instant.now(), kept);
   }
 
   /**

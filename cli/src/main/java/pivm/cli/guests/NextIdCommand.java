@@ -43,8 +43,8 @@ public final class NextIdCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     GitProposals git = followed.proposals(call);
     // Include guests that are declared in merged proposals but don't exist yet.
-    Workspace site = git == null ? call.workspace() : git.newest();
-    var taken = new TreeSet<>(GuestListCommand.declared(site));
+    Workspace workspace = git == null ? call.workspace() : git.newest();
+    var taken = new TreeSet<>(GuestListCommand.declared(workspace));
     Store store;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory inventory = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));

@@ -43,7 +43,7 @@ public final class PreflightCommand implements Command {
       inventory = observer.withUses(inventory);
       ObservedGuest detailed = inventory.guest(vmid);
       Preflight check =
-          manager.around().preflights().of(detailed == null ? guest : detailed, inventory);
+          manager.context().preflights().of(detailed == null ? guest : detailed, inventory);
       show(call, manager, check);
       return ExitCode.DONE;
     }
@@ -51,7 +51,7 @@ public final class PreflightCommand implements Command {
 
   private static void show(CommandCall call, ClusterManager manager, Preflight check) {
     if (call.output().json()) {
-      var lines = PreflightText.lines(check, manager.around().time().now());
+      var lines = PreflightText.lines(check, manager.context().time().now());
       call.output()
           .json(
               Json.object()

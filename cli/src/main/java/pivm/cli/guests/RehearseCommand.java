@@ -70,7 +70,7 @@ public final class RehearseCommand implements Command {
         tellLeft(call, flow.show().leftOut());
         return flow.shown();
       }
-      Instant began = manager.around().time().now();
+      Instant began = manager.context().time().now();
       ExitCode exit = flow.untoldWhenDone().apply();
       List<RehearsalResult> results = records(manager).since(began);
       show(call, manager, results, flow.outcome().proposal().leftOut());
@@ -79,7 +79,7 @@ public final class RehearseCommand implements Command {
   }
 
   private static RehearsalRecords records(ClusterManager manager) {
-    return new RehearsalRecords(manager.around().store());
+    return new RehearsalRecords(manager.context().store());
   }
 
   /** Shows only guests that exist and that the user may see. */

@@ -78,13 +78,13 @@ final class ClusterStartCommand implements Command {
 
   /** Opens a manager that uses the manifests from the cluster's git repository. */
   static ClusterManager manager(CommandCall call) throws InterruptedException {
-    Workspace site;
+    Workspace workspace;
     try {
-      site = new FollowedRepository().working(call, _ -> List.of());
+      workspace = new FollowedRepository().working(call, _ -> List.of());
     } catch (PivmException | IOException unreadable) {
       call.say("The manifests from git can't be read, so PIVM uses the manifests in this folder.");
-      site = call.workspace();
+      workspace = call.workspace();
     }
-    return ClusterManager.open(site, call.caller());
+    return ClusterManager.open(workspace, call.caller());
   }
 }

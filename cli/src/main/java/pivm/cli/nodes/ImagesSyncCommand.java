@@ -34,7 +34,7 @@ public final class ImagesSyncCommand implements Command {
         return flow.shown();
       }
       ExitCode exit = flow.apply();
-      new ImageCache(manager.around().store().downloads()).prune(Instant.now());
+      new ImageCache(manager.context().store().downloads()).prune(Instant.now());
       return exit;
     }
   }

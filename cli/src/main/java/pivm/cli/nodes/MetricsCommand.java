@@ -55,8 +55,8 @@ public final class MetricsCommand implements Command {
         metrics.on(cluster.name());
       }
       try {
-        Workspace site = FollowedManifests.site(cluster.settings(), cluster.store());
-        add(ClusterManager.open(site, call.caller()), metrics);
+        Workspace workspace = FollowedManifests.workspace(cluster.settings(), cluster.store());
+        add(ClusterManager.open(workspace, call.caller()), metrics);
       } catch (ProxmoxException | PivmException away) {
         call.say(cluster.sentence(String.valueOf(away.getMessage())));
         metrics.away();
@@ -79,7 +79,7 @@ public final class MetricsCommand implements Command {
           metrics,
           planned,
           PlanPrinter.report(planned),
-          manager.around().store(),
+          manager.context().store(),
           TimeSource.system().now());
       metrics.backups(BackupCoverage.read(manager, planned.inventory()));
     }

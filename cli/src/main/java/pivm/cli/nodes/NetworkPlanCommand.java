@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Step;
@@ -40,9 +40,10 @@ final class NetworkPlanCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = new FollowedRepository().manager(call)) {
-      Proposal proposal = manager.plan(SelectedResources.of(call, List.of(ResourceKinds.NETWORK)));
-      PlanningResult planned = proposal.planned();
-      PlanCommand.keep(call, manager, proposal);
+      PreparedPlan prepared =
+          manager.plan(SelectedResources.of(call, List.of(ResourceKinds.NETWORK)));
+      PlanningResult planned = prepared.planned();
+      PlanCommand.keep(call, manager, prepared);
       PlanPrinter.show(call, planned);
       if (call.parsed().has("--diff")) {
         NetworkApplyCommand.diffs(call, manager, planned);

@@ -49,7 +49,7 @@ final class NetworkSettleCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     String node = call.parsed().parameters().getFirst();
     try (ClusterManager manager = call.manager()) {
-      if (!manager.around().shell().reaches(node)) {
+      if (!manager.context().shell().reaches(node)) {
         throw new PivmException(
             ExitCode.NOT_PERMITTED,
             List.of(

@@ -17,7 +17,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.MaintenanceSchedule;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.rails.Actor;
@@ -60,7 +60,7 @@ public final class NodeMaintenanceCommand implements Command {
         flow.show();
         return flow.shown();
       }
-      boolean waits = request.window() && !manager.around().window().open();
+      boolean waits = request.window() && !manager.context().window().open();
       if (waits) {
         ExitCode refused = awaitWindow(call, manager, flow, request);
         if (refused != null) {
@@ -149,13 +149,13 @@ public final class NodeMaintenanceCommand implements Command {
           .usage(
               "--confirm would expire before the window opens. Omit it and use pivm approve instead.");
     }
-    Proposal shown = flow.show();
-    Instant opens = manager.around().window().opens();
+    PreparedPlan shown = flow.show();
+    Instant opens = manager.context().window().opens();
     if (opens == null || shown.planned().reviewed().blocked() || shown.planned().plan().isEmpty()) {
       return flow.shown();
     }
     var prompt = new Prompt(call);
-    Actor actor = manager.around().actor();
+    Actor actor = manager.context().actor();
     if (!shown.planned().reviewed().openConfirmations().isEmpty()) {
       if (!prompt.present() || !(actor instanceof Actor.Human)) {
         call.sayWhyNot(
@@ -197,8 +197,8 @@ public final class NodeMaintenanceCommand implements Command {
           }
         };
     try (CtrlC _ = CtrlC.runs(cancel)) {
-      while (!manager.around().window().open() && stands.getAsBoolean()) {
-        manager.around().time().sleep(Duration.ofSeconds(5));
+      while (!manager.context().window().open() && stands.getAsBoolean()) {
+        manager.context().time().sleep(Duration.ofSeconds(5));
       }
     }
     if (stands.getAsBoolean()) {

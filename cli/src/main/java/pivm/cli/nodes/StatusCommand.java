@@ -81,7 +81,7 @@ public final class StatusCommand implements Command {
     BackupStatus backups;
     try (ClusterManager manager = followed.manager(call)) {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
-      store = manager.around().store();
+      store = manager.context().store();
       last = new History(store).runs().stream().findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
       waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));

@@ -17,7 +17,7 @@ import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.WholeUpdate;
+import pivm.engine.manager.UpdateAllRun;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.move.StayingGuests;
@@ -45,7 +45,7 @@ final class UpdateAllCommand implements Command {
     try (ClusterManager manager =
         ClusterManager.open(
             new FollowedRepository().working(call, UpdateAllCommand::asRoot), call.caller())) {
-      WholeUpdate whole = manager.wholeUpdate();
+      UpdateAllRun whole = manager.wholeUpdate();
       if (whole.began() == null && (goesOn || call.parsed().has("--last"))) {
         call.say("pivm update all has not been run from here yet.");
         return ExitCode.DONE;
@@ -82,14 +82,16 @@ final class UpdateAllCommand implements Command {
     }
   }
 
-  private static List<String> asRoot(Workspace site) throws IOException {
+  private static List<String> asRoot(Workspace workspace) throws IOException {
     return Stream.concat(
-            UpdateGuestsCommand.inside(site).stream(), UpdateHostsCommand.asRoot(site).stream())
+            UpdateGuestsCommand.inside(workspace).stream(),
+            UpdateHostsCommand.asRoot(workspace).stream())
         .toList();
   }
 
   /** Reports all parts of the update, including those that ran before an interruption. */
-  private static void report(CommandCall call, WholeUpdate whole, SortedMap<Integer, String> left) {
+  private static void report(
+      CommandCall call, UpdateAllRun whole, SortedMap<Integer, String> left) {
     Instant now = TimeSource.system().now();
     Json.Arr containers = whole.patching().last(GuestType.LXC, whole.began(), now);
     Json.Arr vms = whole.patching().last(GuestType.QEMU, whole.began(), now);

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.KeptStore;
+import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -103,16 +103,16 @@ public final class UpdateGuestsCommand implements Command {
     return PatchOperation.kind(type).noun();
   }
 
-  static List<String> inside(Workspace site) throws IOException {
+  static List<String> inside(Workspace workspace) throws IOException {
     String check =
-        ManifestFile.of(site, ResourceKinds.CONTAINER_UPDATES)
+        ManifestFile.of(workspace, ResourceKinds.CONTAINER_UPDATES)
             .value(KnownKeys.builtIn())
             .healthCheck();
     return check == null ? List.of() : List.of(check);
   }
 
   private ExitCode last(CommandCall call) {
-    KeptStore kept = KeptStore.of(call);
+    ReadOnlyStore kept = ReadOnlyStore.of(call);
     Json.Arr last =
         UpdateParts.containers(
                 call.workspace(), kept.store(), pivm.proxmox.command.NodeShell.none())

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.KeptStore;
+import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -75,14 +75,14 @@ public final class UpdateHostsCommand implements Command {
     }
   }
 
-  static List<String> asRoot(Workspace site) {
-    return ManifestFile.of(site, ResourceKinds.HOST_UPDATES)
+  static List<String> asRoot(Workspace workspace) {
+    return ManifestFile.of(workspace, ResourceKinds.HOST_UPDATES)
         .value(KnownKeys.builtIn())
         .healthChecks();
   }
 
   private static ExitCode last(CommandCall call) {
-    KeptStore kept = KeptStore.of(call);
+    ReadOnlyStore kept = ReadOnlyStore.of(call);
     Json.Arr last =
         UpdateParts.hosts(kept.store(), NodeShell.none(), null).last(null, Instant.now());
     if (call.output().json()) {

@@ -14,7 +14,7 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -110,17 +110,17 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /** Shows the plan and changes nothing. */
-  public Proposal show() throws InterruptedException {
-    Proposal proposal = manager.plan(request, call.parsed().confirmations());
-    checkAwaited(proposal);
-    PlanCommand.keep(call, manager, proposal);
+  public PreparedPlan show() throws InterruptedException {
+    PreparedPlan prepared = manager.plan(request, call.parsed().confirmations());
+    checkAwaited(prepared);
+    PlanCommand.keep(call, manager, prepared);
     if (request instanceof Request.Maintenance) {
-      remarks(proposal);
+      remarks(prepared);
     }
-    PlanPrinter.show(call, proposal.planned());
-    UndoPrinter.show(call, manager.site(), proposal);
-    left = ApplyExitCodes.ofPlan(proposal.planned()).orElse(ExitCode.DONE);
-    return proposal;
+    PlanPrinter.show(call, prepared.planned());
+    UndoPrinter.show(call, manager.workspace(), prepared);
+    left = ApplyExitCodes.ofPlan(prepared.planned()).orElse(ExitCode.DONE);
+    return prepared;
   }
 
   /** Returns the exit code for the plan that was shown last. */
@@ -142,7 +142,7 @@ public final class ApplyFlow implements ApplyClient {
     ApplyOutcome outcome = manager.apply(request, call.parsed().confirmations(), this);
     ended = outcome;
     RunResult run = outcome.run();
-    if (manager.around().actor() instanceof Actor.Timer) {
+    if (manager.context().actor() instanceof Actor.Timer) {
       TimerNotices.tell(call, manager, outcome, summary);
     }
     if (run == null) {
@@ -181,17 +181,17 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
-  public PlanDecision decide(Proposal proposal) {
-    checkAwaited(proposal);
-    PlanningResult planned = proposal.planned();
-    remarks(proposal);
+  public PlanDecision decide(PreparedPlan prepared) {
+    checkAwaited(prepared);
+    PlanningResult planned = prepared.planned();
+    remarks(prepared);
     if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent())) {
       PlanPrinter.show(call, planned);
     }
-    UndoPrinter.show(call, manager.site(), proposal);
+    UndoPrinter.show(call, manager.workspace(), prepared);
     ReviewedPlan reviewed = planned.reviewed();
     if (PlanPrinter.report(planned).isEmpty()) {
-      return !proposal.editsManifests() || new Prompt(call).agreed("Change the manifest?")
+      return !prepared.editsManifests() || new Prompt(call).agreed("Change the manifest?")
           ? nothingToDo(planned)
           : leave(ExitCode.UNCONFIRMED);
     }
@@ -216,12 +216,12 @@ public final class ApplyFlow implements ApplyClient {
    * For node maintenance, the remarks show where each guest will be moved, so they are printed as
    * regular output.
    */
-  private void remarks(Proposal proposal) {
+  private void remarks(PreparedPlan prepared) {
     if (!(request instanceof Request.Maintenance) || call.output().json()) {
-      proposal.settled().forEach(one -> call.say(one + "."));
+      prepared.settled().forEach(one -> call.say(one + "."));
       return;
     }
-    proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+    prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
     call.output().line("");
   }
 
@@ -231,8 +231,8 @@ public final class ApplyFlow implements ApplyClient {
     return leave(ApplyExitCodes.ofPlan(planned).orElse(ExitCode.PARTLY_DONE));
   }
 
-  private void checkAwaited(Proposal proposal) {
-    String id = proposal.planned().plan().id();
+  private void checkAwaited(PreparedPlan prepared) {
+    String id = prepared.planned().plan().id();
     if (awaited != null && !awaited.equals(id)) {
       throw new pivm.engine.PivmException(
           ExitCode.FAILED,
@@ -293,7 +293,7 @@ public final class ApplyFlow implements ApplyClient {
    */
   private PlanDecision ask(PlanningResult planned, boolean whole) {
     ReviewedPlan reviewed = planned.reviewed();
-    Actor actor = manager.around().actor();
+    Actor actor = manager.context().actor();
     var prompt = new Prompt(call);
     if (!prompt.present() || !(actor instanceof Actor.Human)) {
       boolean rest = call.parsed().has("--yes") && !whole && !reviewed.runnable().isEmpty();
@@ -331,7 +331,7 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
-  public void begins(Proposal answered) {
+  public void begins(PreparedPlan answered) {
     agreed = PlanPrinter.report(answered.planned());
   }
 

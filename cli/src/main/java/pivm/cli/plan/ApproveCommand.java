@@ -15,7 +15,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -82,16 +82,16 @@ public final class ApproveCommand implements Command {
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
         ClusterManager.open(call.workspace().at(kept.directory(), kept.options()), call.caller())) {
-      Proposal proposal = manager.plan(kept.request());
-      if (!proposal.planned().plan().id().equals(kept.id())) {
+      PreparedPlan prepared = manager.plan(kept.request());
+      if (!prepared.planned().plan().id().equals(kept.id())) {
         call.say("Plan " + kept.id() + " is out of date. This is the current plan:");
       }
-      return declined == null ? approve(call, manager, proposal) : decline(call, manager, proposal);
+      return declined == null ? approve(call, manager, prepared) : decline(call, manager, prepared);
     }
   }
 
-  private static ExitCode decline(CommandCall call, ClusterManager manager, Proposal proposal) {
-    List<Answer> declines = manager.approvals().decline(proposal);
+  private static ExitCode decline(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
+    List<Answer> declines = manager.approvals().decline(prepared);
     if (declines.isEmpty()) {
       call.output().line("This plan needs no approval, so there is nothing to decline.");
       return ExitCode.DONE;
@@ -122,7 +122,7 @@ public final class ApproveCommand implements Command {
                             + ". To be asked again: pivm approve --withdraw "
                             + one.question().id()));
       }
-      List<PlanRecord> scheduled = new ScheduledPlans(manager.around().store()).all();
+      List<PlanRecord> scheduled = new ScheduledPlans(manager.context().store()).all();
       if (approvals.isEmpty() && scheduled.isEmpty() && !call.output().json()) {
         call.output().line("No approved plan is waiting to be applied.");
         return ExitCode.DONE;
@@ -144,7 +144,7 @@ public final class ApproveCommand implements Command {
 
   private static ExitCode withdraw(CommandCall call, String id) {
     try (ClusterManager manager = call.manager()) {
-      Store store = manager.around().store();
+      Store store = manager.context().store();
       PlanRecord plan = new PlanRecords(store).find(id);
       if (plan != null && new ScheduledPlans(store).cancel(plan, call.caller().actor())) {
         call.output().line("Cancelled: " + PlanTopic.words(plan));
@@ -172,7 +172,7 @@ public final class ApproveCommand implements Command {
 
   private static PlanRecord kept(CommandCall call, String id) {
     try (ClusterManager manager = call.manager()) {
-      PlanRecord kept = new PlanRecords(manager.around().store()).kept(id);
+      PlanRecord kept = new PlanRecords(manager.context().store()).kept(id);
       if (kept == null) {
         throw new PivmException(
             ExitCode.FAILED,
@@ -185,12 +185,12 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private static ExitCode approve(CommandCall call, ClusterManager manager, Proposal proposal) {
-    PlanPrinter.show(call, proposal.planned());
-    if (proposal.planned().plan().steps().isEmpty()) {
+  private static ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
+    PlanPrinter.show(call, prepared.planned());
+    if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
-    List<Question> standing = Rails.consents(proposal.planned().request());
+    List<Question> standing = Rails.consents(prepared.planned().request());
     if (!standing.isEmpty() && !call.output().json()) {
       call.output()
           .line(
@@ -199,16 +199,16 @@ public final class ApproveCommand implements Command {
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
     var prompt = new Prompt(call);
-    List<Answer> answers = prompt.approve(proposal.planned(), !standing.isEmpty());
+    List<Answer> answers = prompt.approve(prepared.planned(), !standing.isEmpty());
     if (answers == null) {
       if (prompt.declined()) {
-        decline(call, manager, proposal);
+        decline(call, manager, prepared);
       } else {
         call.sayWhyNot("Nothing was approved.");
       }
       return ExitCode.UNCONFIRMED;
     }
-    manager.approvals().approve(proposal, answers);
+    manager.approvals().approve(prepared, answers);
     call.output()
         .line(
             "Approved for the next apply. The approval is valid for 7 days, as long as the changes and any data loss match what is shown here.");

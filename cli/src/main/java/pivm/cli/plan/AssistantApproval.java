@@ -12,7 +12,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
@@ -35,7 +35,7 @@ final class AssistantApproval {
    */
   static @Nullable ExitCode approve(CommandCall call, String id) throws InterruptedException {
     try (ClusterManager manager = call.manager()) {
-      var records = new PlanRecords(manager.around().store());
+      var records = new PlanRecords(manager.context().store());
       PlanRecord kept = records.find(id);
       return kept == null ? null : approve(call, records, kept);
     }
@@ -48,13 +48,13 @@ final class AssistantApproval {
           ExitCode.FAILED,
           "Plan " + kept.id() + " can no longer be approved: it has been applied or has changed.");
     }
-    Workspace site = call.workspace().at(kept.directory(), kept.options());
+    Workspace workspace = call.workspace().at(kept.directory(), kept.options());
     var prompt = new Prompt(call);
     if (ScheduledPlans.includes(kept)) {
-      return schedule(call, prompt, site, kept);
+      return schedule(call, prompt, workspace, kept);
     }
     List<String> timers;
-    try (PlanDraft draft = PlanDraft.toApprove(site, kept, CommandCall.version())) {
+    try (PlanDraft draft = PlanDraft.toApprove(workspace, kept, CommandCall.version())) {
       if (!draft.isStill(kept)) {
         String why = draft.whyChanged(kept);
         records.expire(kept.id(), why);
@@ -68,10 +68,10 @@ final class AssistantApproval {
       }
       String by = PrintableText.line(kept.by().replace(':', ' '));
       call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
-      Proposal proposal = draft.proposal();
-      if (proposal != null && !proposal.planned().plan().isEmpty()) {
-        PlanPrinter.ofAssistant(call, proposal.planned());
-        proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+      PreparedPlan prepared = draft.proposal();
+      if (prepared != null && !prepared.planned().plan().isEmpty()) {
+        PlanPrinter.ofAssistant(call, prepared.planned());
+        prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
       // These lines contain commands that the user may copy, so they must not be wrapped.
@@ -79,7 +79,7 @@ final class AssistantApproval {
       List<String> lasting = ApprovalNeed.consents(kept.resolved());
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       List<Answer> answers =
-          prompt.approve(proposal == null ? null : proposal.planned(), !lasting.isEmpty());
+          prompt.approve(prepared == null ? null : prepared.planned(), !lasting.isEmpty());
       if (answers == null) {
         boolean declined = prompt.declined() && records.decline(kept.id(), call.caller().actor());
         call.sayWhyNot(
@@ -96,7 +96,7 @@ final class AssistantApproval {
       timers = draft.schedules().toEnable(draft);
     }
     if (LaterStart.isAutomatic(kept.resolved())) {
-      return schedule(call, prompt, site, kept);
+      return schedule(call, prompt, workspace, kept);
     }
     if (!timers.isEmpty()
         && prompt.yes(
@@ -105,13 +105,13 @@ final class AssistantApproval {
                 + "? Updates then run unattended on this schedule.")) {
       return applyAndEnable(call, records, kept.id(), timers);
     }
-    call.output().line("Approved. " + PlanNotes.onceApproved(site, kept));
+    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, kept));
     return ExitCode.DONE;
   }
 
   private static ExitCode schedule(
-      CommandCall call, Prompt prompt, Workspace site, PlanRecord kept) {
-    String timer = ScheduledPlans.timerToEnable(site, kept);
+      CommandCall call, Prompt prompt, Workspace workspace, PlanRecord kept) {
+    String timer = ScheduledPlans.timerToEnable(workspace, kept);
     if (timer != null
         && prompt.yes(
             "Enable "
@@ -119,8 +119,8 @@ final class AssistantApproval {
                 + "? It only starts plans that a person has approved for a set time.")) {
       enable(call, List.of(timer));
     }
-    call.output().line("Approved. " + PlanNotes.onceApproved(site, kept));
-    call.output().line("To cancel: " + site.command("approve --withdraw " + kept.id()));
+    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, kept));
+    call.output().line("To cancel: " + workspace.command("approve --withdraw " + kept.id()));
     return ExitCode.DONE;
   }
 

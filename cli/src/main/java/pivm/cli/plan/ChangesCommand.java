@@ -51,14 +51,14 @@ public final class ChangesCommand implements Command {
           manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
       ClusterActivity all =
           ClusterActivity.since(
-                  since, manager.connection().proxmox(), manager.around().shell(), seen)
-              .withOwnEdits(new History(manager.around().store()), since, seen);
-      var runs = new TaskRuns(new History(manager.around().store()), since);
+                  since, manager.connection().proxmox(), manager.context().shell(), seen)
+              .withOwnEdits(new History(manager.context().store()), since, seen);
+      var runs = new TaskRuns(new History(manager.context().store()), since);
       List<ActivityEntry> deeds =
           all.deeds().stream()
-              .filter(deed -> guests.isEmpty() || guests.contains(deed.vmid()))
-              .filter(deed -> !call.parsed().has("--others") || runs.of(deed) == null)
-              .filter(deed -> isBy(deed, call.parsed().text("--by")))
+              .filter(entry -> guests.isEmpty() || guests.contains(entry.vmid()))
+              .filter(entry -> !call.parsed().has("--others") || runs.of(entry) == null)
+              .filter(entry -> isBy(entry, call.parsed().text("--by")))
               .toList();
       show(call, since, deeds, runs);
       if (!all.gaps().isEmpty()) {
@@ -69,23 +69,24 @@ public final class ChangesCommand implements Command {
     }
   }
 
-  private static boolean isBy(ActivityEntry deed, @Nullable String who) {
-    return who == null || deed.by().equals(who) || deed.by().startsWith(who + "!");
+  private static boolean isBy(ActivityEntry entry, @Nullable String who) {
+    return who == null || entry.by().equals(who) || entry.by().startsWith(who + "!");
   }
 
-  private static @Nullable String run(ActivityEntry deed, TaskRuns runs) {
-    Run run = runs.of(deed);
+  private static @Nullable String run(ActivityEntry entry, TaskRuns runs) {
+    Run run = runs.of(entry);
     return run == null ? null : run.id();
   }
 
   private static void show(
       CommandCall call, Instant since, List<ActivityEntry> deeds, TaskRuns runs) {
     if (call.output().json()) {
-      call.output().json(Json.array(deeds.stream().map(deed -> (Json) form(deed, runs)).toList()));
+      call.output()
+          .json(Json.array(deeds.stream().map(entry -> (Json) form(entry, runs)).toList()));
       return;
     }
     var people = new LinkedHashSet<String>();
-    deeds.forEach(deed -> people.add(deed.by().replaceFirst("!.*", "")));
+    deeds.forEach(entry -> people.add(entry.by().replaceFirst("!.*", "")));
     call.output()
         .line(
             deeds.isEmpty()
@@ -101,30 +102,30 @@ public final class ChangesCommand implements Command {
     }
     call.output().line("");
     TextTable.Builder table = TextTable.of("When", "Who", "What").whole("When");
-    for (ActivityEntry deed : deeds) {
-      String run = run(deed, runs);
-      String who = run == null ? deed.by() : "PIVM, run " + Run.shortId(run);
-      table.row(call.output().dates().moment(deed.at()), who, PrintableText.line(what(deed)));
+    for (ActivityEntry entry : deeds) {
+      String run = run(entry, runs);
+      String who = run == null ? entry.by() : "PIVM, run " + Run.shortId(run);
+      table.row(call.output().dates().moment(entry.at()), who, PrintableText.line(what(entry)));
     }
     call.output().table(table.build());
   }
 
-  private static String what(ActivityEntry deed) {
-    return deed.about()
-        + (deed.about().isEmpty() ? "" : ": ")
-        + deed.what()
-        + (deed.failed() ? " (failed)" : "");
+  private static String what(ActivityEntry entry) {
+    return entry.about()
+        + (entry.about().isEmpty() ? "" : ": ")
+        + entry.what()
+        + (entry.failed() ? " (failed)" : "");
   }
 
-  private static Json.Obj form(ActivityEntry deed, TaskRuns runs) {
+  private static Json.Obj form(ActivityEntry entry, TaskRuns runs) {
     return Json.object()
-        .put("at", deed.at().toString())
-        .put("by", deed.by())
-        .put("about", deed.about())
-        .put("what", deed.what())
-        .put("failed", deed.failed())
-        .put("task", deed.task().startsWith("UPID:") ? deed.task() : "")
-        .put("run", run(deed, runs))
+        .put("at", entry.at().toString())
+        .put("by", entry.by())
+        .put("about", entry.about())
+        .put("what", entry.what())
+        .put("failed", entry.failed())
+        .put("task", entry.task().startsWith("UPID:") ? entry.task() : "")
+        .put("run", run(entry, runs))
         .build();
   }
 }

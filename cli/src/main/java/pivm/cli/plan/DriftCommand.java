@@ -65,17 +65,17 @@ public final class DriftCommand implements Command {
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
     try (ClusterManager manager = followed.manager(call)) {
-      watched = GitSource.of(manager.around().store()) != null;
+      watched = GitSource.of(manager.context().store()) != null;
       planned = manager.plan(SelectedResources.toPlan(call, manager)).planned();
       manager.openRestarts().forEach(one -> call.say(one + "."));
       since = since(planned, manager);
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
         authors = authors(planned, manager);
       }
-      if (manager.around().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
+      if (manager.context().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
         TimerNotices.drift(call, manager, answer(planned.plan()), fields(planned.plan()));
       }
-      if (manager.around().actor() instanceof Actor.Timer) {
+      if (manager.context().actor() instanceof Actor.Timer) {
         TimerNotices.backups(call, manager, planned.inventory());
       }
     }
@@ -119,8 +119,8 @@ public final class DriftCommand implements Command {
    */
   private static SortedMap<Field, Instant> since(PlanningResult planned, ClusterManager manager) {
     try {
-      return new DriftLog(manager.around().store())
-          .seen(planned.plan(), planned.inventory(), manager.around().time().now());
+      return new DriftLog(manager.context().store())
+          .seen(planned.plan(), planned.inventory(), manager.context().time().now());
     } catch (UncheckedIOException unwritable) {
       return new TreeMap<>();
     }

@@ -18,7 +18,7 @@ public interface FollowedCluster {
    *
    * @throws pivm.engine.PivmException if no commit was applied yet
    */
-  @Nullable Workspace site(CommandCall call) throws InterruptedException;
+  @Nullable Workspace applied(CommandCall call) throws InterruptedException;
 
   /**
    * Returns the workspace of the applied commit, or a workspace with empty manifests if no commit
@@ -44,7 +44,7 @@ public interface FollowedCluster {
 
   /** The commands that a manifest tells PIVM to run as root. */
   interface AsRoot {
-    List<String> in(Workspace site) throws IOException;
+    List<String> in(Workspace workspace) throws IOException;
   }
 
   /**
@@ -53,11 +53,11 @@ public interface FollowedCluster {
    * on this machine are ignored once the cluster follows a repository.
    */
   static boolean meant(CommandCall call) {
-    Workspace site = call.workspace();
-    Path tree = site.tree();
-    return site.option("--manifest") == null
-        && site.option("--updates") == null
-        && (tree == null || tree.equals(site.installed()));
+    Workspace workspace = call.workspace();
+    Path tree = workspace.tree();
+    return workspace.option("--manifest") == null
+        && workspace.option("--updates") == null
+        && (tree == null || tree.equals(workspace.installed()));
   }
 
   /**
@@ -70,8 +70,8 @@ public interface FollowedCluster {
 
   /** Returns the workspace that holds the manifests for this call. */
   default Workspace workspace(CommandCall call) throws InterruptedException {
-    Workspace site = meant(call) ? site(call) : null;
-    return site == null ? call.workspace() : site;
+    Workspace workspace = meant(call) ? applied(call) : null;
+    return workspace == null ? call.workspace() : workspace;
   }
 
   /** Opens the manager with the manifests for this call. */
@@ -84,7 +84,7 @@ public interface FollowedCluster {
    * manifest.
    */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
-    Workspace site = meant(call) ? sofar(call) : null;
-    return ClusterManager.open(site == null ? call.workspace() : site, call.caller());
+    Workspace workspace = meant(call) ? sofar(call) : null;
+    return ClusterManager.open(workspace == null ? call.workspace() : workspace, call.caller());
   }
 }

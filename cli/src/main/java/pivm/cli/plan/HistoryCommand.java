@@ -39,7 +39,7 @@ public final class HistoryCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    List<KeptStore> kept = KeptStore.orAll(call);
+    List<ReadOnlyStore> kept = ReadOnlyStore.orAll(call);
     ExitCode end = kept.getFirst().end();
     List<History> histories = kept.stream().map(one -> new History(one.store())).toList();
     List<String> named = call.parsed().parameters();

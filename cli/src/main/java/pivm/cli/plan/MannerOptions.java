@@ -2,9 +2,9 @@ package pivm.cli.plan;
 
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 
-/** The options that select a {@link RunManner}. */
+/** The options that select a {@link RunOptions}. */
 public final class MannerOptions {
   private static final String ONE_BY_ONE = "--one-by-one";
   private static final String GROW = "--grow-filesystems";
@@ -22,8 +22,8 @@ public final class MannerOptions {
         GROW, "after a VM's disk has grown, enlarge its file system through the guest agent");
   }
 
-  public static RunManner of(CommandCall call) {
-    return new RunManner(call.parsed().has(ONE_BY_ONE), call.parsed().has(GROW));
+  public static RunOptions of(CommandCall call) {
+    return new RunOptions(call.parsed().has(ONE_BY_ONE), call.parsed().has(GROW));
   }
 
   private MannerOptions() {}

@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.report.PlanHtml;
@@ -52,11 +52,11 @@ public final class PlanCommand implements Command {
   }
 
   /** If the plan can't be saved, it is still shown, but its ids can't be used. */
-  public static void keep(CommandCall call, ClusterManager manager, Proposal proposal) {
+  public static void keep(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
     try {
-      manager.approvals().keep(proposal);
+      manager.approvals().keep(prepared);
     } catch (UncheckedIOException unwritable) {
-      if (!proposal.planned().reviewed().openConfirmations().isEmpty()) {
+      if (!prepared.planned().reviewed().openConfirmations().isEmpty()) {
         call.say("warning: --confirm won't work for this plan: " + unwritable.getMessage() + ".");
       }
     }
@@ -68,19 +68,19 @@ public final class PlanCommand implements Command {
       throw call.parsed().usage("--upgrades needs --try");
     }
     SortedSet<Integer> guests;
-    Proposal proposal;
+    PreparedPlan prepared;
     PlanningResult planned;
     boolean follows;
     try (ClusterManager manager = followed.manager(call)) {
       Request.Reconcile request = SelectedResources.toPlan(call, manager);
       guests = request.guests();
-      proposal = manager.plan(request);
-      planned = proposal.planned();
-      keep(call, manager, proposal);
-      GitSource git = GitSource.of(manager.around().store());
-      follows = git != null && git.pauseAt(manager.around().time().now()) == null;
+      prepared = manager.plan(request);
+      planned = prepared.planned();
+      keep(call, manager, prepared);
+      GitSource git = GitSource.of(manager.context().store());
+      follows = git != null && git.pauseAt(manager.context().time().now()) == null;
     }
-    proposal.settled().forEach(one -> call.say(one + "."));
+    prepared.settled().forEach(one -> call.say(one + "."));
     Instant applied = applied(call);
     if (guests.size() == 1 && call.format() == CommandCall.Format.TABLE) {
       PlanPrinter.details(call, planned, guests.first());

@@ -11,7 +11,7 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.TrialReport;
 import pivm.engine.model.backup.RehearsalResult;
@@ -32,13 +32,13 @@ record PlanTrial(CommandCall call) implements ApplyClient {
       throws IOException, InterruptedException {
     TrialReport report;
     try (ClusterManager manager = followed.manager(call)) {
-      Instant began = manager.around().time().now();
+      Instant began = manager.context().time().now();
       ApplyOutcome outcome =
           manager.apply(
               new Request.TryOut(guests, call.parsed().has("--upgrades")),
               List.of(),
               new PlanTrial(call));
-      report = TrialReport.of(outcome, began, manager.around());
+      report = TrialReport.of(outcome, began, manager.context());
     }
     show(call.output(), report);
     boolean whole =
@@ -70,8 +70,8 @@ record PlanTrial(CommandCall call) implements ApplyClient {
   }
 
   @Override
-  public PlanDecision decide(Proposal proposal) {
-    return proposal.planned().reviewed().runnable().isEmpty()
+  public PlanDecision decide(PreparedPlan prepared) {
+    return prepared.planned().reviewed().runnable().isEmpty()
         ? new PlanDecision.Leave()
         : new PlanDecision.Run();
   }

@@ -6,7 +6,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.GitKeys;
@@ -20,28 +20,28 @@ import pivm.engine.workspace.Workspace;
 final class UndoPrinter {
 
   /**
-   * @param site the workspace with the manifests
+   * @param workspace the workspace with the manifests
    */
-  static void show(CommandCall call, Workspace site, Proposal proposal) {
-    if (!proposal.remains().isEmpty()) {
+  static void show(CommandCall call, Workspace workspace, PreparedPlan prepared) {
+    if (!prepared.remains().isEmpty()) {
       tell(call, "\nCan't be undone");
-      for (UndoRemainder one : proposal.remains()) {
+      for (UndoRemainder one : prepared.remains()) {
         tell(call, "  x " + one.subject() + ": " + one.what());
         if (!one.way().isEmpty()) {
           tell(call, "      " + one.way());
         }
       }
     }
-    if (proposal.editsManifests()) {
-      boolean merged = site.settings().text(GitKeys.URL) != null;
+    if (prepared.editsManifests()) {
+      boolean merged = workspace.settings().text(GitKeys.URL) != null;
       tell(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
-      for (EntryEdit edit : proposal.edits()) {
+      for (EntryEdit edit : prepared.edits()) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());
       }
       alike.forEach(
           (words, vmids) -> tell(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
-      proposal.objectEdits().forEach(edit -> tell(call, "  " + Proposal.words(edit)));
+      prepared.objectEdits().forEach(edit -> tell(call, "  " + PreparedPlan.words(edit)));
     }
   }
 

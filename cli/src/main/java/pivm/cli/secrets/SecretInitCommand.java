@@ -22,7 +22,7 @@ public final class SecretInitCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException {
     Store store;
     try (ClusterManager manager = call.manager()) {
-      store = manager.around().store();
+      store = manager.context().store();
     }
     ClusterKey known = ClusterKey.read(store);
     if (known != null) {

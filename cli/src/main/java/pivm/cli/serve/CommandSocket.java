@@ -113,7 +113,7 @@ public final class CommandSocket implements AutoCloseable {
 
   private void answer(SocketChannel caller) {
     try (caller) {
-      HandedCommand command = HandedCommand.read(Channels.newInputStream(caller));
+      ForwardedCommand command = ForwardedCommand.read(Channels.newInputStream(caller));
       if (!isOwn(caller) || !here.suit(command) || !onlyLooks(command) || !room.tryAcquire()) {
         send(caller, 'n', new byte[0], 0, 0);
         return;
@@ -134,7 +134,7 @@ public final class CommandSocket implements AutoCloseable {
     return user.equals(System.getProperty("user.name"));
   }
 
-  private boolean onlyLooks(HandedCommand command) {
+  private boolean onlyLooks(ForwardedCommand command) {
     var nowhere = OutputStream.nullOutputStream();
     try {
       CommandCall call =
@@ -145,7 +145,7 @@ public final class CommandSocket implements AutoCloseable {
     }
   }
 
-  private static void run(HandedCommand command, SocketChannel caller) throws IOException {
+  private static void run(ForwardedCommand command, SocketChannel caller) throws IOException {
     send(caller, 'y', new byte[0], 0, 0);
     Thread runs = Thread.currentThread();
     Thread.ofVirtual().start(() -> endWith(caller, runs));

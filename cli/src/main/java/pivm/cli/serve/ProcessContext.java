@@ -62,7 +62,7 @@ record ProcessContext(String build, String mounts, String clock, String language
   }
 
   /** Returns true if the command would give the same result here as in a process of its own. */
-  boolean suit(HandedCommand command) throws IOException {
+  boolean suit(ForwardedCommand command) throws IOException {
     return command.build().equals(build)
         && command.place().equals(folder(Path.of("/")) + ":" + folder(command.directory()))
         && clock(command.environment()).equals(clock)
@@ -74,7 +74,7 @@ record ProcessContext(String build, String mounts, String clock, String language
    * A service has its own temporary folders, so a command that uses a path in a temporary folder
    * must run in its own process.
    */
-  private static boolean namesTemporary(HandedCommand command) {
+  private static boolean namesTemporary(ForwardedCommand command) {
     return Stream.concat(
             command.java().stream(),
             command.environment().entrySet().stream()

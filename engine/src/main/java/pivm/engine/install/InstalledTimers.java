@@ -9,10 +9,10 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
 /** Reads the state of this machine's timers from their unit files. */
-public record InstalledTimers(Workspace site) {
+public record InstalledTimers(Workspace workspace) {
   /** Returns the name of a timer: {@code pivm-hosts.timer}. */
   public String name(SettingKey unit) {
-    return site.settings().text(unit) + ".timer";
+    return workspace.settings().text(unit) + ".timer";
   }
 
   public boolean isOn(SettingKey unit) {
@@ -34,8 +34,8 @@ public record InstalledTimers(Workspace site) {
     String folder = folder();
     try {
       return !folder.isEmpty()
-          && site.option(Workspace.CLUSTER) == null
-          && value(service(), "Environment").endsWith("_STATE_DIR=" + StateFolder.of(site))
+          && workspace.option(Workspace.CLUSTER) == null
+          && value(service(), "Environment").endsWith("_STATE_DIR=" + StateFolder.of(workspace))
           && Files.isSameFile(at(folder), manifests);
     } catch (IOException missing) {
       return false;
@@ -44,7 +44,7 @@ public record InstalledTimers(Workspace site) {
 
   /** Every installation has this service, and all services use the same folders. */
   private String service() {
-    return site.settings().text(UnitKeys.DRIFT) + ".service";
+    return workspace.settings().text(UnitKeys.DRIFT) + ".service";
   }
 
   private String value(String unit, String key) {
@@ -60,6 +60,6 @@ public record InstalledTimers(Workspace site) {
   }
 
   private Path at(String path) {
-    return Path.of(site.environment().getOrDefault(InstallLayout.ROOT, "") + path);
+    return Path.of(workspace.environment().getOrDefault(InstallLayout.ROOT, "") + path);
   }
 }

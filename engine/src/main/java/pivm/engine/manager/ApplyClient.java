@@ -15,7 +15,7 @@ public interface ApplyClient {
   void settled(List<RunResumer.Report> reports);
 
   /** Shows a plan, and asks its questions if a person is present. */
-  PlanDecision decide(Proposal proposal) throws InterruptedException;
+  PlanDecision decide(PreparedPlan prepared) throws InterruptedException;
 
   /**
    * True if guests are backed up before they are destroyed, even if the user gives approval by
@@ -26,7 +26,7 @@ public interface ApplyClient {
   }
 
   /** Called with the approved plan right before it is run. */
-  default void begins(Proposal agreed) {}
+  default void begins(PreparedPlan agreed) {}
 
   /**
    * Starts following the progress of a run.

@@ -17,7 +17,7 @@ import pivm.engine.run.progress.StepResult;
  * @param left a plan of the remaining differences; null for a one-off action, or if nothing was run
  */
 public record ApplyOutcome(
-    Proposal proposal, @Nullable RunResult run, @Nullable PlanningResult left) {
+    PreparedPlan proposal, @Nullable RunResult run, @Nullable PlanningResult left) {
 
   /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {

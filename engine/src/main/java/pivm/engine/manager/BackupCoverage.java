@@ -48,7 +48,7 @@ public final class BackupCoverage {
 
   public static BackupStatus read(ClusterManager manager, Inventory seen) {
     return read(
-        manager.connection(), manager.around().store(), seen, manager.around().time().now());
+        manager.connection(), manager.context().store(), seen, manager.context().time().now());
   }
 
   /**
@@ -60,7 +60,7 @@ public final class BackupCoverage {
       throws InterruptedException {
     if (sender.sends(Notice.Event.BACKUP)) {
       for (Notice notice : BackupNotices.of(read(manager, seen))) {
-        sender.tell(notice.on(pages), manager.around().time().now());
+        sender.tell(notice.on(pages), manager.context().time().now());
       }
     }
   }

@@ -40,18 +40,18 @@ import pivm.proxmox.GuestType;
  * asks for approval, runs the plan and verifies the result. Closing it closes the connection.
  */
 public final class ClusterManager implements AutoCloseable {
-  private final Workspace site;
+  private final Workspace workspace;
   private final ManagerCaller caller;
   private final ClusterConnection connection;
   private final DeclaredResources declared;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
 
-  private ClusterManager(Workspace site, ManagerCaller caller, ClusterConnection connection) {
-    this.site = site;
+  private ClusterManager(Workspace workspace, ManagerCaller caller, ClusterConnection connection) {
+    this.workspace = workspace;
     this.caller = caller;
     this.connection = connection;
-    this.declared = new DeclaredResources(site);
+    this.declared = new DeclaredResources(workspace);
   }
 
   /**
@@ -59,13 +59,13 @@ public final class ClusterManager implements AutoCloseable {
    *
    * @throws PivmException if the settings do not define how to reach a cluster
    */
-  public static ClusterManager open(Workspace site, ManagerCaller caller) {
-    return new ClusterManager(site, caller, ClusterConnection.open(site));
+  public static ClusterManager open(Workspace workspace, ManagerCaller caller) {
+    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace));
   }
 
   /** Returns the workspace with the settings and manifests. */
-  public Workspace site() {
-    return site;
+  public Workspace workspace() {
+    return workspace;
   }
 
   /** Returns the declared resources. */
@@ -122,14 +122,14 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if the run doesn't exist
    */
   public Request.Undo undo(List<String> words) {
-    return new UndoTarget(around().store()).of(words, this::guests);
+    return new UndoTarget(context().store()).of(words, this::guests);
   }
 
   /**
    * Returns the runs that were fully undone since a given time, each with the run that undid it.
    */
   public SortedMap<String, String> undoneSince(Instant since) {
-    return new UndoTarget(around().store()).undoneSince(since);
+    return new UndoTarget(context().store()).undoneSince(since);
   }
 
   /**
@@ -138,12 +138,12 @@ public final class ClusterManager implements AutoCloseable {
    * @param answers ids of questions that this call answers
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    */
-  public Proposal plan(Request request, List<String> answers) throws InterruptedException {
-    return plan(request, () -> new PlanApprovals(around(), site, answers(), answers, false))
+  public PreparedPlan plan(Request request, List<String> answers) throws InterruptedException {
+    return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers, false))
         .remarking(openRestarts());
   }
 
-  public Proposal plan(Request request) throws InterruptedException {
+  public PreparedPlan plan(Request request) throws InterruptedException {
     return plan(request, List.of());
   }
 
@@ -151,12 +151,12 @@ public final class ClusterManager implements AutoCloseable {
    * Plans everything that is declared; the plan is only meant to be displayed. Only guests that
    * seem to have changed since an earlier observation are read again.
    */
-  public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
+  public PreparedPlan plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
     return plan(request, this::approvals, earlier).remarking(openRestarts());
   }
 
-  private Proposal plan(Request request, Supplier<PlanApprovals> answers)
+  private PreparedPlan plan(Request request, Supplier<PlanApprovals> answers)
       throws InterruptedException {
     return plan(request, answers, null);
   }
@@ -165,7 +165,7 @@ public final class ClusterManager implements AutoCloseable {
    * This overload reads the user's answers lazily, because PIVM doesn't know where they are stored
    * until the cluster has responded.
    */
-  private Proposal plan(
+  private PreparedPlan plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
     if (request instanceof Request.Reconcile reconcile && !reconcile.alone()) {
@@ -201,20 +201,20 @@ public final class ClusterManager implements AutoCloseable {
    *
    * @param ids the ids of the questions that this call answers
    */
-  public ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
+  public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
-    if (site.settings().text(GitKeys.URL) == null) {
-      sources().check(request, around().actor(), around().time().now());
+    if (workspace.settings().text(GitKeys.URL) == null) {
+      sources().check(request, context().actor(), context().time().now());
     }
-    return applier().apply(request, ids, face);
+    return applier().apply(request, ids, client);
   }
 
   /**
    * Completes an interrupted run, and rolls back the guests that stopped working because of that
    * run.
    */
-  public void settle(ApplyClient face) throws InterruptedException {
-    applier().settle(face);
+  public void settle(ApplyClient client) throws InterruptedException {
+    applier().settle(client);
   }
 
   /** Runs the health checks of the declared guests. */
@@ -223,25 +223,25 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   private RequestApplier applier() {
-    return new RequestApplier(site, declared, parts(), planner(), this::plan, answers());
+    return new RequestApplier(workspace, declared, parts(), planner(), this::plan, answers());
   }
 
   /**
    * Returns the component that stores plans and records whether people approved or declined them.
    */
   public PlanApprovals approvals() {
-    return new PlanApprovals(around(), site, answers(), List.of(), false);
+    return new PlanApprovals(context(), workspace, answers(), List.of(), false);
   }
 
   /** Returns the store of questions, answers and holds. */
   public AnswerStore answers() {
-    return new AnswerStore(around().store(), caller.scheduled());
+    return new AnswerStore(context().store(), caller.scheduled());
   }
 
   private FollowedSources sources() {
     boolean shared = connection.node() != null;
     return new FollowedSources(
-        around().store(), shared ? null : new SourceNotice(connection.proxmox()));
+        context().store(), shared ? null : new SourceNotice(connection.proxmox()));
   }
 
   /** Returns the repository that the cluster follows; null if there is none. */
@@ -262,8 +262,8 @@ public final class ClusterManager implements AutoCloseable {
     return connection;
   }
 
-  public PipelineContext around() {
-    return parts().around();
+  public PipelineContext context() {
+    return parts().context();
   }
 
   /**
@@ -276,8 +276,8 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    var way = new ChangeAuthors.Way(connection.proxmox(), around().shell(), connection.user());
-    return new ChangeAuthors(way, around().store()).of(seen, around().time().now());
+    var way = new ChangeAuthors.Way(connection.proxmox(), context().shell(), connection.user());
+    return new ChangeAuthors(way, context().store()).of(seen, context().time().now());
   }
 
   /**
@@ -285,18 +285,18 @@ public final class ClusterManager implements AutoCloseable {
    * start them again.
    */
   public List<String> openRestarts() {
-    List<String> open = new History(around().store()).openRestarts();
+    List<String> open = new History(context().store()).openRestarts();
     return open.isEmpty() || changing() != null ? List.of() : open;
   }
 
   /** Lists interrupted work that a person, or the next run, has to finish. */
   public List<String> unfinished() throws InterruptedException {
     List<String> unfinished =
-        UnfinishedWork.of(connection.node(), networks(), around().shell(), hostUpdates());
+        UnfinishedWork.of(connection.node(), networks(), context().shell(), hostUpdates());
     unfinished.addAll(openRestarts());
     unfinished.addAll(maintenance().scheduled());
     Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
-    if (isUnsettled(around().store())) {
+    if (isUnsettled(context().store())) {
       unfinished.add("some guests still need their health check after a change: pivm resume");
     }
     return unfinished;
@@ -308,7 +308,7 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if there is no such image, and none can be downloaded
    */
   public FoundImage image(String word, GuestType type) {
-    String usual = site.settings().text(SettingKeys.IMAGE_STORAGE);
+    String usual = workspace.settings().text(SettingKeys.IMAGE_STORAGE);
     return new ImageFinder(
             connection.proxmox(), connection.observer(), usual == null ? "local" : usual)
         .find(word, type);
@@ -357,7 +357,7 @@ public final class ClusterManager implements AutoCloseable {
     return new MaintenanceRequests(parts(), declared);
   }
 
-  public WholeUpdate wholeUpdate() {
+  public UpdateAllRun wholeUpdate() {
     return parts().wholeUpdate();
   }
 
@@ -372,7 +372,7 @@ public final class ClusterManager implements AutoCloseable {
   private synchronized ClusterParts parts() {
     ClusterParts known = parts;
     if (known == null) {
-      known = new ClusterParts(site, connection, caller, declared);
+      known = new ClusterParts(workspace, connection, caller, declared);
       parts = known;
     }
     return known;
@@ -381,7 +381,7 @@ public final class ClusterManager implements AutoCloseable {
   private synchronized RequestPlanner planner() {
     RequestPlanner known = planner;
     if (known == null) {
-      known = new RequestPlanner(parts(), declared, site);
+      known = new RequestPlanner(parts(), declared, workspace);
       planner = known;
     }
     return known;

@@ -69,8 +69,8 @@ import pivm.proxmox.command.NodeShell;
 final class ClusterParts {
   private static final int STEPS_IN_TOTAL = 32;
 
-  private final Workspace site;
-  private final PipelineContext around;
+  private final Workspace workspace;
+  private final PipelineContext context;
   private final ImageParts images;
   private final NetworkParts networks;
   private final CollectionParts collections;
@@ -83,13 +83,13 @@ final class ClusterParts {
   private final List<PlannedKind> kinds;
 
   ClusterParts(
-      Workspace site,
+      Workspace workspace,
       ClusterConnection connection,
       ManagerCaller caller,
       DeclaredResources declared) {
-    this.site = site;
+    this.workspace = workspace;
     String cluster = connection.cluster();
-    Store store = connection.store(site, cluster);
+    Store store = connection.store(workspace, cluster);
     NodeAccess node = connection.node();
     NodeShell shell = node == null ? NodeShell.none() : node.nodes();
     this.lock = connection.lock(store);
@@ -99,15 +99,15 @@ final class ClusterParts {
             connection.proxmox(),
             ContainerShell.over(shell),
             TimeSource.system(),
-            new GuestRoles(site.settings().text(GitKeys.URL), machine));
-    this.images = new ImageParts(site, connection, caller.version(), store, shell);
-    this.networks = NetworkParts.of(site, connection, store);
+            new GuestRoles(workspace.settings().text(GitKeys.URL), machine));
+    this.images = new ImageParts(workspace, connection, caller.version(), store, shell);
+    this.networks = NetworkParts.of(workspace, connection, store);
     this.network = networks.worker(caller.attendant());
-    this.patching = UpdateParts.containers(site, store, shell);
+    this.patching = UpdateParts.containers(workspace, store, shell);
     this.hostUpdate =
         UpdateParts.hosts(store, shell, node == null ? null : node.node())
             .with(declared::relations, StayingGuests.NONE);
-    RailPolicy policy = policy(site.settings());
+    RailPolicy policy = policy(workspace.settings());
     this.maintenance =
         new NodeMaintenance(
             connection.proxmox(),
@@ -115,8 +115,9 @@ final class ClusterParts {
             shell,
             policy,
             new GuestRoles(null, machine)::runsPivm,
-            site.settings().whole(SettingKeys.PARALLEL));
-    this.collections = new CollectionParts(site, connection.proxmox(), secrets(site, store));
+            workspace.settings().whole(SettingKeys.PARALLEL));
+    this.collections =
+        new CollectionParts(workspace, connection.proxmox(), secrets(workspace, store));
     this.kinds =
         Stream.concat(
                 Stream.of(
@@ -130,7 +131,7 @@ final class ClusterParts {
             Map.of(
                 SetupOperation.KIND,
                 new SetupWorker(
-                    shell, new DueSetups(store), script -> SetupScripts.of(site).text(script)),
+                    shell, new DueSetups(store), script -> SetupScripts.of(workspace).text(script)),
                 HealthOperation.KIND,
                 new HealthWorker(shell),
                 FileSystemGrowth.KIND,
@@ -139,7 +140,7 @@ final class ClusterParts {
                 new RehearsalWorker(
                     shell,
                     unlocker,
-                    RehearsalSettings.of(site.settings(), null).room(),
+                    RehearsalSettings.of(workspace.settings(), null).room(),
                     new RehearsalRecords(store)),
                 PatchOperation.KIND,
                 patching.worker(TimeSource.system().now()),
@@ -147,7 +148,7 @@ final class ClusterParts {
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
                 hostUpdate.worker(
-                    UpdateParts.continuation(site, "hosts"), policy, maintenance.parallel())));
+                    UpdateParts.continuation(workspace, "hosts"), policy, maintenance.parallel())));
     this.power =
         new ClusterPower(
             connection.proxmox(),
@@ -160,7 +161,7 @@ final class ClusterParts {
         MaintenanceOperation.KIND,
         maintenance.worker(declared::relations, caller.actor().displayName()));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
-    this.around =
+    this.context =
         new PipelineContext(
                 connection.proxmox(),
                 connection.observer(),
@@ -170,8 +171,9 @@ final class ClusterParts {
                 store,
                 caller.version(),
                 WaitLimits.defaults()
-                    .withParallelism(site.settings().whole(SettingKeys.PARALLEL), STEPS_IN_TOTAL),
-                secrets(site, store),
+                    .withParallelism(
+                        workspace.settings().whole(SettingKeys.PARALLEL), STEPS_IN_TOTAL),
+                secrets(workspace, store),
                 preflights::read,
                 lock,
                 unlocker,
@@ -186,17 +188,18 @@ final class ClusterParts {
    */
   @Nullable String changing() {
     String holder = lock.holder();
-    return holder == null ? around.store().holder() : holder;
+    return holder == null ? context.store().holder() : holder;
   }
 
   /**
    * Manifests from a git repository can only use a secret if the cluster's own settings allow it.
    */
-  private static SecretSource secrets(Workspace site, Store store) {
+  private static SecretSource secrets(Workspace workspace, Store store) {
     var source =
-        new SecretSource(site.environment(), site.directory()).with(() -> ClusterKey.read(store));
-    String named = site.settings().text(GitKeys.SECRETS);
-    return site.settings().text(GitKeys.URL) == null
+        new SecretSource(workspace.environment(), workspace.directory())
+            .with(() -> ClusterKey.read(store));
+    String named = workspace.settings().text(GitKeys.SECRETS);
+    return workspace.settings().text(GitKeys.URL) == null
         ? source
         : source.only(
             named == null ? Set.of() : Set.copyOf(List.of(named.strip().split("[,\\s]+"))));
@@ -227,11 +230,11 @@ final class ClusterParts {
           case Request.UpdateHosts _ -> 1;
           case Request.ShutDownCluster _, Request.StartCluster _ -> ClusterPower.PARALLEL;
           case Request.UpdateContainers _, Request.UpdateVms _, Request.UpdateAll _
-              when site.option("--parallel") == null ->
+              when workspace.option("--parallel") == null ->
               declared.of(ResourceKinds.CONTAINER_UPDATES).parallel();
-          default -> around.limits().perNode();
+          default -> context.limits().perNode();
         };
-    return around.limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
+    return context.limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
   }
 
   /**
@@ -240,15 +243,15 @@ final class ClusterParts {
    */
   PlanRenewal holding(DesiredState entries, String snapshot) {
     return agreed -> {
-      String reason = "rolled back to " + snapshot + " by " + around.actor().label();
-      var consents = new AnswerStore(around.store());
+      String reason = "rolled back to " + snapshot + " by " + context.actor().label();
+      var consents = new AnswerStore(context.store());
       entries
           .guests()
           .forEach(entry ->
               consents.hold(
                   new Hold(
                       entry.vmid(),
-                      around.time().now(),
+                      context.time().now(),
                       Hold.Cause.ROLLED_BACK,
                       reason,
                       Hold.entry(entry))));
@@ -256,8 +259,8 @@ final class ClusterParts {
     };
   }
 
-  PipelineContext around() {
-    return around;
+  PipelineContext context() {
+    return context;
   }
 
   /**
@@ -295,34 +298,34 @@ final class ClusterParts {
    * Returns the context for a request's run. If a run updates both guests and nodes, both parts of
    * the update are resumed after a node restarts.
    */
-  PipelineContext around(Request request) {
+  PipelineContext context(Request request) {
     if (request.urgent()) {
-      var store = new UrgentStore(around.store());
+      var store = new UrgentStore(context.store());
       var workers = new OperationWorkers(Map.of(PowerOperation.KIND, power.worker(store)));
-      return around.with(workers, around.shell()).urgent(store);
+      return context.with(workers, context.shell()).urgent(store);
     }
     if (!(request instanceof Request.UpdateAll)) {
-      return around;
+      return context;
     }
-    var workers = new HashMap<>(around.workers().byKind());
+    var workers = new HashMap<>(context.workers().byKind());
     workers.put(
         HostOperation.KIND,
         hostUpdate.worker(
-            UpdateParts.continuation(site, "all"), around.policy(), maintenance.parallel()));
-    return around.with(new OperationWorkers(workers), around.shell());
+            UpdateParts.continuation(workspace, "all"), context.policy(), maintenance.parallel()));
+    return context.with(new OperationWorkers(workers), context.shell());
   }
 
   /** Returns the guests that are on hold. */
   Set<Integer> held() {
-    return new AnswerStore(around.store()).holds().keySet();
+    return new AnswerStore(context.store()).holds().keySet();
   }
 
   ClusterPower power() {
     return power;
   }
 
-  WholeUpdate wholeUpdate() {
-    return new WholeUpdate(around.store(), patching, hostUpdate);
+  UpdateAllRun wholeUpdate() {
+    return new UpdateAllRun(context.store(), patching, hostUpdate);
   }
 
   ContainerPatching patching() {

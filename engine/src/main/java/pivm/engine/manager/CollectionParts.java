@@ -21,7 +21,7 @@ import pivm.proxmox.Proxmox;
  * Creates the components that compare and change objects in collections, such as storages and
  * pools.
  */
-record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
+record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secrets) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   List<PlannedKind> kinds() {
@@ -64,7 +64,7 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
       return null;
     }
     ManifestFile.check(
-        site, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
+        workspace, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
     return new CollectionKind(
         new CollectionReading(ClusterCollections.BACKUP_JOBS, proxmox), jobs, guests);
   }

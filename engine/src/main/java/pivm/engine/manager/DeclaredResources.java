@@ -24,14 +24,14 @@ import pivm.engine.workspace.Workspace;
  * verified against the manifests that it was planned from.
  */
 public final class DeclaredResources {
-  private final Workspace site;
+  private final Workspace workspace;
   private final Map<ResourceKind<?>, ManifestFile.Declared<?>> known = new HashMap<>();
   private Map<ResourceKind<?>, ManifestFile.Declared<?>> earlier = Map.of();
 
   private @Nullable GuestRelations relations;
 
-  DeclaredResources(Workspace site) {
-    this.site = site;
+  DeclaredResources(Workspace workspace) {
+    this.workspace = workspace;
   }
 
   /**
@@ -51,7 +51,7 @@ public final class DeclaredResources {
    * @throws PivmException if the manifest has errors; the message lists them all
    */
   public <T> T of(ResourceKind<T> kind) {
-    return value(kind, () -> ManifestFile.of(site, kind));
+    return value(kind, () -> ManifestFile.of(workspace, kind));
   }
 
   /**
@@ -63,7 +63,7 @@ public final class DeclaredResources {
     return value(
         kind,
         () -> {
-          ManifestFile<T> manifest = ManifestFile.alone(site, kind);
+          ManifestFile<T> manifest = ManifestFile.alone(workspace, kind);
           if (manifest.files().isEmpty()) {
             throw missing(kind);
           }
@@ -91,7 +91,7 @@ public final class DeclaredResources {
     ManifestFile.Declared<?> declared = known.get(kind);
     if (declared == null) {
       var before = (ManifestFile.Declared<T>) earlier.get(kind);
-      declared = manifest.get().value(NewerKeys.of(site), before);
+      declared = manifest.get().value(NewerKeys.of(workspace), before);
       known.put(kind, declared);
     }
     return (T) declared.value();
@@ -123,8 +123,8 @@ public final class DeclaredResources {
       return new GuestRelations(entries, of(ResourceKinds.CONTAINER_UPDATES).groups());
     } catch (PivmException unreadable) {
       // When nodes are updated, --updates names the node update manifest, not the container one.
-      if (site.option("--updates") == null) {
-        site.remark("warning: declared groups are ignored: " + unreadable.lines().getFirst());
+      if (workspace.option("--updates") == null) {
+        workspace.remark("warning: declared groups are ignored: " + unreadable.lines().getFirst());
       }
       return new GuestRelations(entries, List.of());
     }
@@ -144,11 +144,11 @@ public final class DeclaredResources {
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
       if (!kind.planned()) {
         try {
-          ManifestFile.of(site, kind).read(NewerKeys.of(site)).findings().stream()
+          ManifestFile.of(workspace, kind).read(NewerKeys.of(workspace)).findings().stream()
               .map(Finding::toString)
-              .forEach(finding -> site.remark("warning: " + finding));
+              .forEach(finding -> workspace.remark("warning: " + finding));
         } catch (PivmException unreadable) {
-          site.remark("warning: " + unreadable.lines().getFirst());
+          workspace.remark("warning: " + unreadable.lines().getFirst());
         }
       }
     }
@@ -162,6 +162,6 @@ public final class DeclaredResources {
     ManifestFile.Declared<?> read = known.get(ResourceKinds.GUESTS);
     return read != null && read.value() instanceof DesiredState guests
         ? new GuestPlanner().managed(guests)
-        : GuestManifests.of(site).named();
+        : GuestManifests.of(workspace).named();
   }
 }

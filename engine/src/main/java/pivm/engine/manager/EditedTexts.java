@@ -42,11 +42,11 @@ final class EditedTexts {
     }
   }
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final SortedMap<Path, Edited> edited = new TreeMap<>();
 
-  EditedTexts(Workspace site) {
-    this.site = site;
+  EditedTexts(Workspace workspace) {
+    this.workspace = workspace;
   }
 
   /**
@@ -93,12 +93,12 @@ final class EditedTexts {
     var changed = new TreeMap<String, String>();
     checked()
         .forEach((file, text) -> {
-          if (!file.startsWith(site.directory())) {
+          if (!file.startsWith(workspace.directory())) {
             throw new PivmException(
                 ExitCode.BAD_MANIFEST,
                 file + " is outside the manifest folder. Nothing was changed.");
           }
-          changed.put(site.directory().relativize(file).toString(), text.after());
+          changed.put(workspace.directory().relativize(file).toString(), text.after());
         });
     return changed;
   }
@@ -120,7 +120,7 @@ final class EditedTexts {
     changed.values().removeIf(text -> text.after().equals(text.read()));
     var faults = new ArrayList<String>();
     changed.forEach((file, text) ->
-        text.faults(site.relative(file)).stream().map(Finding::toString).forEach(faults::add));
+        text.faults(workspace.relative(file)).stream().map(Finding::toString).forEach(faults::add));
     if (!faults.isEmpty()) {
       faults.add("Nothing was changed.");
       throw new PivmException(ExitCode.BAD_MANIFEST, faults, null);

@@ -13,7 +13,7 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 
 /** A run that changes a cluster. A client follows the run's progress and can stop it. */
-record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String commit)
+record FollowedRun(PlanApplier application, ApplyClient client, @Nullable String commit)
     implements AutoCloseable {
 
   /**
@@ -21,9 +21,9 @@ record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String c
    *
    * @throws PivmException if another run is changing it
    */
-  static FollowedRun begin(PipelineContext around, ApplyClient face, @Nullable String commit) {
+  static FollowedRun begin(PipelineContext context, ApplyClient client, @Nullable String commit) {
     try {
-      return new FollowedRun(PlanApplier.begin(around, "apply"), face, commit);
+      return new FollowedRun(PlanApplier.begin(context, "apply"), client, commit);
     } catch (Store.Busy busy) {
       throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
@@ -32,17 +32,17 @@ record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String c
   /** Determines the outcome of everything that was in progress when a run was killed. */
   List<RunResumer.Report> settle() throws InterruptedException {
     var stop = new StopSignal();
-    try (ApplyClient.Following following = face.follow(stop)) {
+    try (ApplyClient.Following following = client.follow(stop)) {
       return application.settle(stop, following::on);
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }
   }
 
-  RunResult run(Proposal agreed, PlanApprovals answers) throws InterruptedException {
+  RunResult run(PreparedPlan agreed, PlanApprovals answers) throws InterruptedException {
     var stop = new StopSignal();
-    face.begins(agreed);
-    try (ApplyClient.Following following = face.follow(stop)) {
+    client.begins(agreed);
+    try (ApplyClient.Following following = client.follow(stop)) {
       return application.run(
           agreed.planned(),
           stop,

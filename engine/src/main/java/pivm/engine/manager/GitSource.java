@@ -41,9 +41,11 @@ public record GitSource(
    * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the
    * git agent's copies of the repository. Each copy is named after its commit.
    */
-  static @Nullable String commitOf(Workspace site) {
-    String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");
-    return id.matches("[0-9a-f]{40,64}") && site.settings().text(GitKeys.URL) != null ? id : null;
+  static @Nullable String commitOf(Workspace workspace) {
+    String id = String.valueOf(workspace.directory().getFileName()).replaceFirst("-.*", "");
+    return id.matches("[0-9a-f]{40,64}") && workspace.settings().text(GitKeys.URL) != null
+        ? id
+        : null;
   }
 
   void keep(Store store) {

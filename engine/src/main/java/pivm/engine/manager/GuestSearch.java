@@ -67,7 +67,7 @@ public record GuestSearch(ClusterManager manager) {
     var vmids = new TreeSet<>(guests.stream().map(ObservedGuest::vmid).toList());
     return new GuestAspect.Snapshots(
         manager.connection().observer().details(listed, PlanningNeeds.snapshotsOf(vmids)),
-        new DateText(ZoneId.systemDefault(), manager.around().time().now(), false));
+        new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));
   }
 
   /**
@@ -88,7 +88,7 @@ public record GuestSearch(ClusterManager manager) {
         .unread()
         .forEach(part ->
             manager
-                .site()
+                .workspace()
                 .remark(
                     "warning: incomplete search for "
                         + word

@@ -22,7 +22,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 
 /** The guest manifests, with the changes that were applied so far. */
-record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedTexts texts) {
+record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, EditedTexts texts) {
   /**
    * Refuses changes that create a cycle in {@code needs}, or that leave {@code needs} referring to
    * an unknown guest.
@@ -51,7 +51,7 @@ record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedT
   DesiredState desired() throws IOException {
     List<ManifestReader.Source> sources = new ArrayList<>();
     for (Path file : files()) {
-      sources.add(new ManifestReader.Source(site.relative(file), texts.text(file)));
+      sources.add(new ManifestReader.Source(workspace.relative(file), texts.text(file)));
     }
     return ManifestReader.read(sources, keys).value();
   }

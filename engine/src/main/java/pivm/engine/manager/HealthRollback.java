@@ -42,27 +42,27 @@ final class HealthRollback {
   /** If a guest can't be checked for this long, the decision is left to the user. */
   private static final Duration LONGEST = Duration.ofDays(1);
 
-  private final PipelineContext around;
+  private final PipelineContext context;
   private final RequestPlanner planner;
-  private final Workspace site;
+  private final Workspace workspace;
   private final ClusterPower power;
 
   /** Runs the plan for a rollback. */
   @FunctionalInterface
   interface Runner {
-    RunResult run(Proposal back) throws InterruptedException;
+    RunResult run(PreparedPlan back) throws InterruptedException;
   }
 
   HealthRollback(
-      PipelineContext around, RequestPlanner planner, Workspace site, ClusterPower power) {
-    this.around = around;
+      PipelineContext context, RequestPlanner planner, Workspace workspace, ClusterPower power) {
+    this.context = context;
     this.planner = planner;
-    this.site = site;
+    this.workspace = workspace;
     this.power = power;
   }
 
   /** Checks the guests in a plan before the run, and records which of them are healthy. */
-  void before(Proposal agreed) throws InterruptedException {
+  void before(PreparedPlan agreed) throws InterruptedException {
     PlanningResult planned = agreed.planned();
     DesiredState declared = planned.desired();
     boolean asked =
@@ -71,7 +71,7 @@ final class HealthRollback {
     if (!asked) {
       return;
     }
-    Instant since = around.time().now();
+    Instant since = context.time().now();
     List<Integer> changed =
         planned.reviewed().runnable().stream().filter(Step::onGuest).map(Step::vmid).toList();
     List<HealthWatch.Guest> watched = new ArrayList<>();
@@ -84,7 +84,7 @@ final class HealthRollback {
           if (found.works() && entry != null && health != null) {
             watched.add(new HealthWatch.Guest(vmid, subject, Hold.entry(entry), health));
           } else {
-            site.remark(
+            workspace.remark(
                 subject
                     + (found.fails()
                         ? " is already failing its health check"
@@ -94,7 +94,7 @@ final class HealthRollback {
           }
         });
     if (!watched.isEmpty()) {
-      new HealthWatch(planned.plan().id(), since, watched).keep(around.store());
+      new HealthWatch(planned.plan().id(), since, watched).keep(context.store());
     }
   }
 
@@ -107,15 +107,15 @@ final class HealthRollback {
     if (vmids.isEmpty()) {
       return new TreeMap<>();
     }
-    Inventory seen = around.observer().observe(ObservationRequest.of(vmids));
+    Inventory seen = context.observer().observe(ObservationRequest.of(vmids));
     return patients(seen).all(declared, seen);
   }
 
   private GuestHealthChecks patients(Inventory seen) {
     return new GuestHealthChecks(
-        new HealthCheck(around.proxmox(), shell(seen.rights()), around.time(), around.shell()),
-        around.observer(),
-        around.time());
+        new HealthCheck(context.proxmox(), shell(seen.rights()), context.time(), context.shell()),
+        context.observer(),
+        context.time());
   }
 
   /**
@@ -123,7 +123,7 @@ final class HealthRollback {
    * permission to run commands in that guest.
    */
   private ContainerShell shell(AccessRights rights) {
-    ContainerShell shell = ContainerShell.over(around.shell());
+    ContainerShell shell = ContainerShell.over(context.shell());
     return (node, vmid, script) -> {
       if (!rights.has("/vms/" + vmid, "VM.Console")) {
         throw new ContainerShell.Unavailable(
@@ -138,23 +138,23 @@ final class HealthRollback {
    * before it.
    */
   void after(Runner runner) throws InterruptedException {
-    for (HealthWatch watch : HealthWatch.of(around.store())) {
+    for (HealthWatch watch : HealthWatch.of(context.store())) {
       after(watch, runner);
     }
   }
 
   private void after(HealthWatch watch, Runner runner) throws InterruptedException {
-    Run run = watch.run(around.store());
+    Run run = watch.run(context.store());
     JournalRecord.RunEnded end = run == null ? null : run.ended();
     if (run == null) {
-      watch.only(List.of()).keep(around.store());
+      watch.only(List.of()).keep(context.store());
       return;
     }
-    Instant since = end == null ? around.time().now() : end.at();
-    Inventory seen = around.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Instant since = end == null ? context.time().now() : end.at();
+    Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
     SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(watch.health(), since);
     // If the run was long ago, many other things may have changed since.
-    boolean tooOld = watch.since().plus(LONGEST).isBefore(around.time().now());
+    boolean tooOld = watch.since().plus(LONGEST).isBefore(context.time().now());
     // Read this after the health checks, because a cluster shutdown may have started while they
     // ran.
     Set<Integer> shutDown = power.stopped();
@@ -166,19 +166,19 @@ final class HealthRollback {
         continue;
       }
       if (shutDown.contains(guest.vmid())) {
-        site.remark(
+        workspace.remark(
             guest.subject()
                 + " wasn't checked after its change, because the cluster was shut down. Once you have run pivm cluster start, check the guest with: pivm health");
       } else if (now.fails() && !tooOld) {
         ill.add(guest);
-        site.remark(
+        workspace.remark(
             guest.subject()
                 + " worked before the change, but no longer does: "
                 + now.reason()
                 + ". It is being reverted to its previous configuration.");
       } else {
         unseen.add(guest.vmid());
-        site.remark(
+        workspace.remark(
             "PIVM can't tell whether "
                 + guest.subject()
                 + " works after the change"
@@ -189,7 +189,7 @@ final class HealthRollback {
     if (!ill.isEmpty()) {
       back(run.id(), ill, runner).forEach(guest -> unseen.add(guest.vmid()));
     }
-    watch.only(tooOld ? List.of() : unseen).keep(around.store());
+    watch.only(tooOld ? List.of() : unseen).keep(context.store());
   }
 
   /**
@@ -200,11 +200,11 @@ final class HealthRollback {
       throws InterruptedException {
     var vmids = new TreeSet<Integer>();
     ill.forEach(guest -> vmids.add(guest.vmid()));
-    var answers = new PlanApprovals(around, site);
-    Proposal back = planner.plan(new Request.Undo(run, vmids), answers);
-    Proposal approved = approved(back);
+    var answers = new PlanApprovals(context, workspace);
+    PreparedPlan back = planner.plan(new Request.Undo(run, vmids), answers);
+    PreparedPlan approved = approved(back);
     for (UndoRemainder one : back.remains()) {
-      site.remark(one.subject() + ": " + one.what());
+      workspace.remark(one.subject() + ": " + one.what());
     }
     int steps = approved.planned().reviewed().runnable().size();
     boolean whole = steps == approved.planned().reviewed().plan().steps().size();
@@ -222,7 +222,8 @@ final class HealthRollback {
       }
     }
     if (!whole) {
-      site.remark("Not everything was reverted. To see what is left: pivm undo --dry-run " + run);
+      workspace.remark(
+          "Not everything was reverted. To see what is left: pivm undo --dry-run " + run);
     }
     List<HealthWatch.Guest> later =
         ill.stream()
@@ -236,7 +237,7 @@ final class HealthRollback {
    * Approving a change also approves any restart needed to roll the change back; the approval
    * question says so.
    */
-  private Proposal approved(Proposal back) {
+  private PreparedPlan approved(PreparedPlan back) {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());
     back.planned().reviewed().openConfirmations().stream()
@@ -248,11 +249,12 @@ final class HealthRollback {
   }
 
   private void hold(List<HealthWatch.Guest> ill, String run) {
-    var consents = new AnswerStore(around.store());
+    var consents = new AnswerStore(context.store());
     String reason = "it didn't work after run " + Run.shortId(run);
     for (HealthWatch.Guest guest : ill) {
       consents.hold(
-          new Hold(guest.vmid(), around.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
+          new Hold(
+              guest.vmid(), context.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
     }
   }
 }

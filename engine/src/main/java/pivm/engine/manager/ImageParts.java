@@ -22,7 +22,7 @@ import pivm.proxmox.command.NodeShell;
 
 /** Creates the components that compare and download images. */
 final class ImageParts {
-  private final Workspace site;
+  private final Workspace workspace;
   private final ClusterConnection connection;
   private final Store store;
   private final NodeShell nodes;
@@ -30,12 +30,16 @@ final class ImageParts {
   private final RealAddresses addresses = new RealAddresses();
 
   ImageParts(
-      Workspace site, ClusterConnection connection, String version, Store store, NodeShell nodes) {
-    this.site = site;
+      Workspace workspace,
+      ClusterConnection connection,
+      String version,
+      Store store,
+      NodeShell nodes) {
+    this.workspace = workspace;
     this.connection = connection;
     this.store = store;
     this.nodes = nodes;
-    this.web = new WebClient(site.environment(), version);
+    this.web = new WebClient(workspace.environment(), version);
   }
 
   /**
@@ -51,7 +55,7 @@ final class ImageParts {
   ImageKind kind(DesiredImages declared) {
     return new ImageKind(
         declared,
-        Objects.requireNonNullElse(site.settings().text(SettingKeys.IMAGE_STORAGE), "local"),
+        Objects.requireNonNullElse(workspace.settings().text(SettingKeys.IMAGE_STORAGE), "local"),
         connection.proxmox(),
         connection.observer(),
         web,

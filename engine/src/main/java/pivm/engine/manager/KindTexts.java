@@ -17,11 +17,11 @@ import pivm.engine.workspace.Workspace;
 final class KindTexts {
   private static final String SETTINGS = "{}\n";
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final EditedTexts texts;
 
-  KindTexts(Workspace site, EditedTexts texts) {
-    this.site = site;
+  KindTexts(Workspace workspace, EditedTexts texts) {
+    this.workspace = workspace;
     this.texts = texts;
   }
 
@@ -30,13 +30,13 @@ final class KindTexts {
   }
 
   Path folder() {
-    String named = site.settings().text(SettingKeys.MANIFEST);
-    Path place = named == null ? null : site.directory().resolve(named);
+    String named = workspace.settings().text(SettingKeys.MANIFEST);
+    Path place = named == null ? null : workspace.directory().resolve(named);
     if (place != null && Files.isDirectory(place)) {
       return place;
     }
-    Path tree = site.tree();
-    return tree == null ? site.directory() : tree;
+    Path tree = workspace.tree();
+    return tree == null ? workspace.directory() : tree;
   }
 
   void updates(boolean nodes, List<String> fields) throws IOException {
@@ -48,7 +48,7 @@ final class KindTexts {
 
   /** Edits the manifest for one kind of resource other than guests. */
   void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
-    Path found = ManifestFile.of(site, kind).file();
+    Path found = ManifestFile.of(workspace, kind).file();
     texts.edit(
         found == null ? folder().resolve(kind.path()) : found,
         empty,

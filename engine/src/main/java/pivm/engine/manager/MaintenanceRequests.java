@@ -29,7 +29,7 @@ public final class MaintenanceRequests {
   }
 
   public MaintenanceForecast forecast(Request.Maintenance request) throws InterruptedException {
-    PipelineContext around = parts.around();
+    PipelineContext context = parts.context();
     var terms =
         new NodeMaintenance.Terms(
             request.node(),
@@ -37,8 +37,8 @@ public final class MaintenanceRequests {
             request.staying(),
             parts.held(),
             request.window(),
-            around.window(),
-            around.time().now());
+            context.window(),
+            context.time().now());
     return request.end()
         ? parts.maintenance().returning(terms)
         : parts.maintenance().emptying(terms, request.reason(), request.stopped() != null);
@@ -51,10 +51,10 @@ public final class MaintenanceRequests {
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
-        parts.around().observer(),
+        parts.context().observer(),
         declared.of(ResourceKinds.HOST_UPDATES),
         request.goesOn() ? update.open() : request.nodes(),
-        parts.around().policy());
+        parts.context().policy());
   }
 
   /**
@@ -69,12 +69,12 @@ public final class MaintenanceRequests {
   }
 
   public MaintenanceSchedule schedule() {
-    return new MaintenanceSchedule(parts.around().store());
+    return new MaintenanceSchedule(parts.context().store());
   }
 
   /** Describes each scheduled maintenance, along with the command that cancels it. */
   List<String> scheduled() {
-    var dates = new DateText(ZoneId.systemDefault(), parts.around().time().now(), false);
+    var dates = new DateText(ZoneId.systemDefault(), parts.context().time().now(), false);
     return schedule().all().stream()
         .map(one ->
             one.words(dates)

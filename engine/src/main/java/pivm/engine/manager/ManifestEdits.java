@@ -22,11 +22,11 @@ import pivm.engine.workspace.Workspace;
 
 /** Updates the manifests after an action, so that applying them doesn't revert the action. */
 final class ManifestEdits {
-  private final Workspace site;
+  private final Workspace workspace;
   private final Store store;
 
-  ManifestEdits(Workspace site, Store store) {
-    this.site = site;
+  ManifestEdits(Workspace workspace, Store store) {
+    this.workspace = workspace;
     this.store = store;
   }
 
@@ -35,10 +35,10 @@ final class ManifestEdits {
    *
    * @param result null if nothing had to be run
    */
-  void follow(Proposal applied, @Nullable RunResult result) {
+  void follow(PreparedPlan applied, @Nullable RunResult result) {
     SortedSet<Integer> left = left(applied, result);
     // When a commit is applied, the manifests are only a copy, so any edit must be proposed in git.
-    boolean ofCommit = site.settings().text(GitKeys.URL) != null;
+    boolean ofCommit = workspace.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
         applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
     List<ManifestChange> changes = new ArrayList<>(List.of(new ManifestChange.EditEntries(edits)));
@@ -46,11 +46,11 @@ final class ManifestEdits {
       changes.addAll(applied.objectEdits(result));
     }
     try {
-      ManifestTexts.write(site, changes)
+      ManifestTexts.write(workspace, changes)
           .files()
           .forEach(file ->
-              site.remark(
-                  site.relative(file)
+              workspace.remark(
+                  workspace.relative(file)
                       + " was reverted too. Commit it, or the next run from git will repeat"
                       + " the change."));
       if (applied.request() instanceof Request.Undo) {
@@ -68,7 +68,7 @@ final class ManifestEdits {
     }
   }
 
-  private static SortedSet<Integer> left(Proposal applied, @Nullable RunResult result) {
+  private static SortedSet<Integer> left(PreparedPlan applied, @Nullable RunResult result) {
     var left = new TreeSet<Integer>();
     applied.planned().plan().obstacles().stream()
         .map(Obstacle::vmid)

@@ -51,7 +51,7 @@ import pivm.proxmox.json.Json;
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final KnownKeys keys;
   private final GuestManifests guests;
   private final Function<ObservationRequest, Inventory> cluster;
@@ -66,21 +66,21 @@ public final class ManifestTexts {
    *
    * @param cluster observes guests, for {@link ManifestChange.AsItRuns}
    */
-  public ManifestTexts(Workspace site, Function<ObservationRequest, Inventory> cluster)
+  public ManifestTexts(Workspace workspace, Function<ObservationRequest, Inventory> cluster)
       throws IOException {
-    this.site = site;
+    this.workspace = workspace;
     this.cluster = cluster;
-    this.keys = NewerKeys.of(site);
-    this.guests = GuestManifests.of(site);
-    this.texts = new EditedTexts(site);
-    this.entries = new GuestTexts(site, guests, keys, texts);
-    this.kinds = new KindTexts(site, texts);
+    this.keys = NewerKeys.of(workspace);
+    this.guests = GuestManifests.of(workspace);
+    this.texts = new EditedTexts(workspace);
+    this.entries = new GuestTexts(workspace, guests, keys, texts);
+    this.kinds = new KindTexts(workspace, texts);
   }
 
   /** Opens the manifests of a workspace for changes that don't need a connection to the cluster. */
-  public ManifestTexts(Workspace site) throws IOException {
+  public ManifestTexts(Workspace workspace) throws IOException {
     this(
-        site,
+        workspace,
         _ -> {
           throw new IllegalStateException("this change needs a connection to the cluster");
         });
@@ -93,9 +93,10 @@ public final class ManifestTexts {
    * @return the files that were written
    * @throws PivmException if a change is refused, in which case nothing is written
    */
-  public static FileEdits write(Workspace site, Collection<? extends ManifestChange> changes)
+  public static FileEdits write(Workspace workspace, Collection<? extends ManifestChange> changes)
       throws IOException {
-    return ManifestEditLock.alone(site, () -> new ManifestTexts(site).apply(changes).write());
+    return ManifestEditLock.alone(
+        workspace, () -> new ManifestTexts(workspace).apply(changes).write());
   }
 
   /** Applies changes in their order. */
@@ -196,7 +197,7 @@ public final class ManifestTexts {
     if (declaring != null) {
       throw refused(
           ExitCode.FAILED,
-          "Guest " + vmid + " is already in " + site.relative(declaring) + ".",
+          "Guest " + vmid + " is already in " + workspace.relative(declaring) + ".",
           "Change it with: pivm guest set " + vmid + " FIELD=VALUE");
     }
     try {

@@ -36,7 +36,7 @@ import pivm.proxmox.https.HttpsProxmox;
 
 /** The components that read, change and revert networks. */
 public record NetworkParts(
-    Workspace site,
+    Workspace workspace,
     NodeNetworks networks,
     StagedStore store,
     NodeRollback back,
@@ -59,15 +59,15 @@ public record NetworkParts(
       exit 1
       """;
 
-  static NetworkParts of(Workspace site, ClusterConnection connection, Store store) {
+  static NetworkParts of(Workspace workspace, ClusterConnection connection, Store store) {
     NodeShell shell = shell(connection);
     boolean commands = connection.node() != null;
     return new NetworkParts(
-        site,
+        workspace,
         new NodeNetworks(connection.proxmox(), shell, commands),
         new StagedStore(store),
         new NodeRollback(shell),
-        commands ? byShell(connection, shell) : newConnection(site),
+        commands ? byShell(connection, shell) : newConnection(workspace),
         new HostReader(connection.proxmox(), shell));
   }
 
@@ -102,26 +102,27 @@ public record NetworkParts(
   /** The addresses of the endpoints. */
   private SortedSet<String> endpoints() {
     var addresses = new TreeSet<String>();
-    for (URI endpoint : ConfiguredEndpoints.addresses(site.settings())) {
+    for (URI endpoint : ConfiguredEndpoints.addresses(workspace.settings())) {
       String host = endpoint.getHost();
       try {
         for (InetAddress address : InetAddress.getAllByName(host)) {
           addresses.add(address.getHostAddress());
         }
       } catch (UnknownHostException notKnown) {
-        site.remark("warning: the addresses of " + host + " are unknown: " + notKnown.getMessage());
+        workspace.remark(
+            "warning: the addresses of " + host + " are unknown: " + notKnown.getMessage());
       }
     }
     return addresses;
   }
 
   /** Uses a new connection for each attempt. */
-  private static ReachabilityCheck newConnection(Workspace site) {
+  private static ReachabilityCheck newConnection(Workspace workspace) {
     return node -> {
-      if (site.settings().text(SettingKeys.ENDPOINT) == null) {
+      if (workspace.settings().text(SettingKeys.ENDPOINT) == null) {
         return "no endpoint is set";
       }
-      var settings = ClusterConnection.settings(site).withTimeouts(CONNECT, ANSWER);
+      var settings = ClusterConnection.settings(workspace).withTimeouts(CONNECT, ANSWER);
       try (Proxmox once = new HttpsProxmox(settings)) {
         once.call(ApiCall.get("/nodes/" + node + "/network"));
         return null;

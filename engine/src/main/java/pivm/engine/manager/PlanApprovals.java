@@ -27,8 +27,8 @@ import pivm.engine.workspace.Workspace;
  * When the run starts, it marks the approvals as used.
  */
 public final class PlanApprovals {
-  private final PipelineContext around;
-  private final Workspace site;
+  private final PipelineContext context;
+  private final Workspace workspace;
   private final AnswerStore store;
   private final List<String> ids;
   private final boolean backup;
@@ -37,20 +37,24 @@ public final class PlanApprovals {
   /** The approvals as they were when last read. */
   private List<Answer> read = List.of();
 
-  PlanApprovals(PipelineContext around, Workspace site) {
-    this(around, site, new AnswerStore(around.store()), List.of(), false);
+  PlanApprovals(PipelineContext context, Workspace workspace) {
+    this(context, workspace, new AnswerStore(context.store()), List.of(), false);
   }
 
   /**
-   * @param site the workspace that the plans are made in
+   * @param workspace the workspace that the plans are made in
    * @param ids of questions that are answered by this call
    * @param backup true to back up everything that is destroyed, even if it was approved without a
    *     backup
    */
   PlanApprovals(
-      PipelineContext around, Workspace site, AnswerStore store, List<String> ids, boolean backup) {
-    this.around = around;
-    this.site = site;
+      PipelineContext context,
+      Workspace workspace,
+      AnswerStore store,
+      List<String> ids,
+      boolean backup) {
+    this.context = context;
+    this.workspace = workspace;
     this.store = store;
     this.ids = List.copyOf(ids);
     this.backup = backup;
@@ -62,14 +66,14 @@ public final class PlanApprovals {
    *
    * @throws java.io.UncheckedIOException if the store is not writable
    */
-  public void keep(Proposal proposal) {
-    PlanningResult planned = proposal.planned();
+  public void keep(PreparedPlan prepared) {
+    PlanningResult planned = prepared.planned();
     if (planned.plan().steps().isEmpty()) {
       return;
     }
-    Instant now = around.time().now();
-    new PlanRecords(around.store())
-        .keep(PlanRecord.of(proposal, site, around.actor().label(), now), now);
+    Instant now = context.time().now();
+    new PlanRecords(context.store())
+        .keep(PlanRecord.of(prepared, workspace, context.actor().label(), now), now);
     List<Question> open = planned.reviewed().openConfirmations();
     if (!open.isEmpty()) {
       store.asked(open, now);
@@ -84,10 +88,10 @@ public final class PlanApprovals {
    *     approved by this call
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
-  public void approve(Proposal shown, List<Answer> answers) {
+  public void approve(PreparedPlan shown, List<Answer> answers) {
     PlanningResult planned = shown.planned();
-    approve(questions(planned), answers, around.time().now());
-    Instant now = around.time().now();
+    approve(questions(planned), answers, context.time().now());
+    Instant now = context.time().now();
     List<Answer> known = store.answers();
     // A permission would remove its steps from the question about a guest's data, and the
     // approval that was just stored would no longer match that question.
@@ -102,7 +106,7 @@ public final class PlanApprovals {
     List<Answer> standing =
         consents.stream()
             .filter(one -> missing.stream().anyMatch(one::sameQuestion))
-            .map(one -> Answer.standing(one, around.actor(), now))
+            .map(one -> Answer.standing(one, context.actor(), now))
             .toList();
     if (!standing.isEmpty()) {
       store.answer(standing, now);
@@ -127,7 +131,7 @@ public final class PlanApprovals {
     for (Question question : questions) {
       List<Answer> own = answers.stream().filter(one -> one.answers(question)).toList();
       Answer approval =
-          Answer.approval(question, around.actor(), at)
+          Answer.approval(question, context.actor(), at)
               .withBackup(own.stream().anyMatch(Answer::backup));
       approvals.add(own.stream().anyMatch(Answer::inWindow) ? approval.forWindow() : approval);
     }
@@ -141,19 +145,19 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person
    */
   public void approveOmissions(SortedSet<Integer> vmids) {
-    if (!(around.actor() instanceof Actor.Human)) {
+    if (!(context.actor() instanceof Actor.Human)) {
       throw new IllegalArgumentException(
-          around.actor().label()
+          context.actor().label()
               + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
-    new DeclaredStore(around.store()).takeWhole(vmids);
+    new DeclaredStore(context.store()).takeWhole(vmids);
   }
 
   /**
    * Finds an unanswered question that requires the user to type a guest's name; null if there is
    * none.
    */
-  public static @Nullable Question unanswered(Proposal shown, List<Answer> answers) {
+  public static @Nullable Question unanswered(PreparedPlan shown, List<Answer> answers) {
     return unanswered(questions(shown.planned()), answers);
   }
 
@@ -172,7 +176,7 @@ public final class PlanApprovals {
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
-  public List<Answer> decline(Proposal shown) {
+  public List<Answer> decline(PreparedPlan shown) {
     return decline(shown.planned().reviewed().choices());
   }
 
@@ -183,9 +187,9 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person
    */
   public List<Answer> decline(Collection<Question> questions) {
-    Instant now = around.time().now();
+    Instant now = context.time().now();
     List<Answer> declines =
-        questions.stream().map(one -> Answer.decline(one, around.actor(), now)).toList();
+        questions.stream().map(one -> Answer.decline(one, context.actor(), now)).toList();
     store.answer(declines, now);
     return declines;
   }
@@ -283,7 +287,7 @@ public final class PlanApprovals {
         String against = against(planned, approval);
         if (!against.isEmpty()) {
           lost.add(approval.question());
-          site.remark(
+          workspace.remark(
               "No longer approved: "
                   + approval.question().question()
                   + ". "
@@ -299,7 +303,7 @@ public final class PlanApprovals {
 
   private String against(PlanningResult planned, Answer approval) {
     AccessRights rights =
-        UserPermissions.rights(around.proxmox(), approval.by(), around.time().now());
+        UserPermissions.rights(context.proxmox(), approval.by(), context.time().now());
     return rights == null
         ? "That account can no longer log in, or PIVM isn't allowed to check the account; to allow that, grant Sys.Audit on /access."
         : PermissionCheck.of(planned.request(), rights)

@@ -105,16 +105,16 @@ public record PlanRecord(
   }
 
   /** Records a plan that was created in a workspace by a person, a timer or the git agent. */
-  static PlanRecord of(Proposal proposal, Workspace site, String by, Instant at) {
+  static PlanRecord of(PreparedPlan prepared, Workspace workspace, String by, Instant at) {
     return new PlanRecord(
-        proposal.planned().plan().id(),
+        prepared.planned().plan().id(),
         Json.object().build(),
-        RequestForm.write(proposal.request()),
+        RequestForm.write(prepared.request()),
         by,
         "",
         at,
-        site.directory(),
-        manifests(site),
+        workspace.directory(),
+        manifests(workspace),
         State.OPEN,
         "",
         "",
@@ -123,8 +123,8 @@ public record PlanRecord(
   }
 
   /** Returns the workspace options that specify the location of the manifests. */
-  public static Map<String, String> manifests(Workspace site) {
-    var options = new TreeMap<>(site.options());
+  public static Map<String, String> manifests(Workspace workspace) {
+    var options = new TreeMap<>(workspace.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
     return options;
   }

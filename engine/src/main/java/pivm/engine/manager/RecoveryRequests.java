@@ -32,7 +32,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
@@ -44,10 +44,10 @@ import pivm.engine.workspace.Workspace;
 
 /** Plans the requests that back up or recover a guest: backup, restore, re-creation and undo. */
 record RecoveryRequests(
-    ClusterParts parts, DeclaredResources declared, Workspace site, Pipeline pipeline) {
+    ClusterParts parts, DeclaredResources declared, Workspace workspace, Pipeline pipeline) {
 
   PlanningResult recreate(int vmid, PlanApprovals answers) throws InterruptedException {
-    Inventory seen = parts.around().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
     int spare = spare(seen);
     var named = new TreeSet<>(List.of(vmid, spare));
     ObservedGuest keeper = DiskKeeper.of(vmid, seen);
@@ -74,7 +74,7 @@ record RecoveryRequests(
   }
 
   private int spare(Inventory seen, int except) {
-    int id = site.settings().whole(SettingKeys.FIRST_VMID);
+    int id = workspace.settings().whole(SettingKeys.FIRST_VMID);
     while (id == except
         || seen.guest(id) != null
         || declared.guests().guest(id) != null
@@ -88,7 +88,7 @@ record RecoveryRequests(
       throws InterruptedException {
     RestoreOptions options = request.options();
     RestorePlanner.Saved saved =
-        (backup, type, node) -> SavedConfig.in(parts.around().proxmox(), backup, type, node);
+        (backup, type, node) -> SavedConfig.in(parts.context().proxmox(), backup, type, node);
     var named = new TreeSet<>(List.of(request.vmid()));
     if (options.as() == null && options.node() == null) {
       return inPlace(request, named, saved, answers);
@@ -99,7 +99,7 @@ record RecoveryRequests(
         given != null
             ? given
             : spare(
-                parts.around().observer().observe(ObservationRequest.of(new TreeSet<>())),
+                parts.context().observer().observe(ObservationRequest.of(new TreeSet<>())),
                 request.vmid());
     named.add(copy);
     if (options.as() == null) {
@@ -107,7 +107,7 @@ record RecoveryRequests(
     }
     var planning =
         new CopyPlanner(
-            request.vmid(), copy, options, parts.around().actor() instanceof Actor.Assistant);
+            request.vmid(), copy, options, parts.context().actor() instanceof Actor.Assistant);
     return directly(named, answers, (inventory, all) -> planning.plan(all, inventory, saved));
   }
 
@@ -125,7 +125,7 @@ record RecoveryRequests(
   }
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {
-    var planning = new BackupPlanner(request.storage(), parts.around().policy());
+    var planning = new BackupPlanner(request.storage(), parts.context().policy());
     return directly(
         request.vmids(),
         answers,
@@ -136,8 +136,8 @@ record RecoveryRequests(
                     .toList()));
   }
 
-  Proposal undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
-    RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
+  PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
+    RunChanges changes = new UndoTarget(parts.context().store()).changes(request);
     var undone = new AtomicReference<UndoPlanner.Back>();
     var objects = new AtomicReference<CollectionsUndo>();
     PlanningResult planned =
@@ -153,8 +153,8 @@ record RecoveryRequests(
                             then,
                             all,
                             pipeline.options(),
-                            NewerKeys.of(site)));
-                    return new MannerSteps(new RunManner(changes.wentOneByOne(), false), all, then)
+                            NewerKeys.of(workspace)));
+                    return new MannerSteps(new RunOptions(changes.wentOneByOne(), false), all, then)
                         .in(undone.get().plan());
                   };
               var whole =
@@ -162,7 +162,7 @@ record RecoveryRequests(
                       changes.objects(),
                       guests,
                       inventory,
-                      parts.around().proxmox(),
+                      parts.context().proxmox(),
                       row -> declared.of(ResourceKinds.of(row)),
                       all);
               objects.set(whole);
@@ -172,7 +172,7 @@ record RecoveryRequests(
     List<UndoRemainder> remains = new ArrayList<>(back.remains());
     remains.addAll(objects.get().remains());
     remains.addAll(UndoTarget.remains(changes));
-    return new Proposal(
+    return new PreparedPlan(
         request,
         planned,
         List.of(),
@@ -194,7 +194,7 @@ record RecoveryRequests(
 
   private List<EntryEdit> plainest(List<EntryEdit> edits) {
     try {
-      return GuestManifests.plainest(site, edits, NewerKeys.of(site));
+      return GuestManifests.plainest(workspace, edits, NewerKeys.of(workspace));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(
           "a manifest can't be read: " + unreadable.getMessage(), unreadable);

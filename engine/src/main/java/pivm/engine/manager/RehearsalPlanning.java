@@ -43,7 +43,7 @@ import pivm.proxmox.GuestType;
 
 /** Plans a rehearsal after reading the data that it needs. */
 public record RehearsalPlanning(
-    PipelineContext around, DesiredState desired, RehearsalSettings settings) {
+    PipelineContext context, DesiredState desired, RehearsalSettings settings) {
 
   /**
    * Guests that were rehearsed within this period count towards the requested percentage of guests,
@@ -55,13 +55,16 @@ public record RehearsalPlanning(
    * @param storage for the copies; null for the one in the settings
    */
   static RehearsalPlanning of(
-      ClusterParts parts, DeclaredResources declared, Workspace site, @Nullable String storage) {
+      ClusterParts parts,
+      DeclaredResources declared,
+      Workspace workspace,
+      @Nullable String storage) {
     return new RehearsalPlanning(
-        parts.around(), declared.guests(), RehearsalSettings.of(site.settings(), storage));
+        parts.context(), declared.guests(), RehearsalSettings.of(workspace.settings(), storage));
   }
 
-  public Proposal plan(Request.Rehearse request) throws InterruptedException {
-    Inventory first = around.observer().observe(ObservationRequest.of(new TreeSet<>()));
+  public PreparedPlan plan(Request.Rehearse request) throws InterruptedException {
+    Inventory first = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
 
     boolean named = !request.vmids().isEmpty();
     List<Integer> vmids =
@@ -75,12 +78,12 @@ public record RehearsalPlanning(
     int most = (vmids.size() * request.share() + 99) / 100;
     if (request.share() < 100 && most > 0) {
       SortedMap<Integer, RehearsalResult> last =
-          new RehearsalRecords(around.store())
-              .of(vmids, first, around.observer(), around.proxmox());
+          new RehearsalRecords(context.store())
+              .of(vmids, first, context.observer(), context.proxmox());
       Function<Integer, Instant> at =
           vmid -> last.containsKey(vmid) ? last.get(vmid).at() : Instant.EPOCH;
       int all = vmids.size();
-      vmids.removeIf(vmid -> at.apply(vmid).isAfter(around.time().now().minus(LATELY)));
+      vmids.removeIf(vmid -> at.apply(vmid).isAfter(context.time().now().minus(LATELY)));
       vmids.sort(Comparator.comparing(at));
       most -= all - vmids.size();
     }
@@ -89,7 +92,8 @@ public record RehearsalPlanning(
   }
 
   /** Plans a trial that tests another plan's changes on copies of the guests. */
-  public Proposal plan(Request.TryOut request, PlanningResult changes) throws InterruptedException {
+  public PreparedPlan plan(Request.TryOut request, PlanningResult changes)
+      throws InterruptedException {
     Inventory seen = changes.inventory();
     var upgraded = new TreeSet<Integer>();
     if (request.upgrades()) {
@@ -145,7 +149,7 @@ public record RehearsalPlanning(
     first.guests().values().stream()
         .filter(ObservedGuest::rehearsalCopy)
         .forEach(copy -> read.add(copy.vmid()));
-    Inventory seen = withBackups(around.observer().observe(ObservationRequest.of(read)));
+    Inventory seen = withBackups(context.observer().observe(ObservationRequest.of(read)));
     var latest = new TreeMap<Integer, Instant>();
     for (int vmid : read) {
       KnownBackups.of(vmid, seen)
@@ -154,17 +158,17 @@ public record RehearsalPlanning(
           .ifPresent(at -> latest.put(vmid, Instant.ofEpochSecond(at)));
     }
     return new RehearsalPlanner(
-        desired, seen, CreationTimes.read(around.proxmox(), seen, latest), settings, trials);
+        desired, seen, CreationTimes.read(context.proxmox(), seen, latest), settings, trials);
   }
 
-  private Proposal proposal(
+  private PreparedPlan proposal(
       Request request, RehearsalPlanner planner, Plan plan, List<String> remarks)
       throws InterruptedException {
     PlanningResult planned =
-        new Pipeline(around)
+        new Pipeline(context)
             .planDirectly(
                 desired, new TreeSet<>(), (_, _) -> plan.asked(), Pipeline.ReviewInput.none());
-    return new Proposal(
+    return new PreparedPlan(
             request, planned, planner.remarks(), planner.leftOut(), null, PlanRenewal.none())
         .remarking(remarks);
   }
@@ -186,7 +190,7 @@ public record RehearsalPlanning(
     seen.guests().values().stream()
         .filter(one -> one.power() == PowerState.UNKNOWN && seen.online(one.node()))
         .forEach(one -> unreported.add(one.vmid()));
-    return around
+    return context
         .observer()
         .details(seen, PlanningNeeds.listed(storages).and(PlanningNeeds.power(unreported)));
   }

@@ -11,7 +11,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.kinds.power.ShutdownOptions;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
@@ -53,8 +53,8 @@ public sealed interface Request {
    *
    * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
    */
-  default Request in(RunManner manner) {
-    if (manner.equals(RunManner.USUAL)) {
+  default Request in(RunOptions manner) {
+    if (manner.equals(RunOptions.USUAL)) {
       return this;
     }
     if (this instanceof Reconcile(var resources, var guests, var network, boolean reset, _)) {
@@ -105,7 +105,7 @@ public sealed interface Request {
       SortedSet<Integer> guests,
       NetworkOptions network,
       boolean reset,
-      @Nullable RunManner manner)
+      @Nullable RunOptions manner)
       implements Request {
     public Reconcile(
         SortedSet<ResourceKind<?>> resources,
@@ -167,7 +167,7 @@ public sealed interface Request {
    *
    * @param manner null for the usual one
    */
-  record Act(SortedSet<Integer> vmids, GuestActionPlanner action, @Nullable RunManner manner)
+  record Act(SortedSet<Integer> vmids, GuestActionPlanner action, @Nullable RunOptions manner)
       implements Request {
     public Act(SortedSet<Integer> vmids, GuestActionPlanner action) {
       this(vmids, action, null);

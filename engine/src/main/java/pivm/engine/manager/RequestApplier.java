@@ -20,7 +20,7 @@ import pivm.engine.workspace.Workspace;
  * again to verify the result.
  */
 record RequestApplier(
-    Workspace site,
+    Workspace workspace,
     DeclaredResources declared,
     ClusterParts parts,
     RequestPlanner planner,
@@ -29,43 +29,44 @@ record RequestApplier(
 
   /** Plans a request, using the answers that are valid at the time of planning. */
   interface Planning {
-    Proposal plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
+    PreparedPlan plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
   }
 
-  ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
+  ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
     if (request.urgent()) {
-      return urgently(request, face);
+      return urgently(request, client);
     }
-    var answers = new PlanApprovals(parts.around(), site, answerStore, ids, face.backsUpFirst());
-    try (FollowedRun run = begin(request, face)) {
+    var answers =
+        new PlanApprovals(parts.context(), workspace, answerStore, ids, client.backsUpFirst());
+    try (FollowedRun run = begin(request, client)) {
       settled(run);
-      Proposal proposal = planning.plan(request, () -> answers);
-      if (answers.withdrawUnauthorized(proposal.planned())) {
-        proposal = planning.plan(request, () -> answers);
+      PreparedPlan prepared = planning.plan(request, () -> answers);
+      if (answers.withdrawUnauthorized(prepared.planned())) {
+        prepared = planning.plan(request, () -> answers);
       }
-      answers.keep(proposal);
-      if (!(face.decide(proposal) instanceof PlanDecision.Run decision)) {
-        return new ApplyOutcome(proposal, null, null);
+      answers.keep(prepared);
+      if (!(client.decide(prepared) instanceof PlanDecision.Run decision)) {
+        return new ApplyOutcome(prepared, null, null);
       }
-      Proposal agreed = answered(proposal, decision, answers);
-      var edits = new ManifestEdits(site, parts.around().store());
+      PreparedPlan agreed = answered(prepared, decision, answers);
+      var edits = new ManifestEdits(workspace, parts.context().store());
       if (agreed.planned().plan().steps().isEmpty()) {
         if (request.lasts()) {
           run.application().remember(agreed.planned(), agreed.planned());
         }
         edits.follow(agreed, null);
-        looked(request, proposal.planned());
-        switchedBack(proposal, agreed).after(request, null);
+        looked(request, prepared.planned());
+        switchedBack(prepared, agreed).after(request, null);
         return new ApplyOutcome(agreed, null, null);
       }
       if (request instanceof Request.Undo) {
-        new OpenUndo(parts.around().store()).begin(agreed.planned().plan().id());
+        new OpenUndo(parts.context().store()).begin(agreed.planned().plan().id());
       }
       rollback().before(agreed);
       RunResult result = run.run(agreed, answers);
       edits.follow(agreed, result);
-      switchedBack(proposal, agreed).after(request, result);
+      switchedBack(prepared, agreed).after(request, result);
       rollback().after(back -> run.run(back, unanswered()));
       @Nullable PlanningResult left = left(run.application(), agreed, answers);
       if (left != null) {
@@ -79,12 +80,12 @@ record RequestApplier(
    * Doesn't complete interrupted runs or check their guests' health, since both can take a long
    * time. The next run does both.
    */
-  private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
-    var answers = new PlanApprovals(parts.around(request), site);
-    try (FollowedRun run = begin(request, face)) {
-      Proposal proposal = planning.plan(request, () -> answers);
-      boolean runs = face.decide(proposal) instanceof PlanDecision.Run;
-      return new ApplyOutcome(proposal, runs ? run.run(proposal, answers) : null, null);
+  private ApplyOutcome urgently(Request request, ApplyClient client) throws InterruptedException {
+    var answers = new PlanApprovals(parts.context(request), workspace);
+    try (FollowedRun run = begin(request, client)) {
+      PreparedPlan prepared = planning.plan(request, () -> answers);
+      boolean runs = client.decide(prepared) instanceof PlanDecision.Run;
+      return new ApplyOutcome(prepared, runs ? run.run(prepared, answers) : null, null);
     }
   }
 
@@ -108,37 +109,38 @@ record RequestApplier(
             || verified.plan().obstacles().stream()
                 .anyMatch(one -> Objects.equals(one.vmid(), vmid)));
     if (verified.plan().coverage().complete()) {
-      new DriftLog(parts.around().store()).looked(declared, parts.around().time().now());
+      new DriftLog(parts.context().store()).looked(declared, parts.context().time().now());
     }
   }
 
-  private SwitchedBack switchedBack(Proposal shown, Proposal agreed) {
-    SortedSet<Integer> leftOut = Proposal.guests(shown.planned());
-    leftOut.removeAll(Proposal.guests(agreed.planned()));
-    return new SwitchedBack(answerStore, agreed.planned(), leftOut);
+  private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan agreed) {
+    SortedSet<Integer> leftOut = PreparedPlan.guests(shown.planned());
+    leftOut.removeAll(PreparedPlan.guests(agreed.planned()));
+    return new PowerHoldRelease(answerStore, agreed.planned(), leftOut);
   }
 
   /**
    * Completes an interrupted run, and rolls back the guests that stopped working because of that
    * run.
    */
-  void settle(ApplyClient face) throws InterruptedException {
-    try (FollowedRun run = begin(Request.Reconcile.of(ResourceKinds.GUESTS), face)) {
+  void settle(ApplyClient client) throws InterruptedException {
+    try (FollowedRun run = begin(Request.Reconcile.of(ResourceKinds.GUESTS), client)) {
       settled(run);
     }
   }
 
   private void settled(FollowedRun run) throws InterruptedException {
-    run.face().settled(run.settle());
+    run.client().settled(run.settle());
     rollback().after(back -> run.run(back, unanswered()));
   }
 
   /** Applies the user's decision to the plan. */
-  private Proposal answered(Proposal proposal, PlanDecision.Run decision, PlanApprovals answers) {
+  private PreparedPlan answered(
+      PreparedPlan prepared, PlanDecision.Run decision, PlanApprovals answers) {
     if (!decision.forWindow().isEmpty()) {
-      answers.approve(decision.forWindow(), decision.answers(), proposal.planned().request().now());
+      answers.approve(decision.forWindow(), decision.answers(), prepared.planned().request().now());
     }
-    Proposal chosen = proposal.without(decision.leftOut());
+    PreparedPlan chosen = prepared.without(decision.leftOut());
     return decision.given().isEmpty() && decision.forWindow().isEmpty()
         ? chosen
         : planner.answered(chosen, decision.given(), answers.approvals());
@@ -149,7 +151,7 @@ record RequestApplier(
    * entries.
    */
   private @Nullable PlanningResult left(
-      PlanApplier application, Proposal applied, PlanApprovals answers)
+      PlanApplier application, PreparedPlan applied, PlanApprovals answers)
       throws InterruptedException {
     if (!applied.request().lasts()) {
       return null;
@@ -159,17 +161,17 @@ record RequestApplier(
     return now;
   }
 
-  private FollowedRun begin(Request request, ApplyClient face) {
-    PipelineContext around = parts.around(request);
+  private FollowedRun begin(Request request, ApplyClient client) {
+    PipelineContext context = parts.context(request);
     return FollowedRun.begin(
-        around.withLimits(parts.limits(request, declared)), face, GitSource.commitOf(site));
+        context.withLimits(parts.limits(request, declared)), client, GitSource.commitOf(workspace));
   }
 
   private PlanApprovals unanswered() {
-    return new PlanApprovals(parts.around(), site);
+    return new PlanApprovals(parts.context(), workspace);
   }
 
   HealthRollback rollback() {
-    return new HealthRollback(parts.around(), planner, site, parts.power());
+    return new HealthRollback(parts.context(), planner, workspace, parts.power());
   }
 }

@@ -27,7 +27,7 @@ import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Answer;
 import pivm.engine.workspace.Workspace;
@@ -39,42 +39,43 @@ final class RequestPlanner {
 
   private final ClusterParts parts;
   private final DeclaredResources declared;
-  private final Workspace site;
+  private final Workspace workspace;
   private final Pipeline pipeline;
-  private @Nullable ChangedOnce change;
+  private @Nullable TemporaryEntry change;
 
-  RequestPlanner(ClusterParts parts, DeclaredResources declared, Workspace site) {
+  RequestPlanner(ClusterParts parts, DeclaredResources declared, Workspace workspace) {
     this.parts = parts;
     this.declared = declared;
-    this.site = site;
-    this.pipeline = new Pipeline(parts.around());
+    this.workspace = workspace;
+    this.pipeline = new Pipeline(parts.context());
   }
 
   /** Reviews a plan again with additional answers. */
-  Proposal answered(Proposal proposal, List<Answer> more, List<Answer> approvals) {
-    var given = new ArrayList<>(proposal.planned().request().given());
+  PreparedPlan answered(PreparedPlan prepared, List<Answer> more, List<Answer> approvals) {
+    var given = new ArrayList<>(prepared.planned().request().given());
     given.addAll(more);
-    return proposal.with(pipeline.again(proposal.planned(), given, approvals));
+    return prepared.with(pipeline.again(prepared.planned(), given, approvals));
   }
 
-  Proposal plan(Request request, PlanApprovals answers) throws InterruptedException {
+  PreparedPlan plan(Request request, PlanApprovals answers) throws InterruptedException {
     return switch (request) {
       case Request.Reconcile reconcile -> {
         try (BackgroundObservation look =
-            BackgroundObservation.begin(parts.around().observer(), reconcile.guests())) {
+            BackgroundObservation.begin(parts.context().observer(), reconcile.guests())) {
           yield reconcile(reconcile, answers, look);
         }
       }
       case Request.Act act -> act(act, answers);
-      case Request.ChangeOnce change -> Proposal.of(change, changeOnce(change, answers));
+      case Request.ChangeOnce change -> PreparedPlan.of(change, changeOnce(change, answers));
       case Request.Recreate recreate ->
-          Proposal.of(recreate, recovery().recreate(recreate.vmid(), answers));
-      case Request.Restore restore -> Proposal.of(restore, recovery().restore(restore, answers));
-      case Request.BackUp backUp -> Proposal.of(backUp, recovery().backUp(backUp, answers));
+          PreparedPlan.of(recreate, recovery().recreate(recreate.vmid(), answers));
+      case Request.Restore restore ->
+          PreparedPlan.of(restore, recovery().restore(restore, answers));
+      case Request.BackUp backUp -> PreparedPlan.of(backUp, recovery().backUp(backUp, answers));
       case Request.Rehearse rehearse ->
-          RehearsalPlanning.of(parts, declared, site, rehearse.storage()).plan(rehearse);
+          RehearsalPlanning.of(parts, declared, workspace, rehearse.storage()).plan(rehearse);
       case Request.TryOut trial ->
-          RehearsalPlanning.of(parts, declared, site, null)
+          RehearsalPlanning.of(parts, declared, workspace, null)
               .plan(trial, plan(trial.changes(), answers).planned());
       case Request.Undo undo -> recovery().undo(undo, answers);
       case Request.UpdateContainers update ->
@@ -91,7 +92,7 @@ final class RequestPlanner {
       case Request.StartCluster up ->
           power(up, answers, entries -> parts.power().start(entries, up.forget()));
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);
-      case Request.RevertNetwork revert -> Proposal.of(revert, revert(revert, answers));
+      case Request.RevertNetwork revert -> PreparedPlan.of(revert, revert(revert, answers));
     };
   }
 
@@ -100,7 +101,8 @@ final class RequestPlanner {
    *
    * @param look an observation that has started already
    */
-  Proposal reconcile(Request.Reconcile request, PlanApprovals answers, BackgroundObservation look)
+  PreparedPlan reconcile(
+      Request.Reconcile request, PlanApprovals answers, BackgroundObservation look)
       throws InterruptedException {
     List<KindObserver> kinds = new ArrayList<>();
     for (PlannedKind kind : parts.kinds(request.resources())) {
@@ -124,10 +126,10 @@ final class RequestPlanner {
                 manner(request.manner())),
             request.reset() ? input.resetting(request.guests()) : input,
             look);
-    return Proposal.of(request, planned);
+    return PreparedPlan.of(request, planned);
   }
 
-  private Proposal act(Request.Act request, PlanApprovals answers) throws InterruptedException {
+  private PreparedPlan act(Request.Act request, PlanApprovals answers) throws InterruptedException {
     SortedSet<Integer> vmids = request.vmids();
     var settled = new ArrayList<String>();
     PlanningResult planned =
@@ -152,13 +154,13 @@ final class RequestPlanner {
         request.action() instanceof GuestActionPlanner.Rollback(String snapshot)
             ? parts.holding(declared.guests().only(vmids), snapshot)
             : PlanRenewal.none();
-    return new Proposal(request, planned, settled, new TreeMap<>(), null, renewal);
+    return new PreparedPlan(request, planned, settled, new TreeMap<>(), null, renewal);
   }
 
-  private RunManner manner(@Nullable RunManner asked) {
-    RunManner manner = asked == null ? RunManner.USUAL : asked;
-    return site.settings().flag(SettingKeys.GROW_FILESYSTEMS)
-        ? new RunManner(manner.oneByOne(), true)
+  private RunOptions manner(@Nullable RunOptions asked) {
+    RunOptions manner = asked == null ? RunOptions.USUAL : asked;
+    return workspace.settings().flag(SettingKeys.GROW_FILESYSTEMS)
+        ? new RunOptions(manner.oneByOne(), true)
         : manner;
   }
 
@@ -177,50 +179,51 @@ final class RequestPlanner {
         declared.guests(), request.vmid(), changed(request)::entry, answers.with(named));
   }
 
-  private ChangedOnce changed(Request.ChangeOnce request) {
-    ChangedOnce known = change;
+  private TemporaryEntry changed(Request.ChangeOnce request) {
+    TemporaryEntry known = change;
     if (known == null || !known.request().equals(request)) {
-      known = new ChangedOnce(request, NewerKeys.of(site));
+      known = new TemporaryEntry(request, NewerKeys.of(workspace));
       change = known;
     }
     return known;
   }
 
   RecoveryRequests recovery() {
-    return new RecoveryRequests(parts, declared, site, pipeline);
+    return new RecoveryRequests(parts, declared, workspace, pipeline);
   }
 
   private UpdateRequests updates(PlanApprovals answers) {
-    return new UpdateRequests(parts, declared, site, pipeline, answers);
+    return new UpdateRequests(parts, declared, workspace, pipeline, answers);
   }
 
   /**
    * An error in a manifest must not prevent shutting the cluster down during a power cut, or
    * starting it again afterwards.
    */
-  private Proposal power(Request request, PlanApprovals answers, Function<DesiredState, Plan> make)
+  private PreparedPlan power(
+      Request request, PlanApprovals answers, Function<DesiredState, Plan> make)
       throws InterruptedException {
     DesiredState entries = NO_GUESTS;
     try {
       entries = declared.guests();
     } catch (PivmException unreadable) {
-      site.remark(
+      workspace.remark(
           "Dependencies between guests are ignored, because the manifests can't be read."
               + " Check them with: pivm validate");
     }
     Plan plan = make.apply(entries);
-    return Proposal.of(
+    return PreparedPlan.of(
         request,
         pipeline.planDirectly(
             NO_GUESTS, new TreeSet<>(), (_, _) -> plan, answers.with(new TreeSet<>())));
   }
 
-  private Proposal maintenance(Request.Maintenance request, PlanApprovals answers)
+  private PreparedPlan maintenance(Request.Maintenance request, PlanApprovals answers)
       throws InterruptedException {
     var requests = new MaintenanceRequests(parts, declared);
     MaintenanceForecast forecast = requests.forecast(request);
     PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> forecast.plan());
-    return new Proposal(
+    return new PreparedPlan(
             request,
             planned,
             List.of(),

@@ -16,6 +16,7 @@ public interface StreamServer {
    * @param version PIVM's version, which is recorded in the journal
    * @param structured true if the client also wants structured answers
    */
-  void serve(Workspace site, String version, boolean structured, InputStream in, OutputStream out)
+  void serve(
+      Workspace workspace, String version, boolean structured, InputStream in, OutputStream out)
       throws InterruptedException;
 }

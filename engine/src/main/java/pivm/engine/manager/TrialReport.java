@@ -31,21 +31,21 @@ public record TrialReport(
     Duration took) {
 
   /** Collects the results of a run that has just ended. */
-  public static TrialReport of(ApplyOutcome outcome, Instant began, PipelineContext around) {
-    Proposal proposal = outcome.proposal();
-    List<RehearsalResult> results = new RehearsalRecords(around.store()).trials().since(began);
+  public static TrialReport of(ApplyOutcome outcome, Instant began, PipelineContext context) {
+    PreparedPlan prepared = outcome.proposal();
+    List<RehearsalResult> results = new RehearsalRecords(context.store()).trials().since(began);
     var names = new TreeMap<Integer, String>();
-    proposal
+    prepared
         .planned()
         .inventory()
         .guests()
         .forEach((vmid, guest) ->
             names.put(vmid, guest.name().isEmpty() ? guest.subject() : guest.name()));
-    List<String> untried = new ArrayList<>(proposal.settled());
-    proposal
+    List<String> untried = new ArrayList<>(prepared.settled());
+    prepared
         .leftOut()
         .forEach((vmid, why) -> untried.add(names.get(vmid) + " isn't tried: " + why));
-    for (Step step : proposal.planned().plan().steps()) {
+    for (Step step : prepared.planned().plan().steps()) {
       if (step.operation() instanceof RehearsalOperation.Rehearse rehearsal) {
         int vmid = rehearsal.members().getLast().vmid();
         if (results.stream().noneMatch(one -> one.vmid() == vmid)) {
@@ -53,7 +53,7 @@ public record TrialReport(
         }
       }
     }
-    return new TrialReport(results, names, untried, Duration.between(began, around.time().now()));
+    return new TrialReport(results, names, untried, Duration.between(began, context.time().now()));
   }
 
   private static String reason(Step step, ApplyOutcome outcome) {

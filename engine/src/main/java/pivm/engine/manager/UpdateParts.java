@@ -25,13 +25,13 @@ public final class UpdateParts {
   }
 
   /** Returns the shell command that continues a host update after this node has restarted. */
-  static String continuation(Workspace site, String what) {
-    Path launcher = site.home().resolve("pivm");
+  static String continuation(Workspace workspace, String what) {
+    Path launcher = workspace.home().resolve("pivm");
     String program = Files.isExecutable(launcher) ? launcher.toString() : "/usr/bin/pivm";
-    String updates = site.option("--updates");
-    String state = StateFolder.of(site).toString();
+    String updates = workspace.option("--updates");
+    String state = StateFolder.of(workspace).toString();
     return "cd "
-        + NodeCommand.quoted(site.manifests().toString())
+        + NodeCommand.quoted(workspace.manifests().toString())
         + " && PIVM_SETUP_STATE_DIR="
         + NodeCommand.quoted(state)
         + " exec "
@@ -41,15 +41,18 @@ public final class UpdateParts {
         + " --continue --yes"
         + (updates == null
             ? ""
-            : " --updates " + NodeCommand.quoted(site.directory().resolve(updates).toString()));
+            : " --updates "
+                + NodeCommand.quoted(workspace.directory().resolve(updates).toString()));
   }
 
-  public static ContainerPatching containers(Workspace site, Store store, NodeShell nodes) {
-    String set = site.settings().text(SettingKeys.LXC_LOGS);
+  public static ContainerPatching containers(Workspace workspace, Store store, NodeShell nodes) {
+    String set = workspace.settings().text(SettingKeys.LXC_LOGS);
     // Root writes to this folder, so a symbolic link that another user created could redirect
     // root's writes anywhere.
     Path logs =
-        set == null ? site.trusted(site.manifests().resolve(LOGS)) : site.directory().resolve(set);
+        set == null
+            ? workspace.trusted(workspace.manifests().resolve(LOGS))
+            : workspace.directory().resolve(set);
     return new ContainerPatching(nodes, store, logs, ZoneId.systemDefault());
   }
 

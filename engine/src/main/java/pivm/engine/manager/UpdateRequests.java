@@ -29,43 +29,43 @@ import pivm.proxmox.GuestType;
 record UpdateRequests(
     ClusterParts parts,
     DeclaredResources declared,
-    Workspace site,
+    Workspace workspace,
     Pipeline pipeline,
     PlanApprovals answers) {
 
-  Proposal guests(Request request, GuestType type, SortedSet<Integer> named)
+  PreparedPlan guests(Request request, GuestType type, SortedSet<Integer> named)
       throws InterruptedException {
     return guests(request, PatchScope.of(type, named, byTimer()), null);
   }
 
-  Proposal hosts(Request.UpdateHosts request) throws InterruptedException {
+  PreparedPlan hosts(Request.UpdateHosts request) throws InterruptedException {
     HostUpdate.Prepared prepared = prepare(request);
     PlanningResult planned = reviewed(new TreeSet<>(), (_, _) -> prepared.plan());
-    return new Proposal(
+    return new PreparedPlan(
         request, planned, List.of(), new TreeMap<>(), prepared.packages(), PlanRenewal.none());
   }
 
-  Proposal all(Request.UpdateAll request) throws InterruptedException {
-    WholeUpdate whole = parts.wholeUpdate();
-    PatchScope scope = whole.scope(request, byTimer(), parts.around().time().now());
+  PreparedPlan all(Request.UpdateAll request) throws InterruptedException {
+    UpdateAllRun whole = parts.wholeUpdate();
+    PatchScope scope = whole.scope(request, byTimer(), parts.context().time().now());
     boolean reached = scope.stage() == PatchScope.Stage.AFTER_NODES;
     HostUpdate.Prepared nodes =
         reached && whole.hosts().open().isEmpty()
             ? null
             : prepare(new Request.UpdateHosts(List.of(), reached, request.staying()));
-    Proposal proposal = guests(request, scope, nodes);
+    PreparedPlan preparedPlan = guests(request, scope, nodes);
     PlanRenewal renewal =
         agreed -> {
           if (!request.goesOn()) {
-            whole.begin(request, parts.around().time().now());
+            whole.begin(request, parts.context().time().now());
           }
-          return proposal.renewal().renew(agreed);
+          return preparedPlan.renewal().renew(agreed);
         };
-    return new Proposal(
+    return new PreparedPlan(
         request,
-        proposal.planned(),
-        scope.allVms() ? List.of() : unselectedVms(proposal.planned().inventory()),
-        proposal.leftOut(),
+        preparedPlan.planned(),
+        scope.allVms() ? List.of() : unselectedVms(preparedPlan.planned().inventory()),
+        preparedPlan.leftOut(),
         nodes == null ? null : nodes.packages(),
         renewal);
   }
@@ -90,46 +90,47 @@ record UpdateRequests(
   }
 
   private boolean byTimer() {
-    return parts.around().actor() instanceof Actor.Timer;
+    return parts.context().actor() instanceof Actor.Timer;
   }
 
   private HostUpdate.Prepared prepare(Request.UpdateHosts request) throws InterruptedException {
     HostUpdate update = new MaintenanceRequests(parts, declared).hostUpdate(request);
-    PipelineContext around = parts.around();
+    PipelineContext context = parts.context();
     return update.prepare(
-        around.observer(),
-        around.proxmox(),
+        context.observer(),
+        context.proxmox(),
         declared.of(ResourceKinds.HOST_UPDATES),
         request.goesOn() ? update.open() : request.nodes(),
         request.goesOn(),
-        around.window(),
-        around.policy(),
-        around.time().now());
+        context.window(),
+        context.policy(),
+        context.time().now());
   }
 
   /**
    * @param nodes the nodes to update in the same run; null for none
    */
-  private Proposal guests(Request request, PatchScope scope, HostUpdate.@Nullable Prepared nodes)
+  private PreparedPlan guests(
+      Request request, PatchScope scope, HostUpdate.@Nullable Prepared nodes)
       throws InterruptedException {
-    PipelineContext around = parts.around();
+    PipelineContext context = parts.context();
     ContainerPatching.Prepared prepared =
         parts
             .patching()
             .prepare(
-                around.observer(),
-                new AgentShell(around.proxmox(), around.time()),
+                context.observer(),
+                new AgentShell(context.proxmox(), context.time()),
                 declared.of(ResourceKinds.CONTAINER_UPDATES),
                 scope);
     PlanningResult planned = reviewed(prepared, nodes);
     PlanRenewal renewal =
         new PatchRenewal(
             parts.patching(),
-            around.observer(),
+            context.observer(),
             prepared,
             (now, agreed) -> pipeline.again(reviewed(now, nodes), agreed.request().given()),
-            overtaken -> site.remark(overtaken(overtaken, planned.inventory())));
-    return new Proposal(request, planned, List.of(), prepared.left(), null, renewal);
+            overtaken -> workspace.remark(overtaken(overtaken, planned.inventory())));
+    return new PreparedPlan(request, planned, List.of(), prepared.left(), null, renewal);
   }
 
   private PlanningResult reviewed(
@@ -140,9 +141,10 @@ record UpdateRequests(
         (inventory, entries) -> {
           Plan plan = guests.plan(inventory, entries);
           if (declared.of(ResourceKinds.CONTAINER_UPDATES).tryFirst()) {
-            plan = RehearsalPlanning.of(parts, declared, site, null).triedFirst(plan, inventory);
+            plan =
+                RehearsalPlanning.of(parts, declared, workspace, null).triedFirst(plan, inventory);
           }
-          return nodes == null ? plan : WholeUpdate.together(plan, nodes.plan());
+          return nodes == null ? plan : UpdateAllRun.together(plan, nodes.plan());
         });
   }
 

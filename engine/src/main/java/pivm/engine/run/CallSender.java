@@ -59,7 +59,7 @@ final class CallSender {
    *
    * @param before the guest's current state; null if it doesn't exist yet
    */
-  StepAttempt send(StepLife life, @Nullable ObservedGuest before, String node) {
+  StepAttempt send(StepAttempts life, @Nullable ObservedGuest before, String node) {
     Step step = life.step();
     GuestConfig config = before == null ? null : before.config();
     String digest = config == null ? null : config.digest();
@@ -99,7 +99,7 @@ final class CallSender {
   }
 
   /** A call being sent. */
-  private record Sending(StepLife life, @Nullable ObservedGuest before, SentCall flight) {
+  private record Sending(StepAttempts life, @Nullable ObservedGuest before, SentCall flight) {
     Step step() {
       return life.step();
     }

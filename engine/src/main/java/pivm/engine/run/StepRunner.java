@@ -91,7 +91,7 @@ final class StepRunner {
   }
 
   private StepAttempt.End attempts(Step step, Operation.Call call) {
-    var life = new StepLife(step, call);
+    var life = new StepAttempts(step, call);
     while (true) {
       if (!RestartSteps.ends(step) || life.tries() > 0) {
         patience.checkNotStopping();
@@ -117,7 +117,7 @@ final class StepRunner {
     }
   }
 
-  private StepAttempt attempt(StepLife life) {
+  private StepAttempt attempt(StepAttempts life) {
     Step step = life.step();
     ObservedGuest guest;
     ObservedGuest actor;
@@ -150,7 +150,7 @@ final class StepRunner {
     }
   }
 
-  private @Nullable ObservedGuest look(StepLife life) {
+  private @Nullable ObservedGuest look(StepAttempts life) {
     Operation.Call operation = life.call();
     boolean makes = operation.makesGuest();
     return makes || operation instanceof Operation.SetPool
@@ -211,7 +211,7 @@ final class StepRunner {
    *
    * @return the reason to skip the step; null if the guest is unlocked
    */
-  private @Nullable String awaitUnlocked(StepLife life, @Nullable ObservedGuest guest) {
+  private @Nullable String awaitUnlocked(StepAttempts life, @Nullable ObservedGuest guest) {
     Operation.Call operation = life.call();
     if (guest == null || !minds(operation, guest)) {
       return null;
@@ -251,7 +251,7 @@ final class StepRunner {
     };
   }
 
-  private StepAttempt unreadable(StepLife life, ProxmoxException cannotLook) {
+  private StepAttempt unreadable(StepAttempts life, ProxmoxException cannotLook) {
     return switch (cannotLook) {
       case ProxmoxException.Unreachable _,
           ProxmoxException.NodeUnreachable _,

@@ -39,9 +39,9 @@ public record AllManifests(List<Manifest<?>> manifests) {
   /**
    * @throws pivm.engine.PivmException if a named file does not exist, or one can't be read
    */
-  public static AllManifests read(Workspace site, KnownKeys keys) {
+  public static AllManifests read(Workspace workspace, KnownKeys keys) {
     List<Manifest<?>> manifests = new ArrayList<>();
-    for (ManifestFile<?> file : ManifestFile.all(site)) {
+    for (ManifestFile<?> file : ManifestFile.all(workspace)) {
       manifests.add(Manifest.of(file, keys));
     }
     return new AllManifests(manifests);

@@ -18,35 +18,36 @@ import pivm.engine.workspace.secret.FileTrust;
  *
  * @param ownTree true if PIVM's own folder is a manifest folder too
  */
-record FoundFiles(Workspace site, boolean ownTree) {
+record FoundFiles(Workspace workspace, boolean ownTree) {
   Path trusted(Path file) {
     String flaw = flaw(file);
     if (flaw == null) {
       return file;
     }
-    Path tree = site.tree();
+    Path tree = workspace.tree();
     Path place = tree != null && file.startsWith(tree) ? tree : file;
     throw new PivmException(
         ExitCode.NOT_PERMITTED,
         List.of(
-            site.relative(file) + " was not read: " + flaw + ". Nothing was changed.",
+            workspace.relative(file) + " was not read: " + flaw + ". Nothing was changed.",
             "If you trust its contents: export " + FileTrust.VARIABLE + "=" + place),
         null);
   }
 
   private @Nullable String flaw(Path file) {
-    List<Path> named = new ArrayList<>(FileTrust.allowed(site.environment(), site.directory()));
+    List<Path> named =
+        new ArrayList<>(FileTrust.allowed(workspace.environment(), workspace.directory()));
     Stream.concat(
-            Workspace.MANIFESTS.stream().map(site::option),
+            Workspace.MANIFESTS.stream().map(workspace::option),
             ResourceKinds.ALL.stream()
                 .map(kind -> kind.location().setting())
                 .filter(Objects::nonNull)
-                .map(key -> site.environment().get(key.variable())))
+                .map(key -> workspace.environment().get(key.variable())))
         .filter(path -> path != null && !path.isEmpty())
-        .forEach(path -> named.add(site.directory().resolve(path)));
+        .forEach(path -> named.add(workspace.directory().resolve(path)));
     // A user who can write to PIVM's own folder already controls PIVM.
-    boolean own = ownTree && file.startsWith(site.home());
-    if (own && new FileTrust(named).flaw(site.home()) != null) {
+    boolean own = ownTree && file.startsWith(workspace.home());
+    if (own && new FileTrust(named).flaw(workspace.home()) != null) {
       return null;
     }
     return new FileTrust(named).flaw(file);

@@ -24,19 +24,19 @@ public final class GuestManifests {
   public static final String FOLDER = "compute/guest";
   public static final String FILE = "proxmox_dsc_state.json";
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final ManifestFile<DesiredState> manifest;
 
-  private GuestManifests(Workspace site) {
-    this.site = site;
-    this.manifest = ManifestFile.of(site, ResourceKinds.GUESTS);
+  private GuestManifests(Workspace workspace) {
+    this.workspace = workspace;
+    this.manifest = ManifestFile.of(workspace, ResourceKinds.GUESTS);
   }
 
   /**
    * @throws PivmException if a named file does not exist, or another user can write to it
    */
-  public static GuestManifests of(Workspace site) {
-    return new GuestManifests(site);
+  public static GuestManifests of(Workspace workspace) {
+    return new GuestManifests(workspace);
   }
 
   public List<Path> files() {
@@ -58,7 +58,8 @@ public final class GuestManifests {
   }
 
   private boolean declares(Path file, int vmid) {
-    return !declared(file, ManifestFile.text(site, file), new TreeSet<>(List.of(vmid))).isEmpty();
+    return !declared(file, ManifestFile.text(workspace, file), new TreeSet<>(List.of(vmid)))
+        .isEmpty();
   }
 
   /**
@@ -73,7 +74,7 @@ public final class GuestManifests {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
           List.of(
-              site.relative(file) + ": " + noManifest.getMessage() + ".",
+              workspace.relative(file) + ": " + noManifest.getMessage() + ".",
               "Nothing was changed. Check again with: pivm validate"),
           noManifest);
     }
@@ -85,7 +86,7 @@ public final class GuestManifests {
    * @throws PivmException if it is a part of PIVM's sources and declares no guests yet
    */
   public Path main() {
-    if (site.borrowsSources() && named().isEmpty()) {
+    if (workspace.borrowsSources() && named().isEmpty()) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
           List.of(
@@ -106,14 +107,16 @@ public final class GuestManifests {
         return file;
       }
     }
-    return files().isEmpty() ? site.directory().resolve(FOLDER).resolve(FILE) : files().getFirst();
+    return files().isEmpty()
+        ? workspace.directory().resolve(FOLDER).resolve(FILE)
+        : files().getFirst();
   }
 
   /**
    * Simplifies edits so that they don't repeat values that a profile or the defaults already
    * define.
    */
-  public static List<EntryEdit> plainest(Workspace site, List<EntryEdit> edits, KnownKeys keys)
+  public static List<EntryEdit> plainest(Workspace workspace, List<EntryEdit> edits, KnownKeys keys)
       throws IOException {
     if (edits.isEmpty()) {
       return edits;
@@ -121,10 +124,10 @@ public final class GuestManifests {
     List<EntryEdit> without =
         edits.stream().filter(edit -> !edit.path().isEmpty()).map(EntryEdit::without).toList();
     List<ManifestReader.Source> sources = new ArrayList<>();
-    for (Path file : of(site).files()) {
+    for (Path file : of(workspace).files()) {
       sources.add(
           new ManifestReader.Source(
-              site.relative(file), EntryEdit.apply(Files.readString(file), without)));
+              workspace.relative(file), EntryEdit.apply(Files.readString(file), without)));
     }
     DesiredState inherited = ManifestReader.read(sources, keys).value();
     return edits.stream().map(edit -> edit.plainest(inherited)).toList();
@@ -138,13 +141,13 @@ public final class GuestManifests {
   /** Scans the files for VMIDs without parsing the files, so the result is only approximate. */
   public SortedSet<Integer> named() {
     var named = new TreeSet<Integer>();
-    files().forEach(file -> named.addAll(NamedGuests.in(ManifestFile.text(site, file))));
+    files().forEach(file -> named.addAll(NamedGuests.in(ManifestFile.text(workspace, file))));
     return named;
   }
 
   /** Returns the scripts that entries can refer to. */
   SetupScripts scripts() {
-    return SetupScripts.beside(site, first());
+    return SetupScripts.beside(workspace, first());
   }
 
   /**
@@ -153,7 +156,7 @@ public final class GuestManifests {
    * @param keys the config keys that a guest can have
    * @throws PivmException if a manifest has errors; the message lists them all
    */
-  public static DesiredState desired(Workspace site, KnownKeys keys) {
-    return ManifestFile.of(site, ResourceKinds.GUESTS).value(keys);
+  public static DesiredState desired(Workspace workspace, KnownKeys keys) {
+    return ManifestFile.of(workspace, ResourceKinds.GUESTS).value(keys);
   }
 }

@@ -28,10 +28,10 @@ public final class ManifestEditLock {
     T run() throws IOException;
   }
 
-  public static <T extends @Nullable Object> T alone(Workspace site, Edit<T> edit)
+  public static <T extends @Nullable Object> T alone(Workspace workspace, Edit<T> edit)
       throws IOException {
     synchronized (TURN) {
-      try (FileChannel file = open(StateFolder.of(site))) {
+      try (FileChannel file = open(StateFolder.of(workspace))) {
         if (file != null) {
           // Closing the file releases the lock.
           file.lock();

@@ -25,7 +25,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 public final class ManifestFile<T> {
   private static final List<String> EXTENSIONS = List.of(".json", ".yaml", ".yml");
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final ResourceKind<T> kind;
   private final List<Path> files;
   private boolean alone = true;
@@ -37,10 +37,10 @@ public final class ManifestFile<T> {
    */
   public record Declared<T>(T value, @Nullable List<ManifestReader.Source> sources) {}
 
-  private ManifestFile(Workspace site, ResourceKind<T> kind, List<Path> files) {
-    this.site = site;
+  private ManifestFile(Workspace workspace, ResourceKind<T> kind, List<Path> files) {
+    this.workspace = workspace;
     this.kind = kind;
-    this.files = files.stream().map(site::trusted).toList();
+    this.files = files.stream().map(workspace::trusted).toList();
   }
 
   /**
@@ -48,8 +48,8 @@ public final class ManifestFile<T> {
    *
    * @throws PivmException if a named file doesn't exist, or another user can write to it
    */
-  public static <T> ManifestFile<T> of(Workspace site, ResourceKind<T> kind) {
-    return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, false).files());
+  public static <T> ManifestFile<T> of(Workspace workspace, ResourceKind<T> kind) {
+    return new ManifestFile<>(workspace, kind, new ManifestSearch(workspace, kind, false).files());
   }
 
   /**
@@ -58,8 +58,8 @@ public final class ManifestFile<T> {
    *
    * @throws PivmException if a named file doesn't exist, or another user can write to it
    */
-  public static <T> ManifestFile<T> alone(Workspace site, ResourceKind<T> kind) {
-    return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, true).files());
+  public static <T> ManifestFile<T> alone(Workspace workspace, ResourceKind<T> kind) {
+    return new ManifestFile<>(workspace, kind, new ManifestSearch(workspace, kind, true).files());
   }
 
   /**
@@ -68,16 +68,17 @@ public final class ManifestFile<T> {
    *
    * @throws PivmException if a named file does not exist, or another user can write to it
    */
-  public static List<ManifestFile<?>> all(Workspace site) {
+  public static List<ManifestFile<?>> all(Workspace workspace) {
     List<ManifestFile<?>> all = new ArrayList<>();
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
-      all.add(inNamed(site, kind));
+      all.add(inNamed(workspace, kind));
     }
     return all;
   }
 
-  private static <T> ManifestFile<T> inNamed(Workspace site, ResourceKind<T> kind) {
-    return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, false).inNamed());
+  private static <T> ManifestFile<T> inNamed(Workspace workspace, ResourceKind<T> kind) {
+    return new ManifestFile<>(
+        workspace, kind, new ManifestSearch(workspace, kind, false).inNamed());
   }
 
   /**
@@ -130,7 +131,7 @@ public final class ManifestFile<T> {
   private List<ManifestReader.Source> sources() {
     List<ManifestReader.Source> sources = new ArrayList<>();
     for (Path file : files) {
-      sources.add(new ManifestReader.Source(site.relative(file), text(site, file)));
+      sources.add(new ManifestReader.Source(workspace.relative(file), text(workspace, file)));
     }
     return sources;
   }
@@ -160,7 +161,7 @@ public final class ManifestFile<T> {
       return before;
     }
     ReadManifest<T> read = read(sources, keys);
-    check(site, read.findings());
+    check(workspace, read.findings());
     boolean same = alone && !keys.hasAsked() && read.findings().isEmpty();
     return new Declared<>(read.value(), same ? sources : null);
   }
@@ -170,10 +171,10 @@ public final class ManifestFile<T> {
    *
    * @throws PivmException if there are errors; the message lists them all
    */
-  public static void check(Workspace site, List<Finding> findings) {
+  public static void check(Workspace workspace, List<Finding> findings) {
     findings.stream()
         .filter(finding -> !finding.isError())
-        .forEach(finding -> site.remark("warning: " + finding));
+        .forEach(finding -> workspace.remark("warning: " + finding));
     List<String> errors =
         findings.stream().filter(Finding::isError).map(Finding::toString).distinct().toList();
     if (!errors.isEmpty()) {
@@ -187,7 +188,7 @@ public final class ManifestFile<T> {
   private String named(String path) throws IOException {
     alone = false;
     try {
-      return SetupScripts.beside(site, files.getFirst()).text(path);
+      return SetupScripts.beside(workspace, files.getFirst()).text(path);
     } catch (IOException unreadable) {
       throw new IOException(SafeFile.why(unreadable), unreadable);
     }
@@ -196,7 +197,7 @@ public final class ManifestFile<T> {
   /**
    * @throws PivmException if the file can't be read
    */
-  static String text(Workspace site, Path file) {
+  static String text(Workspace workspace, Path file) {
     try {
       return Files.readString(file);
     } catch (IOException unreadable) {
@@ -204,7 +205,7 @@ public final class ManifestFile<T> {
           ExitCode.BAD_MANIFEST,
           List.of(
               "The manifest "
-                  + site.relative(file)
+                  + workspace.relative(file)
                   + " can't be read: "
                   + SafeFile.why(unreadable)
                   + ". Nothing was changed."),

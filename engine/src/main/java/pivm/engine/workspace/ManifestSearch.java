@@ -20,7 +20,7 @@ import pivm.engine.model.settings.SettingKeys;
  *
  * @param alone true if the command is only about this kind
  */
-record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
+record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean alone) {
   private static final String OPTION = "--manifest";
 
   /**
@@ -32,7 +32,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   /** Returns the files that a command uses. */
   List<Path> files() {
     String own = kind.location().option();
-    String named = own == null ? null : site.option(own);
+    String named = own == null ? null : workspace.option(own);
     if (named != null) {
       return named(named);
     }
@@ -53,11 +53,11 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
 
   /** Returns null if the option wasn't given. */
   private @Nullable List<Path> byOption() {
-    String named = site.option(OPTION);
+    String named = workspace.option(OPTION);
     if (named == null) {
       return null;
     }
-    Path place = site.directory().resolve(named);
+    Path place = workspace.directory().resolve(named);
     if (Files.isDirectory(place)) {
       return in(place);
     }
@@ -67,17 +67,17 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   /** Uses the location in the settings if there is one, and otherwise the manifest folder. */
   private List<Path> elsewhere() {
     SettingKey setting = kind.location().setting();
-    String set = setting == null ? null : site.settings().text(setting);
+    String set = setting == null ? null : workspace.settings().text(setting);
     boolean guests = kind.equals(ResourceKinds.GUESTS);
     if (set != null && !guests) {
       return named(set);
     }
     String general =
-        site.option(OPTION) == null ? site.settings().text(SettingKeys.MANIFEST) : null;
+        workspace.option(OPTION) == null ? workspace.settings().text(SettingKeys.MANIFEST) : null;
     if (general == null) {
-      return in(site.manifests());
+      return in(workspace.manifests());
     }
-    Path place = site.directory().resolve(general);
+    Path place = workspace.directory().resolve(general);
     if (!Files.isDirectory(place)) {
       Path file = existing(place);
       ResourceKind<?> found = recognized(file);
@@ -90,11 +90,11 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
     Path tree = Workspace.treeAbove(place);
     return guests
         ? Files.isDirectory(place) ? in(place) : List.of()
-        : in(tree == null ? site.manifests() : tree);
+        : in(tree == null ? workspace.manifests() : tree);
   }
 
   private List<Path> named(String path) {
-    Path place = site.directory().resolve(path);
+    Path place = workspace.directory().resolve(path);
     return Files.isDirectory(place) ? in(place) : List.of(existing(place));
   }
 
@@ -126,7 +126,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   private @Nullable ResourceKind<?> recognized(Path file) {
-    return ResourceKinds.recognize(ManifestFile.stem(file), ManifestFile.text(site, file));
+    return ResourceKinds.recognize(ManifestFile.stem(file), ManifestFile.text(workspace, file));
   }
 
   private List<Path> in(Path folder) {
@@ -139,7 +139,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
     if (!Files.isDirectory(folder)) {
       throw missing(folder);
     }
-    Path all = site.trusted(Files.isDirectory(own) ? own : folder);
+    Path all = workspace.trusted(Files.isDirectory(own) ? own : folder);
     try (Stream<Path> files = Files.list(all)) {
       return files.filter(ManifestFile::isManifest).filter(this::isNoOther).sorted().toList();
     } catch (IOException unreadable) {
@@ -158,6 +158,6 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   /** A guest manifest may have a name that suggests another kind, such as {@code pools.json}. */
   private boolean isOf(ResourceKind<?> other, Path file) {
     return !ResourceKinds.COLLECTIONS.contains(other)
-        || other.equals(ResourceKinds.recognize("", ManifestFile.text(site, file)));
+        || other.equals(ResourceKinds.recognize("", ManifestFile.text(workspace, file)));
   }
 }

@@ -33,11 +33,11 @@ final class SettingsFile {
   /**
    * @throws PivmException if a value is invalid
    */
-  static Settings checked(Workspace site) {
-    Settings settings = unchecked(site);
+  static Settings checked(Workspace workspace) {
+    Settings settings = unchecked(workspace);
     settings.findings().stream()
         .filter(finding -> !finding.isError())
-        .forEach(finding -> site.remark("warning: " + finding));
+        .forEach(finding -> workspace.remark("warning: " + finding));
     if (settings.findings().stream().anyMatch(Finding::isError)) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -47,24 +47,25 @@ final class SettingsFile {
     return settings;
   }
 
-  static Settings unchecked(Workspace site) {
+  static Settings unchecked(Workspace workspace) {
     var options = new HashMap<SettingKey, Map.Entry<String, String>>();
     OPTIONS.forEach((option, key) -> {
-      String value = site.option(option);
+      String value = workspace.option(option);
       if (value != null) {
         options.put(key, Map.entry(option, value));
       }
     });
-    return Settings.resolve(options, site.environment(), variables(site));
+    return Settings.resolve(options, workspace.environment(), variables(workspace));
   }
 
-  private static VariablesFile variables(Workspace site) {
-    Path file = file(site);
+  private static VariablesFile variables(Workspace workspace) {
+    Path file = file(workspace);
     if (file == null) {
       return VariablesFile.none();
     }
     try {
-      return VariablesFile.read(site.relative(file), Files.readString(site.trusted(file)));
+      return VariablesFile.read(
+          workspace.relative(file), Files.readString(workspace.trusted(file)));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -77,13 +78,13 @@ final class SettingsFile {
    * Returns the file that the user named. If the user named no file, returns the nearest settings
    * file in the current folder or its parents, or else PIVM's own settings file.
    */
-  private static @Nullable Path file(Workspace site) {
-    String named = site.option("--variables");
+  private static @Nullable Path file(Workspace workspace) {
+    String named = workspace.option("--variables");
     if (named != null) {
-      return site.directory().resolve(named);
+      return workspace.directory().resolve(named);
     }
-    Path tree = site.tree();
-    for (Path folder : tree == null ? List.of(site.home()) : List.of(tree, site.home())) {
+    Path tree = workspace.tree();
+    for (Path folder : tree == null ? List.of(workspace.home()) : List.of(tree, workspace.home())) {
       Path file = folder.resolve("variables.json");
       if (Files.isRegularFile(file)) {
         return file;

@@ -12,28 +12,28 @@ public final class SetupScripts {
   /** A larger file is probably not a script. */
   private static final long LARGEST = 1 << 20;
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final Path folder;
 
-  SetupScripts(Workspace site, Path folder) {
-    this.site = site;
+  SetupScripts(Workspace workspace, Path folder) {
+    this.workspace = workspace;
     this.folder = folder;
   }
 
   /** Returns the scripts that the manifests of a workspace can refer to. */
-  public static SetupScripts of(Workspace site) throws IOException {
-    return GuestManifests.of(site).scripts();
+  public static SetupScripts of(Workspace workspace) throws IOException {
+    return GuestManifests.of(workspace).scripts();
   }
 
   /**
    * Returns the scripts that a manifest can refer to: those in the enclosing manifest folder or, if
    * there is no such folder, those in the folder that contains the file.
    */
-  static SetupScripts beside(Workspace site, Path manifest) {
+  static SetupScripts beside(Workspace workspace, Path manifest) {
     Path parent = manifest.toAbsolutePath().getParent();
-    Path folder = parent == null ? site.directory() : parent;
+    Path folder = parent == null ? workspace.directory() : parent;
     Path tree = Workspace.treeAbove(folder);
-    return new SetupScripts(site, tree == null ? folder : tree);
+    return new SetupScripts(workspace, tree == null ? folder : tree);
   }
 
   /**
@@ -45,16 +45,16 @@ public final class SetupScripts {
   public String text(String script) throws IOException {
     Path file = folder.resolve(script);
     if (!Files.isRegularFile(file)) {
-      throw new IOException("there is no file " + site.relative(file));
+      throw new IOException("there is no file " + workspace.relative(file));
     }
     // Rejects links to other folders. Otherwise, any file that root can read could be run as a
     // script in a guest and end up in a log.
     if (!file.toRealPath().startsWith(folder.toRealPath())) {
-      throw new IOException(site.relative(file) + " is outside the manifest folder");
+      throw new IOException(workspace.relative(file) + " is outside the manifest folder");
     }
     if (Files.size(file) > LARGEST) {
-      throw new IOException(site.relative(file) + " is larger than 1 MiB");
+      throw new IOException(workspace.relative(file) + " is larger than 1 MiB");
     }
-    return Files.readString(site.trusted(file));
+    return Files.readString(workspace.trusted(file));
   }
 }

@@ -19,10 +19,11 @@ public final class StateFolder {
    *
    * @throws PivmException if another user could write approvals into it
    */
-  public static Path of(Workspace site) {
-    Path folder = place(site);
+  public static Path of(Workspace workspace) {
+    Path folder = place(workspace);
     String flaw =
-        new FileTrust(FileTrust.allowed(site.environment(), site.directory())).flaw(folder);
+        new FileTrust(FileTrust.allowed(workspace.environment(), workspace.directory()))
+            .flaw(folder);
     if (flaw != null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
@@ -34,17 +35,17 @@ public final class StateFolder {
     return folder;
   }
 
-  private static Path place(Workspace site) {
-    String set = site.settings().text(SettingKeys.STATE_DIR);
+  private static Path place(Workspace workspace) {
+    String set = workspace.settings().text(SettingKeys.STATE_DIR);
     if (set != null) {
-      return site.directory().resolve(set);
+      return workspace.directory().resolve(set);
     }
     if (ThisUser.isRoot()) {
       return Path.of("/var/lib/pivm");
     }
-    @Nullable String state = site.environment().get("XDG_STATE_HOME");
+    @Nullable String state = workspace.environment().get("XDG_STATE_HOME");
     return (state == null || state.isEmpty()
-            ? site.userHome().resolve(".local/state")
+            ? workspace.userHome().resolve(".local/state")
             : Path.of(state))
         .resolve("pivm");
   }

@@ -68,7 +68,7 @@ class SimulatedClusterTest {
     final SimulatedCluster cluster;
     final TickingProxmox proxmox;
     final Faults faults;
-    private final PipelineContext around;
+    private final PipelineContext pipelineContext;
     private final DesiredState desired;
 
     World() {
@@ -123,7 +123,7 @@ class SimulatedClusterTest {
               .build();
       faults = Faults.in(cluster);
       proxmox = new TickingProxmox(cluster, TOKEN, "secret");
-      around =
+      pipelineContext =
           new PipelineContext(
               proxmox,
               Observer.over(proxmox),
@@ -150,7 +150,7 @@ class SimulatedClusterTest {
     ReviewedPlan plan() throws InterruptedException {
       // Proxmox updates the power states in the cluster's list every ten seconds.
       cluster.advance(Duration.ofSeconds(15));
-      return new Pipeline(around).plan(desired, Pipeline.ReviewInput.none()).reviewed();
+      return new Pipeline(pipelineContext).plan(desired, Pipeline.ReviewInput.none()).reviewed();
     }
 
     void run(Journal journal) throws InterruptedException {
@@ -158,9 +158,9 @@ class SimulatedClusterTest {
       assertThat(plan.verdicts()).noneMatch(Verdict::isBlocked);
       assertThat(plan.openConfirmations()).isEmpty();
       var context =
-          RunContext.of("run-1", around.actor(), TOKEN, proxmox, journal)
+          RunContext.of("run-1", pipelineContext.actor(), TOKEN, proxmox, journal)
               .withTime(proxmox)
-              .withLimits(around.limits());
+              .withLimits(pipelineContext.limits());
       try {
         new Executor().run(plan, context, RunEventListener.none());
       } catch (Killed killed) {
@@ -174,7 +174,7 @@ class SimulatedClusterTest {
         var resumer =
             new RunResumer(
                 proxmox,
-                around.observer(),
+                pipelineContext.observer(),
                 proxmox,
                 WaitLimits.defaults(),
                 new StopSignal(),
@@ -189,11 +189,11 @@ class SimulatedClusterTest {
       cluster.advance(Duration.ofHours(1));
       ReviewedPlan next = plan();
       assertThat(next.plan().steps()).as(name + ": the next plan is empty").isEmpty();
-      var inventory = around.observer().observe(ObservationRequest.everything());
+      var inventory = pipelineContext.observer().observe(ObservationRequest.everything());
       assertThat(inventory.guests().keySet())
           .as(name)
           .isEqualTo(new TreeSet<>(List.of(100, 101, 210, 310, 320, 9000)));
-      var reader = new CurrentGuestReader(around.observer(), proxmox);
+      var reader = new CurrentGuestReader(pipelineContext.observer(), proxmox);
       for (ObservedGuest guest : inventory.guests().values()) {
         assertThat(guest.lock()).as(name + ": " + guest.subject()).isNull();
         List<Snapshot> snapshots = reader.snapshots(guest);

@@ -34,7 +34,7 @@ class ManifestFileTest {
     }
   }
 
-  private Workspace site(Map<String, String> environment, String... options) {
+  private Workspace workspace(Map<String, String> environment, String... options) {
     var named = new HashMap<String, String>();
     for (int i = 0; i < options.length; i += 2) {
       named.put(options[i], options[i + 1]);
@@ -44,9 +44,9 @@ class ManifestFileTest {
 
   @Test
   void anotherFolderCountsForWhatIsPlanned() {
-    Workspace site = site(Map.of(), "--manifest", other.toString());
-    assertThat(ManifestFile.of(site, ResourceKinds.NETWORK).file()).isNull();
-    assertThat(ManifestFile.all(site).stream().flatMap(one -> one.files().stream()))
+    Workspace workspace = workspace(Map.of(), "--manifest", other.toString());
+    assertThat(ManifestFile.of(workspace, ResourceKinds.NETWORK).file()).isNull();
+    assertThat(ManifestFile.all(workspace).stream().flatMap(one -> one.files().stream()))
         .containsExactly(other.resolve(ResourceKinds.GUESTS.path()));
   }
 
@@ -65,8 +65,10 @@ class ManifestFileTest {
   void anUpdateKeepsItsSettingsIfOtherGuestsAreNamed() {
     Path settings = tree.resolve(ResourceKinds.CONTAINER_UPDATES.path());
     for (String named : new String[] {".", ResourceKinds.GUESTS.path()}) {
-      Workspace site = site(Map.of(), "--manifest", other.resolve(named).normalize().toString());
-      assertThat(ManifestFile.of(site, ResourceKinds.CONTAINER_UPDATES).file()).isEqualTo(settings);
+      Workspace workspace =
+          workspace(Map.of(), "--manifest", other.resolve(named).normalize().toString());
+      assertThat(ManifestFile.of(workspace, ResourceKinds.CONTAINER_UPDATES).file())
+          .isEqualTo(settings);
     }
   }
 
@@ -75,20 +77,21 @@ class ManifestFileTest {
     Path set = Files.writeString(folder.resolve("set.json"), "{\"nodes\": {}}");
     Map<String, String> environment =
         Map.of(SettingKeys.NETWORK_MANIFEST.variable(), set.toString());
-    assertThat(ManifestFile.of(site(environment), ResourceKinds.NETWORK).file()).isEqualTo(set);
+    assertThat(ManifestFile.of(workspace(environment), ResourceKinds.NETWORK).file())
+        .isEqualTo(set);
     Path own = other.resolve(ResourceKinds.NETWORK.path());
     SafeFile.write(own, "{\"nodes\": {}}");
-    Workspace named = site(environment, "--manifest", other.toString());
+    Workspace named = workspace(environment, "--manifest", other.toString());
     assertThat(ManifestFile.of(named, ResourceKinds.NETWORK).file()).isEqualTo(own);
   }
 
   @Test
   void aSingleFileBelongsToOneKind() throws IOException {
     Path file = Files.writeString(folder.resolve("mine.json"), "[{\"iface\": \"vmbr1\"}]");
-    Workspace site = site(Map.of(), "--manifest", file.toString());
-    assertThat(ManifestFile.of(site, ResourceKinds.NETWORK).file()).isEqualTo(file);
-    assertThat(ManifestFile.of(site, ResourceKinds.GUESTS).file()).isNull();
-    assertThat(ManifestFile.of(site, ResourceKinds.IMAGES).file()).isNull();
+    Workspace workspace = workspace(Map.of(), "--manifest", file.toString());
+    assertThat(ManifestFile.of(workspace, ResourceKinds.NETWORK).file()).isEqualTo(file);
+    assertThat(ManifestFile.of(workspace, ResourceKinds.GUESTS).file()).isNull();
+    assertThat(ManifestFile.of(workspace, ResourceKinds.IMAGES).file()).isNull();
   }
 
   @Test
@@ -96,7 +99,7 @@ class ManifestFileTest {
     Path missing = folder.resolve("missing.json");
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
       assertThatThrownBy(
-              () -> ManifestFile.of(site(Map.of(), "--manifest", missing.toString()), kind))
+              () -> ManifestFile.of(workspace(Map.of(), "--manifest", missing.toString()), kind))
           .isInstanceOf(PivmException.class)
           .hasMessageContaining("There is no manifest at " + missing);
     }

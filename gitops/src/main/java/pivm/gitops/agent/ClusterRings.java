@@ -192,10 +192,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);
       try (ClusterManager manager =
-          ClusterManager.open(FollowedManifests.site(ring.settings(), ring.store()), caller)) {
+          ClusterManager.open(FollowedManifests.workspace(ring.settings(), ring.store()), caller)) {
         // Check this before the holds: a rolled-back guest is put on hold before it stops counting
         // as unsettled.
-        if (ClusterManager.isUnsettled(manager.around().store())) {
+        if (ClusterManager.isUnsettled(manager.context().store())) {
           return ring.name() + ", where some guests still need their health check after the change";
         }
         for (Hold hold : manager.answers().holds().values()) {

@@ -14,7 +14,7 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
@@ -71,9 +71,9 @@ record CommitRun(
     if (possible.isEmpty()) {
       return null;
     }
-    try (ClusterManager manager = ClusterManager.open(tree.site(), caller(tree.commit()))) {
+    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(tree.commit()))) {
       var request = ObservationRequest.of(possible);
-      tree.check(before, now, manager.around().observer().observe(request));
+      tree.check(before, now, manager.context().observer().observe(request));
       return null;
     } catch (PivmException | ProxmoxException refused) {
       return refused(tree.commit(), state, refused);
@@ -103,7 +103,7 @@ record CommitRun(
    * succeeds.
    */
   void settle(CommitTree tree, ShutdownSignal ending) throws InterruptedException {
-    try (ClusterManager manager = ClusterManager.open(tree.site(), caller(tree.commit()))) {
+    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(tree.commit()))) {
       manager.settle(new UnattendedClient(ending, events));
     } catch (PivmException | ProxmoxException later) {
       // The planning step that follows will report the cause.
@@ -128,17 +128,17 @@ record CommitRun(
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
-    try (ClusterManager manager = ClusterManager.open(tree.site(), caller(commit))) {
-      Proposal proposal = manager.plan(request(delta));
+    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
+      PreparedPlan prepared = manager.plan(request(delta));
       CommitResult foreseen =
           CommitResult.of(
-              commit, false, new ApplyOutcome(proposal, null, null), manager.answers().declines());
+              commit, false, new ApplyOutcome(prepared, null, null), manager.answers().declines());
       AgentState.Left left = foreseen.left(delta);
       if (left.isEmpty()) {
         return state.applied(commit.id(), left, foreseen.status(left, null, now), now);
       }
-      manager.approvals().keep(proposal);
-      String plan = proposal.planned().plan().id();
+      manager.approvals().keep(prepared);
+      String plan = prepared.planned().plan().id();
       return state.applied(commit.id(), left, scheduled(commit, foreseen, plan, window), now);
     } catch (PivmException | ProxmoxException refused) {
       return refused(commit, state, refused);
@@ -181,7 +181,7 @@ record CommitRun(
     Commit commit = tree.commit();
     Instant now = time.now();
     Request request = request(delta);
-    try (ClusterManager manager = ClusterManager.open(tree.site(), caller(commit))) {
+    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
       approvedFirst(manager, delta, ending);
       ApplyOutcome outcome =
           manager.apply(request, List.of(), new UnattendedClient(ending, events));

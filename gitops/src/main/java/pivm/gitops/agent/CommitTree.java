@@ -26,9 +26,10 @@ import pivm.gitops.git.Commit;
 /**
  * A commit with its manifests, ready for planning.
  *
- * @param site reads manifests only from the commit, and settings only from outside the repository
+ * @param workspace reads manifests only from the commit, and settings only from outside the
+ *     repository
  */
-record CommitTree(Commit commit, Path folder, Workspace site) {
+record CommitTree(Commit commit, Path folder, Workspace workspace) {
 
   /**
    * @param settings the workspace whose settings name the repository
@@ -36,10 +37,10 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   static CommitTree of(Commit commit, Path folder, Workspace settings) {
     String variables = Objects.requireNonNullElse(settings.option("--variables"), "variables.json");
     Path file = settings.directory().resolve(variables);
-    Workspace site =
+    Workspace workspace =
         settings.at(
             folder, Map.of("--variables", file.toString(), "--manifest", folder.toString()));
-    return new CommitTree(commit, folder, site);
+    return new CommitTree(commit, folder, workspace);
   }
 
   /**
@@ -48,13 +49,14 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
    * @throws CommitRefusal if any manifest has an error
    */
   DesiredState declared() throws CommitRefusal {
-    return declared(NewerKeys.of(site));
+    return declared(NewerKeys.of(workspace));
   }
 
   /** Returns the collections in which the commit declares at least one object. */
   List<ResourceKind<DesiredObjects>> declaredCollections() {
     return ResourceKinds.COLLECTIONS.stream()
-        .filter(kind -> !ManifestFile.of(site, kind).read(KnownKeys.builtIn()).value().isEmpty())
+        .filter(
+            kind -> !ManifestFile.of(workspace, kind).read(KnownKeys.builtIn()).value().isEmpty())
         .toList();
   }
 
@@ -78,12 +80,12 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
    */
   DesiredState declared(KnownKeys keys) throws CommitRefusal {
     try {
-      AllManifests all = AllManifests.read(site, keys);
+      AllManifests all = AllManifests.read(workspace, keys);
       List<Finding> errors = all.findings().stream().filter(Finding::isError).distinct().toList();
       if (!errors.isEmpty()) {
         throw wrong(errors);
       }
-      ManifestFile.check(site, all.findings());
+      ManifestFile.check(workspace, all.findings());
       return all.value(ResourceKinds.GUESTS);
     } catch (PivmException unreadable) {
       throw new CommitRefusal(

@@ -61,7 +61,8 @@ record DriftWatch(CommitRun runs, Store store) {
     SortedSet<Field> differ;
     SortedMap<Field, Instant> since;
     var log = new DriftLog(store);
-    try (ClusterManager manager = ClusterManager.open(tree.site(), runs.caller(tree.commit()))) {
+    try (ClusterManager manager =
+        ClusterManager.open(tree.workspace(), runs.caller(tree.commit()))) {
       planned = manager.plan(runs.request(all)).planned();
       corrected = corrected(manager);
       Workspace settings = runs.settings();

@@ -17,11 +17,12 @@ import pivm.gitops.git.RepositoryMirror;
 /**
  * Previews what will happen when a cluster starts following a repository.
  *
- * @param site reads the manifests of the newest commit
+ * @param workspace reads the manifests of the newest commit
  * @param request applies everything that they declare
  * @param declared the declared guests
  */
-public record FollowPreview(Commit commit, Workspace site, Request request, DesiredState declared) {
+public record FollowPreview(
+    Commit commit, Workspace workspace, Request request, DesiredState declared) {
 
   /**
    * Fetches the repository that the settings name.
@@ -45,7 +46,7 @@ public record FollowPreview(Commit commit, Workspace site, Request request, Desi
     try {
       return new FollowPreview(
           head,
-          tree.site(),
+          tree.workspace(),
           Request.Reconcile.unattended(
               new TreeSet<>(ResourceKinds.planned()), new TreeSet<>(), settings),
           tree.declared());
@@ -61,7 +62,7 @@ public record FollowPreview(Commit commit, Workspace site, Request request, Desi
    */
   public void check(Inventory inventory) {
     try {
-      new CommitTree(commit, site.directory(), site).check(null, declared, inventory);
+      new CommitTree(commit, workspace.directory(), workspace).check(null, declared, inventory);
     } catch (CommitRefusal refusal) {
       throw failure(refusal);
     }

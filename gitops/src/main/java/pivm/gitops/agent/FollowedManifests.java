@@ -23,8 +23,8 @@ public final class FollowedManifests {
   private static final int SHORTEST = 7;
 
   /** Returns the settings of the agent for this cluster; null if there is none on this machine. */
-  public static @Nullable Workspace settings(Workspace site) {
-    ManagedCluster own = new ManagedClusters(site).own();
+  public static @Nullable Workspace settings(Workspace workspace) {
+    ManagedCluster own = new ManagedClusters(workspace).own();
     return own == null ? null : own.settings();
   }
 
@@ -34,8 +34,8 @@ public final class FollowedManifests {
    * @param settings of the agent
    * @throws PivmException if none was applied yet
    */
-  public static Workspace site(Workspace settings, Store store) throws InterruptedException {
-    return applied(settings, store).site();
+  public static Workspace workspace(Workspace settings, Store store) throws InterruptedException {
+    return applied(settings, store).workspace();
   }
 
   /**
@@ -60,7 +60,7 @@ public final class FollowedManifests {
             GitException.Kind.MISSING, "the local copy of the repository no longer contains it");
       }
       Path folder = repository.manifests(mirror).of(commit, repository.below());
-      return new Manifested(commit, folder, CommitTree.of(commit, folder, settings).site());
+      return new Manifested(commit, folder, CommitTree.of(commit, folder, settings).workspace());
     } catch (GitException unreadable) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -79,9 +79,9 @@ public final class FollowedManifests {
    * A commit with its manifests.
    *
    * @param folder of the manifests
-   * @param site reads them, with the agent's settings
+   * @param workspace reads them, with the agent's settings
    */
-  public record Manifested(Commit commit, Path folder, Workspace site) {}
+  public record Manifested(Commit commit, Path folder, Workspace workspace) {}
 
   /**
    * This variant is for callers that only display the cluster. The workspace it returns is empty
@@ -89,7 +89,7 @@ public final class FollowedManifests {
    */
   public static Workspace shown(Workspace settings, Store store) throws InterruptedException {
     if (AgentState.of(store).applied() != null) {
-      return site(settings, store);
+      return workspace(settings, store);
     }
     Path folder = RepositorySettings.of(settings).state().resolve("nothing");
     Path manifest = folder.resolve("compute").resolve("guest").resolve(GuestManifests.FILE);
@@ -99,7 +99,7 @@ public final class FollowedManifests {
     } catch (IOException full) {
       throw new UncheckedIOException("the state folder can't be used", full);
     }
-    return CommitTree.of(new Commit("", "", Instant.EPOCH, ""), folder, settings).site();
+    return CommitTree.of(new Commit("", "", Instant.EPOCH, ""), folder, settings).workspace();
   }
 
   /**

@@ -77,8 +77,8 @@ public record MergePreview(
   }
 
   /** Returns a workspace with the manifests of a commit. */
-  public Workspace site(Commit commit) throws GitException, InterruptedException {
-    return tree(commit).site();
+  public Workspace workspace(Commit commit) throws GitException, InterruptedException {
+    return tree(commit).workspace();
   }
 
   private CommitTree tree(Commit commit) throws GitException, InterruptedException {
@@ -101,7 +101,7 @@ public record MergePreview(
     if (delta.isEmpty()) {
       return null;
     }
-    try (ClusterManager manager = ClusterManager.open(next.site(), caller(after))) {
+    try (ClusterManager manager = ClusterManager.open(next.workspace(), caller(after))) {
       PlanningResult planned =
           manager
               .plan(Request.Reconcile.unattended(delta.resources(), delta.guests(), settings))
@@ -118,13 +118,13 @@ public record MergePreview(
    */
   public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
       throws GitException, InterruptedException {
-    try (ClusterManager manager = ClusterManager.open(tree(after).site(), caller(after))) {
-      Instant began = manager.around().time().now();
+    try (ClusterManager manager = ClusterManager.open(tree(after).workspace(), caller(after))) {
+      Instant began = manager.context().time().now();
       var client = new UnattendedClient(new ShutdownSignal(), RunEventListener.none());
       return TrialReport.of(
           manager.apply(new Request.TryOut(guests, false), List.of(), client),
           began,
-          manager.around());
+          manager.context());
     }
   }
 
@@ -139,7 +139,7 @@ public record MergePreview(
     CommitTree base = tree(before);
     CommitTree next = tree(after);
     GuestCountLimit.check(next.folder());
-    KnownKeys keys = NewerKeys.remembered(next.site());
+    KnownKeys keys = NewerKeys.remembered(next.workspace());
     DesiredState now;
     DesiredState was;
     try {
@@ -154,20 +154,20 @@ public record MergePreview(
     }
     var seen = new TreeSet<>(guests);
     seen.removeIf(vmid -> was.guest(vmid) == null);
-    try (ClusterManager manager = ClusterManager.open(base.site(), caller(after))) {
-      PipelineContext around = manager.around();
+    try (ClusterManager manager = ClusterManager.open(base.workspace(), caller(after))) {
+      PipelineContext context = manager.context();
       var planner = new Planner(List.of(new GuestPlanner()));
-      PlanOptions options = new Pipeline(around).options();
+      PlanOptions options = new Pipeline(context).options();
       DesiredState changed = now.only(guests);
-      Inventory first = around.observer().observe(ObservationRequest.of(seen));
+      Inventory first = context.observer().observe(ObservationRequest.of(seen));
       // The safety rails need the snapshots and storages.
       Inventory inventory =
-          around.observer().details(first, planner.draft(changed, first, options).needs());
+          context.observer().details(first, planner.draft(changed, first, options).needs());
       next.check(was, now, inventory);
       Plan plan = planner.plan(changed, inventory, options).ofSome();
       ReviewRequest request =
           ReviewRequest.of(
-              plan, inventory, now, around.policy(), around.actor(), around.time().now());
+              plan, inventory, now, context.policy(), context.actor(), context.time().now());
       return new PlanningResult(
           now, inventory, request, Rails.review(request), new TreeMap<>(), Duration.ZERO);
     } catch (CommitRefusal wrong) {

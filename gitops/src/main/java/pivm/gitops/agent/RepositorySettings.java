@@ -45,8 +45,8 @@ public record RepositorySettings(
   /**
    * @throws PivmException if settings name no usable repository
    */
-  public static RepositorySettings of(Workspace site) {
-    String url = site.settings().text(GitKeys.URL);
+  public static RepositorySettings of(Workspace workspace) {
+    String url = workspace.settings().text(GitKeys.URL);
     if (url == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -55,31 +55,31 @@ public record RepositorySettings(
               "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
           null);
     }
-    return of(site, url);
+    return of(workspace, url);
   }
 
   /** Variant for a repository that isn't in the settings yet. */
-  public static RepositorySettings of(Workspace site, String url) {
-    Settings settings = site.settings();
+  public static RepositorySettings of(Workspace workspace, String url) {
+    Settings settings = workspace.settings();
     RepositoryAddress address;
     try {
       address = RepositoryAddress.of(url);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(ExitCode.WRONG_USAGE, List.of(wrong.getMessage() + "."), wrong);
     }
-    Path keys = StateFolder.of(site).resolve("gitops");
+    Path keys = StateFolder.of(workspace).resolve("gitops");
     String below = Objects.requireNonNullElse(settings.text(GitKeys.FOLDER), "");
     return new RepositorySettings(
         address,
         new GitAccess(
             path(settings, GitKeys.KEY, keys.resolve("key")),
             path(settings, GitKeys.HOSTS, keys.resolve("known_hosts")),
-            secret(site, GitKeys.TOKEN)),
+            secret(workspace, GitKeys.TOKEN)),
         Objects.requireNonNullElse(settings.text(GitKeys.BRANCH), "main"),
         below.replaceAll("^/+|/+$", ""),
         new AllowedSigners(path(settings, GitKeys.SIGNERS), path(settings, GitKeys.KEYRING)),
         settings.duration(GitKeys.INTERVAL),
-        ManagedClusters.folder(site).resolve(TextDigest.of(url, DIGITS)));
+        ManagedClusters.folder(workspace).resolve(TextDigest.of(url, DIGITS)));
   }
 
   /** Opens its local copy. */
@@ -111,14 +111,14 @@ public record RepositorySettings(
    *
    * @throws PivmException if it can't be found
    */
-  public static @Nullable String secret(Workspace site, SettingKey key) {
-    String named = site.settings().text(key);
+  public static @Nullable String secret(Workspace workspace, SettingKey key) {
+    String named = workspace.settings().text(key);
     SecretReference reference = named == null ? null : SecretReference.parse(named);
     if (reference == null) {
       return named;
     }
     try {
-      return new SecretSource(site.environment(), site.directory()).read(reference);
+      return new SecretSource(workspace.environment(), workspace.directory()).read(reference);
     } catch (SecretUnavailable missing) {
       throw new PivmException(ExitCode.WRONG_USAGE, List.of(missing.getMessage() + "."), missing);
     }

@@ -17,8 +17,8 @@ final class TokenOnly {
   /**
    * @throws PivmException if the settings select another way to connect
    */
-  static void check(Workspace site) {
-    Settings settings = site.settings();
+  static void check(Workspace workspace) {
+    Settings settings = workspace.settings();
     boolean byCommands = "cli".equals(settings.text(SettingKeys.VIA));
     if (byCommands
         || settings.text(SettingKeys.ENDPOINT) == null

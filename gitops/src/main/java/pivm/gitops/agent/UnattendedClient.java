@@ -3,7 +3,7 @@ package pivm.gitops.agent;
 import java.util.List;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
@@ -22,10 +22,10 @@ record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements
   }
 
   @Override
-  public PlanDecision decide(Proposal proposal) {
-    ReviewedPlan reviewed = proposal.planned().reviewed();
+  public PlanDecision decide(PreparedPlan prepared) {
+    ReviewedPlan reviewed = prepared.planned().reviewed();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
-    return nothing && !proposal.planned().plan().steps().isEmpty()
+    return nothing && !prepared.planned().plan().steps().isEmpty()
         ? new PlanDecision.Leave()
         : new PlanDecision.Run();
   }

@@ -34,15 +34,15 @@ public final class ManagedClusters {
   /** The sections that can only be changed in a cluster's own settings. */
   private static final Set<String> OWN = Set.of("proxmox", "gitops");
 
-  private final Workspace site;
+  private final Workspace workspace;
   private final Path state;
 
   /**
    * @throws PivmException if other users could write to the state folder
    */
-  public ManagedClusters(Workspace site) {
-    this.site = site;
-    this.state = StateFolder.of(site);
+  public ManagedClusters(Workspace workspace) {
+    this.workspace = workspace;
+    this.state = StateFolder.of(workspace);
   }
 
   static Path file(Path folder) {
@@ -130,12 +130,12 @@ public final class ManagedClusters {
     if (!unnamed) {
       options.put(Workspace.CLUSTER, name);
     }
-    return site.with(folder(state, name), around(file), options);
+    return workspace.with(folder(state, name), environment(file), options);
   }
 
   /** Returns the environment, minus any variables that may belong to another cluster. */
-  private Map<String, String> around(Path file) {
-    var around = new HashMap<>(site.environment());
+  private Map<String, String> environment(Path file) {
+    var around = new HashMap<>(workspace.environment());
     Set<String> said = Set.of();
     try {
       if (Files.isRegularFile(file)) {
@@ -155,7 +155,7 @@ public final class ManagedClusters {
 
   /** Returns the cluster named in the options, or all clusters if the options don't name one. */
   public List<ManagedCluster> meant() {
-    String name = site.option(Workspace.CLUSTER);
+    String name = workspace.option(Workspace.CLUSTER);
     return name == null ? all() : List.of(find(name));
   }
 
@@ -186,7 +186,7 @@ public final class ManagedClusters {
    */
   public @Nullable ManagedCluster own() {
     List<ManagedCluster> meant = meant();
-    String here = site.settings().text(SettingKeys.ENDPOINT);
+    String here = workspace.settings().text(SettingKeys.ENDPOINT);
     if (here == null) {
       return meant.isEmpty() ? null : one();
     }
@@ -254,15 +254,17 @@ public final class ManagedClusters {
    *
    * @throws PivmException if there is no cluster with that name
    */
-  public static Workspace chosen(Workspace site) {
-    String name = site.option(Workspace.CLUSTER);
+  public static Workspace chosen(Workspace workspace) {
+    String name = workspace.option(Workspace.CLUSTER);
     if (name == null) {
-      return site;
+      return workspace;
     }
-    var clusters = new ManagedClusters(site.with(site.directory(), site.environment(), Map.of()));
+    var clusters =
+        new ManagedClusters(
+            workspace.with(workspace.directory(), workspace.environment(), Map.of()));
     Path file = clusters.find(name).file();
-    var options = new HashMap<>(site.options());
+    var options = new HashMap<>(workspace.options());
     options.put("--variables", file.toString());
-    return site.with(site.directory(), clusters.around(file), options);
+    return workspace.with(workspace.directory(), clusters.environment(file), options);
   }
 }

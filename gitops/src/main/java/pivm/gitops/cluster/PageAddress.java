@@ -11,26 +11,26 @@ import pivm.engine.workspace.Workspace;
 public final class PageAddress {
 
   /** Stores the address until this process ends. */
-  public static void keep(Workspace site, String url) throws IOException {
-    OwnerOnly.makeFolder(file(site).resolveSibling(""));
-    OwnerOnly.replace(file(site), ProcessHandle.current().pid() + " " + url + "\n");
+  public static void keep(Workspace workspace, String url) throws IOException {
+    OwnerOnly.makeFolder(file(workspace).resolveSibling(""));
+    OwnerOnly.replace(file(workspace), ProcessHandle.current().pid() + " " + url + "\n");
   }
 
-  private static Path file(Workspace site) {
-    return StateFolder.of(site).resolve("serve").resolve("address");
+  private static Path file(Workspace workspace) {
+    return StateFolder.of(workspace).resolve("serve").resolve("address");
   }
 
   /** Returns the address of the cluster's pages; empty if no web server is running. */
-  public static String of(Workspace site) {
+  public static String of(Workspace workspace) {
     try {
-      Path file = file(site);
+      Path file = file(workspace);
       String[] words =
           Files.isRegularFile(file) ? Files.readString(file).strip().split(" ") : new String[0];
       if (words.length < 2 || ProcessHandle.of(Long.parseLong(words[0])).isEmpty()) {
         return "";
       }
-      String cluster = site.option(Workspace.CLUSTER);
-      boolean several = cluster != null && new ManagedClusters(site).all().size() > 1;
+      String cluster = workspace.option(Workspace.CLUSTER);
+      boolean several = cluster != null && new ManagedClusters(workspace).all().size() > 1;
       return several ? words[1] + "/clusters/" + cluster : words[1];
     } catch (IOException | NumberFormatException unreadable) {
       return "";

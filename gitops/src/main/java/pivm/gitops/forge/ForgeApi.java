@@ -67,7 +67,7 @@ final class ForgeApi {
    * @param body {@link Json.Null#NULL} if it is not JSON
    * @param link to further pages, from the header; empty if there are none
    */
-  record Answer(int status, Json body, String link) {
+  record Response(int status, Json body, String link) {
     boolean done() {
       return status / 100 == 2;
     }
@@ -88,7 +88,7 @@ final class ForgeApi {
     this.headers = new TreeMap<>(headers);
   }
 
-  Answer get(String path) throws GitException, InterruptedException {
+  Response get(String path) throws GitException, InterruptedException {
     return call("GET", path, null);
   }
 
@@ -116,7 +116,7 @@ final class ForgeApi {
     var all = new ArrayList<Json.Obj>();
     for (int page = 1; page <= MOST_PAGES; page++) {
       String next = page == 1 ? "" : (path.contains("?") ? "&" : "?") + "page=" + page;
-      Answer answer = get(path + next);
+      Response answer = get(path + next);
       all.addAll(done(answer, otherwise).objects());
       if (!answer.link().contains("rel=\"next\"")) {
         break;
@@ -125,7 +125,7 @@ final class ForgeApi {
     return all;
   }
 
-  private static Json done(Answer answer, String otherwise) throws GitException {
+  private static Json done(Response answer, String otherwise) throws GitException {
     if (!answer.done()) {
       throw refused(answer, otherwise);
     }
@@ -135,7 +135,7 @@ final class ForgeApi {
   /**
    * @throws GitException if the server doesn't respond; an HTTP error status is returned normally
    */
-  private Answer call(String method, String path, @Nullable Json body)
+  private Response call(String method, String path, @Nullable Json body)
       throws GitException, InterruptedException {
     Instant until = PAUSES.get(base.getAuthority());
     if (until != null && Instant.now().isBefore(until)) {
@@ -163,7 +163,7 @@ final class ForgeApi {
     }
   }
 
-  private Answer answer(HttpResponse<InputStream> response) throws IOException, GitException {
+  private Response answer(HttpResponse<InputStream> response) throws IOException, GitException {
     byte[] text;
     try (InputStream body = response.body()) {
       text = body.readNBytes(LARGEST);
@@ -186,7 +186,7 @@ final class ForgeApi {
     } catch (JsonText.Malformed noJson) {
       json = Json.Null.NULL;
     }
-    return new Answer(
+    return new Response(
         response.statusCode(), json, response.headers().firstValue("Link").orElse(""));
   }
 
@@ -230,7 +230,7 @@ final class ForgeApi {
   }
 
   /** Converts an error response to an exception. */
-  private static GitException refused(Answer answer, String what) {
+  private static GitException refused(Response answer, String what) {
     GitException.Kind kind =
         switch (answer.status()) {
           case 401, 403 -> GitException.Kind.REFUSED;

@@ -104,7 +104,7 @@ final class GitHub extends PullForge {
     if (id == 0) {
       return false;
     }
-    ForgeApi.Answer ruleset = api.get(repository + "/rulesets/" + id);
+    ForgeApi.Response ruleset = api.get(repository + "/rulesets/" + id);
     return !ruleset.done()
         || !ruleset.body().asObject().text("current_user_can_bypass", "").equals("never");
   }
@@ -131,7 +131,7 @@ final class GitHub extends PullForge {
 
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
-    ForgeApi.Answer answer =
+    ForgeApi.Response answer =
         api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
     return answer.done()
         && List.of("admin", "write").contains(answer.body().asObject().text("permission", "none"));

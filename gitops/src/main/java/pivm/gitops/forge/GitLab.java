@@ -33,7 +33,7 @@ final class GitLab implements Forge {
    * without one.
    */
   static boolean answersAt(String web, String token) throws GitException, InterruptedException {
-    ForgeApi.Answer version =
+    ForgeApi.Response version =
         new ForgeApi(api(web), Map.of("PRIVATE-TOKEN", token)).get("/version");
     Json.Obj said = version.body().asObject();
     return said.has("revision") || (version.status() == 401 && said.has("message"));

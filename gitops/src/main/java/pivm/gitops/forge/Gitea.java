@@ -20,7 +20,7 @@ final class Gitea extends PullForge {
 
   /** Returns true if the server runs Gitea or Forgejo. */
   static boolean answersAt(String web) throws GitException, InterruptedException {
-    ForgeApi.Answer version = new ForgeApi(api(web), Map.of()).get("/version");
+    ForgeApi.Response version = new ForgeApi(api(web), Map.of()).get("/version");
     return version.done() && version.body().asObject().text("version") != null;
   }
 
@@ -50,7 +50,7 @@ final class Gitea extends PullForge {
 
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
-    ForgeApi.Answer answer =
+    ForgeApi.Response answer =
         api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
     if (answer.status() != 403) {
       return answer.done()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Obstacle;
@@ -99,13 +99,13 @@ public record ApprovalNeed(Needs needs, String why) {
 
   public static ApprovalNeed of(
       PlanDraft draft, PlanRecord kept, PlanRecords records, Instant now) {
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     AssistantPolicy policy = AssistantPolicy.of(records.store());
     String outside = outside(policy, draft);
     if (outside != null) {
       return new ApprovalNeed(Needs.RIGHT, outside);
     }
-    ApprovalNeed blocked = proposal == null ? null : blocked(proposal);
+    ApprovalNeed blocked = prepared == null ? null : blocked(prepared);
     if (blocked != null) {
       return blocked;
     }
@@ -124,18 +124,18 @@ public record ApprovalNeed(Needs needs, String why) {
           : new ApprovalNeed(Needs.NOTHING, "");
     }
     // An answer given for another plan, or on another day, doesn't count for this plan.
-    asks |= proposal != null && !reviewed(proposal).usedAnswers().isEmpty();
-    String why = person(policy, kept, proposal == null ? null : proposal.planned(), records, now);
+    asks |= prepared != null && !reviewed(prepared).usedAnswers().isEmpty();
+    String why = person(policy, kept, prepared == null ? null : prepared.planned(), records, now);
     return asks || why != null
         ? new ApprovalNeed(Needs.PERSON, why == null ? "" : why)
         : new ApprovalNeed(Needs.NOTHING, "");
   }
 
   private static boolean asks(PlanDraft draft) {
-    Proposal proposal = draft.proposal();
-    return proposal != null
+    PreparedPlan prepared = draft.proposal();
+    return prepared != null
         && !LaterStart.adapts(draft.resolved())
-        && !reviewed(proposal).openConfirmations().isEmpty();
+        && !reviewed(prepared).openConfirmations().isEmpty();
   }
 
   /**
@@ -151,8 +151,8 @@ public record ApprovalNeed(Needs needs, String why) {
    * approval would be enough.
    */
   public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
-    Proposal proposal = draft.proposal();
-    return outside(policy, draft.resolved(), proposal == null ? null : proposal.planned());
+    PreparedPlan prepared = draft.proposal();
+    return outside(policy, draft.resolved(), prepared == null ? null : prepared.planned());
   }
 
   static @Nullable String outside(
@@ -163,20 +163,20 @@ public record ApprovalNeed(Needs needs, String why) {
         : what + ", and assistants are limited to " + policy.limits().words() + " here.";
   }
 
-  private static ReviewedPlan reviewed(Proposal proposal) {
-    return proposal.planned().reviewed();
+  private static ReviewedPlan reviewed(PreparedPlan prepared) {
+    return prepared.planned().reviewed();
   }
 
   /**
    * Returns the reason why the whole plan is blocked even with approval; null if at least part of
    * it can run.
    */
-  private static @Nullable ApprovalNeed blocked(Proposal proposal) {
-    ReviewedPlan reviewed = reviewed(proposal);
+  private static @Nullable ApprovalNeed blocked(PreparedPlan prepared) {
+    ReviewedPlan reviewed = reviewed(prepared);
     boolean nothing =
         reviewed.stopped()
             || (reviewed.runnable().isEmpty() && reviewed.openConfirmations().isEmpty());
-    if (!nothing || proposal.planned().plan().isEmpty()) {
+    if (!nothing || prepared.planned().plan().isEmpty()) {
       return null;
     }
     var blocking = reviewed.verdicts().stream().filter(one -> one.isBlocked()).toList();
@@ -191,7 +191,7 @@ public record ApprovalNeed(Needs needs, String why) {
         !blocking.isEmpty() && blocking.stream().allMatch(one -> one.rail() == Rail.WINDOW);
     String why =
         blocking.isEmpty()
-            ? proposal.planned().plan().obstacles().stream()
+            ? prepared.planned().plan().obstacles().stream()
                 .map(Obstacle::sentence)
                 .collect(Collectors.joining(". "))
             : blocking.getFirst().message();

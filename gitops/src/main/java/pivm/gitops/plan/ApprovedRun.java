@@ -6,7 +6,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
@@ -24,14 +24,14 @@ public record ApprovedRun(
    * @return false if another process has started or ended the plan, or this one is being stopped
    * @throws PivmException if Proxmox can't be reached; the plan then stays open
    */
-  public boolean run(Workspace site, PlanRecord kept) throws InterruptedException {
+  public boolean run(Workspace workspace, PlanRecord kept) throws InterruptedException {
     if (!kept.approved()) {
       throw new IllegalArgumentException("plan " + kept.id() + " is not approved");
     }
     ManagerCaller caller = ScheduledPlans.caller(PlanDraft.caller(kept, version), kept);
     PlanDraft draft;
     try {
-      draft = PlanDraft.of(site.at(kept.directory(), kept.options()), kept.resolved(), caller);
+      draft = PlanDraft.of(workspace.at(kept.directory(), kept.options()), kept.resolved(), caller);
     } catch (PivmException impossible) {
       if (impossible.exit() == ExitCode.UNREACHABLE) {
         throw impossible;
@@ -57,11 +57,11 @@ public record ApprovedRun(
     if (!LaterStart.adapts(kept.resolved()) && !draft.isStill(kept)) {
       return draft.whyChanged(kept);
     }
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     String others =
-        proposal == null || !LaterStart.adapts(kept.resolved())
+        prepared == null || !LaterStart.adapts(kept.resolved())
             ? null
-            : new ApprovedGuests(records.store()).exceeded(kept, proposal.planned());
+            : new ApprovedGuests(records.store()).exceeded(kept, prepared.planned());
     if (others != null) {
       return others;
     }

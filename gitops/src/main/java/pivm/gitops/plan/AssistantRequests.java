@@ -21,7 +21,7 @@ import pivm.engine.manager.RequestAction;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.workspace.Workspace;
@@ -41,9 +41,10 @@ final class AssistantRequests {
    * @param resolved the complete request
    * @return null if only settings change, so that nothing is done on the cluster
    */
-  static @Nullable Request of(Json.Obj resolved, ClusterManager manager, Workspace site) {
-    Request request = resolved.has("task") ? task(resolved, manager, site) : change(resolved, site);
-    var manner = new RunManner(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
+  static @Nullable Request of(Json.Obj resolved, ClusterManager manager, Workspace workspace) {
+    Request request =
+        resolved.has("task") ? task(resolved, manager, workspace) : change(resolved, workspace);
+    var manner = new RunOptions(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
     try {
       // An undo changes guests one at a time if the original run did.
       return request == null || request instanceof Request.Undo ? request : request.in(manner);
@@ -58,7 +59,7 @@ final class AssistantRequests {
     }
   }
 
-  private static @Nullable Request change(Json.Obj resolved, Workspace site) {
+  private static @Nullable Request change(Json.Obj resolved, Workspace workspace) {
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new TreeSet<Integer>();
     for (Json.Obj change : resolved.get("changes").objects()) {
@@ -73,7 +74,7 @@ final class AssistantRequests {
     if (removes(resolved)) {
       return new Request.Act(guests, new GuestActionPlanner.Destroy());
     }
-    return resources.isEmpty() ? null : Request.Reconcile.unattended(resources, guests, site);
+    return resources.isEmpty() ? null : Request.Reconcile.unattended(resources, guests, workspace);
   }
 
   static SortedSet<Integer> guests(Json.Obj change) {
@@ -110,7 +111,7 @@ final class AssistantRequests {
     };
   }
 
-  private static Request task(Json.Obj resolved, ClusterManager manager, Workspace site) {
+  private static Request task(Json.Obj resolved, ClusterManager manager, Workspace workspace) {
     List<String> targets = targets(resolved);
     String task = resolved.text("task", "");
     if (task.equals("move") && !resolved.has("to")) {
@@ -147,7 +148,7 @@ final class AssistantRequests {
                           : targets.stream().map(one -> one.replaceFirst("^node:", "")).toList(),
                       resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
                       "made for an assistant",
-                      Request.unattended(site),
+                      Request.unattended(workspace),
                       restore(action, resolved, manager)));
           yield request instanceof Request.Maintenance node ? node.withStopped() : request;
         } catch (IllegalArgumentException wrong) {

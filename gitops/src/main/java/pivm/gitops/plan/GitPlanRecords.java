@@ -103,7 +103,7 @@ public record GitPlanRecords(
       return null;
     }
     try (ClusterManager manager = ClusterManager.open(settings, caller)) {
-      AgentState state = AgentState.of(manager.around().store());
+      AgentState state = AgentState.of(manager.context().store());
       // Until the agent has seen this commit, the agent's state still describes an earlier commit.
       return state.seen() != null && proposals().merged(proposal.run(), state.seen())
           ? state.status().state()

@@ -54,7 +54,7 @@ record InterruptedPlans(ClusterManager manager) {
     if (running.isEmpty()) {
       return List.of();
     }
-    Store store = manager.around().store();
+    Store store = manager.context().store();
     var records = new PlanRecords(store);
     Json.Obj before = store.read(IDLE).asObject();
     Json.Builder idle = Json.object();

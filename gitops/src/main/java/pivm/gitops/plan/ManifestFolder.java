@@ -28,7 +28,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
 /** A workspace's manifest folder, and the copies of it that are used to plan changes. */
-record ManifestFolder(Workspace site, Path root) {
+record ManifestFolder(Workspace workspace, Path root) {
   private static final String SETTINGS = "variables.json";
   private static final long LARGEST = 4 << 20;
 
@@ -38,12 +38,12 @@ record ManifestFolder(Workspace site, Path root) {
   /**
    * @throws PivmException if the workspace points to a single manifest file instead of a folder
    */
-  static ManifestFolder of(Workspace site) {
-    Path root = root(site);
-    if (site.borrowsSources()) {
+  static ManifestFolder of(Workspace workspace) {
+    Path root = root(workspace);
+    if (workspace.borrowsSources()) {
       // PIVM's own source folder only counts as a manifest folder if it declares guests; the same
       // rule applies to human users.
-      GuestManifests.of(site).main();
+      GuestManifests.of(workspace).main();
     }
     if (!Files.isDirectory(root)) {
       throw new PivmException(
@@ -53,26 +53,26 @@ record ManifestFolder(Workspace site, Path root) {
               "A person can create one with: pivm init"),
           null);
     }
-    return new ManifestFolder(at(site, root), root);
+    return new ManifestFolder(at(workspace, root), root);
   }
 
-  static Path root(Workspace site) {
-    String named = site.settings().text(SettingKeys.MANIFEST);
-    return named == null ? site.manifests() : site.directory().resolve(named);
+  static Path root(Workspace workspace) {
+    String named = workspace.settings().text(SettingKeys.MANIFEST);
+    return named == null ? workspace.manifests() : workspace.directory().resolve(named);
   }
 
-  private static Workspace at(Workspace site, Path folder) {
+  private static Workspace at(Workspace workspace, Path folder) {
     var named = new HashMap<>(Map.of("--manifest", folder.toString()));
-    String variables = site.option("--variables");
+    String variables = workspace.option("--variables");
     if (variables != null) {
-      named.put("--variables", site.directory().resolve(variables).toString());
+      named.put("--variables", workspace.directory().resolve(variables).toString());
     }
-    return site.at(folder, named);
+    return workspace.at(folder, named);
   }
 
   /** Copies the folder. Only this user can read the copy. */
   ManifestFolder copy() throws IOException {
-    Path folder = StateFolder.of(site).resolve("assistant");
+    Path folder = StateFolder.of(workspace).resolve("assistant");
     OwnerOnly.makeFolder(folder);
     clear(folder);
     Path copy = Files.createTempDirectory(folder, "plan-");
@@ -89,7 +89,7 @@ record ManifestFolder(Workspace site, Path root) {
       }
     }
     Files.createDirectories(copy.resolve(GuestManifests.FOLDER));
-    var copied = new ManifestFolder(at(site, copy), copy);
+    var copied = new ManifestFolder(at(workspace, copy), copy);
     copied.scripts(root);
     return copied;
   }
@@ -100,7 +100,7 @@ record ManifestFolder(Workspace site, Path root) {
     try (Stream<Path> copies = Files.list(folder)) {
       for (Path one : copies.toList()) {
         if (Files.getLastModifiedTime(one).toInstant().isBefore(abandoned)) {
-          new ManifestFolder(site, one).delete();
+          new ManifestFolder(workspace, one).delete();
         }
       }
     } catch (NoSuchFileException another) {
@@ -120,12 +120,13 @@ record ManifestFolder(Workspace site, Path root) {
 
   /** Setup scripts can be anywhere in the folder. */
   private void scripts(Path from) throws IOException {
-    for (DesiredGuest guest : GuestManifests.of(site).read(NewerKeys.of(site)).value().guests()) {
+    for (DesiredGuest guest :
+        GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value().guests()) {
       GuestSetup setup = guest.setup();
       String script = setup == null ? null : setup.script();
       Path file = script == null ? null : inside(from, script);
       if (file != null) {
-        new ManifestFolder(site, from).copy(file, root);
+        new ManifestFolder(workspace, from).copy(file, root);
       }
     }
   }

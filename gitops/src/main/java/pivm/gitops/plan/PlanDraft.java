@@ -19,7 +19,7 @@ import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.TextDigest;
@@ -50,7 +50,7 @@ public final class PlanDraft implements AutoCloseable {
   private final String version;
   private final SortedMap<String, String> before;
   private @Nullable Request request;
-  private @Nullable Proposal proposal;
+  private @Nullable PreparedPlan prepared;
 
   private PlanDraft(
       ManifestFolder folder, ManifestFolder copy, Json.Obj resolved, ManagerCaller caller)
@@ -60,18 +60,18 @@ public final class PlanDraft implements AutoCloseable {
     this.resolved = resolved;
     this.version = caller.version();
     this.before = copy.texts();
-    this.manager = ClusterManager.open(copy.site(), caller);
+    this.manager = ClusterManager.open(copy.workspace(), caller);
   }
 
   /**
-   * @param site the workspace with the manifests
+   * @param workspace the workspace with the manifests
    * @param resolved as in {@link PlanRecord#resolved}
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft of(Workspace site, Json.Obj resolved, ManagerCaller caller)
+  public static PlanDraft of(Workspace workspace, Json.Obj resolved, ManagerCaller caller)
       throws InterruptedException {
     try {
-      PlanDraft draft = copied(site, resolved, caller);
+      PlanDraft draft = copied(workspace, resolved, caller);
       boolean planned = false;
       try {
         draft.plan();
@@ -93,12 +93,12 @@ public final class PlanDraft implements AutoCloseable {
    * assistant that sent the request, because the safety rails are stricter for assistants than for
    * a person's own plans.
    *
-   * @param site the workspace with the manifests
+   * @param workspace the workspace with the manifests
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft toApprove(Workspace site, PlanRecord kept, String version)
+  public static PlanDraft toApprove(Workspace workspace, PlanRecord kept, String version)
       throws InterruptedException {
-    return of(site, kept.resolved(), caller(kept, version));
+    return of(workspace, kept.resolved(), caller(kept, version));
   }
 
   /** Returns the assistant that made a plan. */
@@ -106,14 +106,14 @@ public final class PlanDraft implements AutoCloseable {
     return new ManagerCaller(Actor.parse(kept.by()), version, NetworkConfirmation.NOBODY);
   }
 
-  private static PlanDraft copied(Workspace site, Json.Obj resolved, ManagerCaller caller)
+  private static PlanDraft copied(Workspace workspace, Json.Obj resolved, ManagerCaller caller)
       throws IOException {
-    ManifestFolder folder = ManifestFolder.of(site);
+    ManifestFolder folder = ManifestFolder.of(workspace);
     return new PlanDraft(folder, folder.copy(), resolved, caller);
   }
 
   private void edit() throws IOException {
-    var texts = new ManifestTexts(copy.site(), manager.connection().observer()::observe);
+    var texts = new ManifestTexts(copy.workspace(), manager.connection().observer()::observe);
     for (var edited : texts.apply(AssistantChanges.of(resolved)).changed().entrySet()) {
       SafeFile.write(copy.root().resolve(edited.getKey()), edited.getValue());
     }
@@ -124,8 +124,8 @@ public final class PlanDraft implements AutoCloseable {
     if (!resolved.has("task") && !removes()) {
       edit();
     }
-    request = AssistantRequests.of(resolved, manager, copy.site());
-    proposal = request == null ? null : manager.plan(request);
+    request = AssistantRequests.of(resolved, manager, copy.workspace());
+    prepared = request == null ? null : manager.plan(request);
   }
 
   /**
@@ -133,7 +133,7 @@ public final class PlanDraft implements AutoCloseable {
    * guests.
    */
   public boolean isStill(PlanRecord kept) {
-    Proposal planned = proposal;
+    PreparedPlan planned = prepared;
     // Earlier versions of PIVM tied every plan to the whole configuration of the affected guests.
     return id(kept.by(), kept.user()).equals(kept.id())
         || (planned != null
@@ -142,11 +142,11 @@ public final class PlanDraft implements AutoCloseable {
 
   /** Explains why the current plan differs from the stored one. */
   public String whyChanged(PlanRecord kept) {
-    Proposal planned = proposal;
+    PreparedPlan planned = prepared;
     return planned == null
         ? "The manifest has been edited since the plan was made."
         : PlanEffect.whyChanged(
-            kept, planned.planned().plan(), new History(manager.around().store()));
+            kept, planned.planned().plan(), new History(manager.context().store()));
   }
 
   /**
@@ -157,7 +157,7 @@ public final class PlanDraft implements AutoCloseable {
    * @param user the user whose rights it has; empty for PIVM's own
    */
   public String id(String by, String user) {
-    Proposal planned = proposal;
+    PreparedPlan planned = prepared;
     return id(by, user, planned == null ? "" : PlanEffect.of(resolved, planned.planned()));
   }
 
@@ -165,7 +165,7 @@ public final class PlanDraft implements AutoCloseable {
     var all = new StringBuilder(JsonText.write(resolved));
     all.append('\n').append(by).append('\n').append(user);
     all.append('\n').append(effect);
-    if (proposal == null) {
+    if (prepared == null) {
       changed().keySet().forEach(file -> all.append('\n').append(before.getOrDefault(file, "")));
     }
     return TextDigest.of(all.toString(), DIGITS);
@@ -177,20 +177,25 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /** The plan for the cluster; null if only settings change. */
-  public @Nullable Proposal proposal() {
-    return proposal;
+  public @Nullable PreparedPlan proposal() {
+    return prepared;
   }
 
   /**
    * Stores the plan under its id.
    *
-   * @param site the workspace with the manifests
+   * @param workspace the workspace with the manifests
    * @param asked the request as the assistant sent it
    * @param by the assistant
    * @param user the user whose rights it has; empty for PIVM's own
    */
   public PlanRecord keep(
-      PlanRecords records, Workspace site, Json.Obj asked, String by, String user, Instant now) {
+      PlanRecords records,
+      Workspace workspace,
+      Json.Obj asked,
+      String by,
+      String user,
+      Instant now) {
     return PlanTopic.keep(
         records,
         new PlanRecord(
@@ -200,8 +205,8 @@ public final class PlanDraft implements AutoCloseable {
             by,
             user,
             now,
-            site.directory(),
-            PlanRecord.manifests(site),
+            workspace.directory(),
+            PlanRecord.manifests(workspace),
             PlanRecord.State.OPEN,
             "",
             "",
@@ -219,7 +224,7 @@ public final class PlanDraft implements AutoCloseable {
    * @throws IllegalArgumentException if the actor is not a person, or an answer is missing
    */
   public boolean approve(PlanRecords records, PlanRecord kept, Actor actor, List<Answer> answers) {
-    Proposal planned = proposal;
+    PreparedPlan planned = prepared;
     if (planned == null) {
       return records.approve(kept, actor);
     }
@@ -234,7 +239,7 @@ public final class PlanDraft implements AutoCloseable {
       new ApprovedGuests(records.store()).keep(kept, planned.planned());
     }
     var person = new ManagerCaller(actor, version, NetworkConfirmation.NOBODY);
-    try (var own = ClusterManager.open(copy.site(), ScheduledPlans.caller(person, kept))) {
+    try (var own = ClusterManager.open(copy.workspace(), ScheduledPlans.caller(person, kept))) {
       own.approvals().approve(planned, answers);
     }
     return true;
@@ -247,7 +252,7 @@ public final class PlanDraft implements AutoCloseable {
 
   /** Describes the update settings as they will be once the request is applied. */
   public ScheduleNotes schedules() {
-    return new ScheduleNotes(folder.site(), manager.declared());
+    return new ScheduleNotes(folder.workspace(), manager.declared());
   }
 
   /**
@@ -258,15 +263,15 @@ public final class PlanDraft implements AutoCloseable {
     if (!ScheduleNotes.kinds(resolved).contains("guest")) {
       return List.of();
     }
-    List<String> warnings = new ArrayList<>(warnings(copy.site()));
+    List<String> warnings = new ArrayList<>(warnings(copy.workspace()));
     if (!warnings.isEmpty()) {
-      warnings.removeAll(warnings(folder.site()));
+      warnings.removeAll(warnings(folder.workspace()));
     }
     return warnings;
   }
 
-  private static List<String> warnings(Workspace site) {
-    return GuestManifests.of(site).read(NewerKeys.of(site)).findings().stream()
+  private static List<String> warnings(Workspace workspace) {
+    return GuestManifests.of(workspace).read(NewerKeys.of(workspace)).findings().stream()
         .map(one -> one.subject() + ": " + one.message().replaceAll(" \\([^()]*:\\d+:\\d+\\)", ""))
         .toList();
   }
@@ -293,8 +298,8 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /** The workspace with the real manifests. */
-  Workspace site() {
-    return folder.site();
+  Workspace workspace() {
+    return folder.workspace();
   }
 
   /**
@@ -302,7 +307,7 @@ public final class PlanDraft implements AutoCloseable {
    * to be enabled.
    */
   public boolean isEmpty() {
-    Proposal planned = proposal;
+    PreparedPlan planned = prepared;
     return changed().isEmpty()
         && schedules().toEnable(this).isEmpty()
         && (planned == null || (planned.planned().plan().isEmpty() && !planned.editsManifests()));
@@ -342,7 +347,7 @@ public final class PlanDraft implements AutoCloseable {
     changed()
         .forEach((name, text) -> edits.add(folder.root().resolve(name), before.get(name), text));
     return ManifestEditLock.alone(
-        folder.site(),
+        folder.workspace(),
         () -> {
           try {
             edits.write();
@@ -359,7 +364,7 @@ public final class PlanDraft implements AutoCloseable {
                   .undo()
                   .forEach(left ->
                       folder
-                          .site()
+                          .workspace()
                           .remark(
                               "warning: "
                                   + folder.root().relativize(left)
@@ -373,7 +378,7 @@ public final class PlanDraft implements AutoCloseable {
     try {
       copy.delete();
     } catch (IOException left) {
-      folder.site().remark("warning: " + copy.root() + " can't be deleted");
+      folder.workspace().remark("warning: " + copy.root() + " can't be deleted");
     }
   }
 }

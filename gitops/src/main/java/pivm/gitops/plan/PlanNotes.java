@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
@@ -35,10 +35,10 @@ public final class PlanNotes {
     Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.proposal()))
         .limit(MOST_WARNINGS)
         .forEach(one -> lines.add("warning: " + clean.apply(one)));
-    Proposal proposal = draft.proposal();
-    if (proposal != null) {
-      lines.addAll(reboots(proposal.planned().plan().steps()));
-      if (proposal.request() instanceof Request.Maintenance emptied
+    PreparedPlan prepared = draft.proposal();
+    if (prepared != null) {
+      lines.addAll(reboots(prepared.planned().plan().steps()));
+      if (prepared.request() instanceof Request.Maintenance emptied
           && draft.resolved().text("task", "").equals("empty_node")) {
         lines.add(emptied.node() + " itself keeps running.");
       }
@@ -51,10 +51,10 @@ public final class PlanNotes {
   }
 
   /** Explains how the plan is started once it has been approved. */
-  public static String onceApproved(Workspace site, PlanRecord plan) {
+  public static String onceApproved(Workspace workspace, PlanRecord plan) {
     return LaterStart.of(plan.resolved()) == null
         ? "The assistant can apply the plan once within the next 7 days."
-        : ScheduledPlans.outlook(site, plan);
+        : ScheduledPlans.outlook(workspace, plan);
   }
 
   /**
@@ -91,12 +91,12 @@ public final class PlanNotes {
   }
 
   /** Proxmox accepts such a guest for HA, but fails to start it on another node. */
-  private static Stream<String> localDisksUnderHa(@Nullable Proposal proposal) {
-    if (proposal == null) {
+  private static Stream<String> localDisksUnderHa(@Nullable PreparedPlan prepared) {
+    if (prepared == null) {
       return Stream.empty();
     }
-    Inventory seen = proposal.planned().inventory();
-    return proposal.planned().plan().changes().stream()
+    Inventory seen = prepared.planned().inventory();
+    return prepared.planned().plan().changes().stream()
         .filter(change ->
             change.fields().stream()
                 .anyMatch(field -> field.path().equals("ha.state") && field.from() == null))

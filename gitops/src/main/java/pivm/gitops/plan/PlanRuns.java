@@ -19,7 +19,7 @@ import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ProxmoxException;
@@ -56,8 +56,8 @@ public final class PlanRuns implements AutoCloseable {
     if (!records.begin(kept, most, time.now())) {
       return false;
     }
-    Proposal proposal = draft.proposal();
-    String agreed = proposal == null ? null : proposal.planned().plan().id();
+    PreparedPlan prepared = draft.proposal();
+    String agreed = prepared == null ? null : prepared.planned().plan().id();
     var face =
         new WatchedRun(
             agreed, LaterStart.adapts(draft.resolved()), records.store(), time, observer);
@@ -106,8 +106,8 @@ public final class PlanRuns implements AutoCloseable {
     if (request == null) {
       return new RunWords(State.DONE, "", "The manifests are updated.", false);
     }
-    try (ClusterManager manager = ClusterManager.open(draft.site(), caller)) {
-      Instant began = manager.around().time().now();
+    try (ClusterManager manager = ClusterManager.open(draft.workspace(), caller)) {
+      Instant began = manager.context().time().now();
       ApplyOutcome outcome = manager.apply(request, List.of(), face);
       if (LaterStart.adapts(draft.resolved())
           && InterruptedPlans.rebootsThisNode(outcome, manager)) {
@@ -119,13 +119,14 @@ public final class PlanRuns implements AutoCloseable {
       }
       RunWords words = RunWords.of(outcome, face);
       if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
-        ManifestTexts.write(draft.site(), List.of(new ManifestChange.RemoveGuests(act.vmids())));
+        ManifestTexts.write(
+            draft.workspace(), List.of(new ManifestChange.RemoveGuests(act.vmids())));
       }
       if (request instanceof Request.Act act && manager.source() == null) {
         declare(act, outcome, manager);
       }
       return request instanceof Request.Rehearse rehearsal
-          ? words.withRehearsals(rehearsal, manager.around().store(), began)
+          ? words.withRehearsals(rehearsal, manager.context().store(), began)
           : words.with(UpdateWords.of(outcome, manager, began));
     }
   }
@@ -143,7 +144,7 @@ public final class PlanRuns implements AutoCloseable {
           .forEach((vmid, fields) -> changes.add(new ManifestChange.SetFields(vmid, fields)));
     }
     if (!changes.isEmpty()) {
-      ManifestTexts.write(manager.site(), changes);
+      ManifestTexts.write(manager.workspace(), changes);
     }
   }
 

@@ -16,7 +16,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /** Explains the update settings to an assistant, and to the person who approves its plan. */
-public record ScheduleNotes(Workspace site, DeclaredResources declared) {
+public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
   private static final String HOSTS = "host_updates";
   private static final String GUESTS = "container_updates";
 
@@ -100,8 +100,8 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
   }
 
   /** True if this machine's timers use the given workspace's manifests and approvals. */
-  static boolean timersUse(Workspace site) {
-    return new InstalledTimers(site).use(ManifestFolder.root(site));
+  static boolean timersUse(Workspace workspace) {
+    return new InstalledTimers(workspace).use(ManifestFolder.root(workspace));
   }
 
   /**
@@ -109,8 +109,8 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
    * if that can't be done on this machine.
    */
   public List<String> toEnable(PlanDraft draft) {
-    var timers = new InstalledTimers(site);
-    if (draft.proposal() != null || !timersUse(site)) {
+    var timers = new InstalledTimers(workspace);
+    if (draft.proposal() != null || !timersUse(workspace)) {
       return List.of();
     }
     // A change of another field is no reason to enable updates that are off.
@@ -136,7 +136,7 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
    * the kinds need no timers.
    */
   public List<String> timers(List<String> kinds) {
-    var timers = new InstalledTimers(site);
+    var timers = new InstalledTimers(workspace);
     List<String> on = new ArrayList<>();
     List<String> off = new ArrayList<>();
     boolean outdated = false;
@@ -155,7 +155,7 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
           "Enabled on this machine: "
               + String.join(", ", on)
               + "."
-              + (outdated || !timersUse(site)
+              + (outdated || !timersUse(workspace)
                   ? " A changed schedule takes effect when root runs: pivm setup"
                   : ""));
     }
@@ -171,6 +171,6 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
   }
 
   private String timer(SettingKey unit) {
-    return PrintableText.line(new InstalledTimers(site).name(unit));
+    return PrintableText.line(new InstalledTimers(workspace).name(unit));
   }
 }

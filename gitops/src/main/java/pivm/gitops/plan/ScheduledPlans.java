@@ -60,18 +60,18 @@ public record ScheduledPlans(Store store) {
   }
 
   /** Describes each plan, and how to cancel it. */
-  public List<String> lines(Workspace site) {
+  public List<String> lines(Workspace workspace) {
     return all().stream()
         .map(plan ->
             "Scheduled: "
                 + PlanTopic.words(plan)
                 + ", approved by "
                 + PrintableText.line(plan.person())
-                + (starter(site, plan.resolved()).isEmpty()
+                + (starter(workspace, plan.resolved()).isEmpty()
                     ? ", but nothing on this machine will start it"
                     : "")
                 + "; to cancel: "
-                + site.command("approve --withdraw " + plan.id()))
+                + workspace.command("approve --withdraw " + plan.id()))
         .toList();
   }
 
@@ -107,12 +107,12 @@ public record ScheduledPlans(Store store) {
    * runs in a sandbox in which packages can't be upgraded. It then only reports updates that were
    * missed.
    */
-  public static boolean isForPage(Workspace site, PlanRecord plan, Instant now) {
-    return pageRuns(site, plan.resolved()) || isMissed(plan, now);
+  public static boolean isForPage(Workspace workspace, PlanRecord plan, Instant now) {
+    return pageRuns(workspace, plan.resolved()) || isMissed(plan, now);
   }
 
-  private static boolean pageRuns(Workspace site, Json.Obj resolved) {
-    return !LaterStart.adapts(resolved) || new InstalledTimers(site).folder().isEmpty();
+  private static boolean pageRuns(Workspace workspace, Json.Obj resolved) {
+    return !LaterStart.adapts(resolved) || new InstalledTimers(workspace).folder().isEmpty();
   }
 
   private static boolean isMissed(PlanRecord plan, Instant now) {
@@ -120,44 +120,44 @@ public record ScheduledPlans(Store store) {
   }
 
   /** Returns the name of the timer or server that starts a request; empty if there is none. */
-  private static String starter(Workspace site, Json.Obj resolved) {
-    var timers = new InstalledTimers(site);
-    if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(site)) {
+  private static String starter(Workspace workspace, Json.Obj resolved) {
+    var timers = new InstalledTimers(workspace);
+    if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(workspace)) {
       return PrintableText.line(timers.name(UnitKeys.SCHEDULED));
     }
-    return PageAddress.of(site).isEmpty() || !pageRuns(site, resolved)
+    return PageAddress.of(workspace).isEmpty() || !pageRuns(workspace, resolved)
         ? ""
         : "the web page's server";
   }
 
   /** Returns the timer that a person can enable if nothing starts a plan yet; otherwise null. */
-  public static @Nullable String timerToEnable(Workspace site, PlanRecord plan) {
-    return starter(site, plan.resolved()).isEmpty() && ScheduleNotes.timersUse(site)
-        ? new InstalledTimers(site).name(UnitKeys.SCHEDULED)
+  public static @Nullable String timerToEnable(Workspace workspace, PlanRecord plan) {
+    return starter(workspace, plan.resolved()).isEmpty() && ScheduleNotes.timersUse(workspace)
+        ? new InstalledTimers(workspace).name(UnitKeys.SCHEDULED)
         : null;
   }
 
   /** Says whether an approved plan will start. */
-  public static String outlook(Workspace site, PlanRecord plan) {
+  public static String outlook(Workspace workspace, PlanRecord plan) {
     if (!LaterStart.isAutomatic(plan.resolved())) {
       return NOT_AUTOMATIC;
     }
-    String starter = starter(site, plan.resolved());
+    String starter = starter(workspace, plan.resolved());
     String when = new LaterStart(start(plan)).calendar();
     return starter.isEmpty()
         ? "It is due on "
             + when
             + ", but nothing on this machine will start it. "
-            + remedy(site, plan.resolved(), plan.id())
+            + remedy(workspace, plan.resolved(), plan.id())
         : "It starts automatically on " + when + " (within 5 minutes), through " + starter + ".";
   }
 
-  private static String remedy(Workspace site, Json.Obj resolved, String id) {
-    return ScheduleNotes.timersUse(site)
+  private static String remedy(Workspace workspace, Json.Obj resolved, String id) {
+    return ScheduleNotes.timersUse(workspace)
         ? "To enable its timer, run this on the node: pivm approve " + id
-        : (pageRuns(site, resolved) ? "Keep pivm serve running, or run" : "Run")
+        : (pageRuns(workspace, resolved) ? "Keep pivm serve running, or run" : "Run")
             + " this at that time: "
-            + site.command("assistant run-scheduled");
+            + workspace.command("assistant run-scheduled");
   }
 
   /** Tells the assistant and the approver what happens after the approval. */
@@ -165,17 +165,17 @@ public record ScheduledPlans(Store store) {
     if (!LaterStart.isAutomatic(draft.resolved())) {
       return List.of(NOT_AUTOMATIC);
     }
-    Workspace site = draft.site();
+    Workspace workspace = draft.workspace();
     String how = "Once approved, it starts automatically on " + start.calendar();
-    String starter = starter(site, draft.resolved());
+    String starter = starter(workspace, draft.resolved());
     if (starter.isEmpty()) {
       how =
-          ScheduleNotes.timersUse(site)
+          ScheduleNotes.timersUse(workspace)
               ? how + " if the timer for this is enabled, which pivm approve offers to do."
               : "Nothing on this machine will start it on "
                   + start.calendar()
                   + ". "
-                  + remedy(site, draft.resolved(), "");
+                  + remedy(workspace, draft.resolved(), "");
     } else {
       how += ", through " + starter + ".";
     }
@@ -208,7 +208,7 @@ public record ScheduledPlans(Store store) {
     } else if (manager.changing() != null) {
       return plan;
     } else {
-      handled = new ApprovedRun(records, version, time, observer).run(manager.site(), plan);
+      handled = new ApprovedRun(records, version, time, observer).run(manager.workspace(), plan);
     }
     tidy();
     PlanRecord ended = Objects.requireNonNullElse(records.find(plan.id()), plan);
@@ -243,7 +243,7 @@ public record ScheduledPlans(Store store) {
 
   private static void tell(ClusterManager manager, PlanRecord ended, Instant now)
       throws InterruptedException {
-    NoticeSender.of(manager.site(), manager.connection().place()).tell(notice(ended), now);
+    NoticeSender.of(manager.workspace(), manager.connection().place()).tell(notice(ended), now);
   }
 
   /** Describes how a scheduled plan has ended. */

@@ -38,7 +38,7 @@ final class UpdateWords {
     if (planned.isEmpty()) {
       return List.of();
     }
-    Instant now = manager.around().time().now();
+    Instant now = manager.context().time().now();
     List<Json.Obj> guests = new ArrayList<>();
     for (GuestType type : GuestType.values()) {
       guests.addAll(manager.containerUpdates().last(type, since, now).objects());

@@ -8,7 +8,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.PermissionCheck;
 import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.UserPermissions;
@@ -51,12 +51,12 @@ public record UserRights(String user, AccessRights rights) {
    */
   public String against(PlanDraft draft) {
     String declared = declaring(draft.resolved());
-    Proposal proposal = draft.proposal();
-    if (!declared.isEmpty() || proposal == null) {
+    PreparedPlan prepared = draft.proposal();
+    if (!declared.isEmpty() || prepared == null) {
       return declared;
     }
-    List<String> steps = proposal.planned().plan().steps().stream().map(Step::id).toList();
-    return PermissionCheck.of(proposal.planned().request(), rights).against(user, steps);
+    List<String> steps = prepared.planned().plan().steps().stream().map(Step::id).toList();
+    return PermissionCheck.of(prepared.planned().request(), rights).against(user, steps);
   }
 
   /**

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
@@ -104,12 +104,12 @@ final class WatchedRun implements ApplyClient {
   }
 
   @Override
-  public PlanDecision decide(Proposal proposal) {
-    ReviewedPlan reviewed = proposal.planned().reviewed();
-    steps = proposal.planned().plan().steps();
+  public PlanDecision decide(PreparedPlan prepared) {
+    ReviewedPlan reviewed = prepared.planned().reviewed();
+    steps = prepared.planned().plan().steps();
     total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
-    if (!proposal.planned().plan().id().equals(agreed)) {
+    if (!prepared.planned().plan().id().equals(agreed)) {
       left = "The plan has changed: plan again.";
     } else if (!partly && !reviewed.openConfirmations().isEmpty()) {
       left = "The plan would now destroy more than was approved.";
@@ -117,7 +117,7 @@ final class WatchedRun implements ApplyClient {
       left = "A person has stopped all assistants.";
     } else if (observer.stop().stopping()) {
       left = "PIVM was stopped before the first step.";
-    } else if (nothing && !proposal.planned().plan().steps().isEmpty()) {
+    } else if (nothing && !prepared.planned().plan().steps().isEmpty()) {
       left =
           "The whole plan is blocked now"
               + reviewed.verdicts().stream()

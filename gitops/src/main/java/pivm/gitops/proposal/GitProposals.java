@@ -78,7 +78,7 @@ public final class GitProposals implements Proposals {
 
   /** Returns a workspace with the newest manifests of the watched branch. */
   public Workspace newest() throws InterruptedException {
-    return use(foresight -> foresight.site(foresight.newest()));
+    return use(foresight -> foresight.workspace(foresight.newest()));
   }
 
   @Override
@@ -99,7 +99,7 @@ public final class GitProposals implements Proposals {
   public SortedSet<Integer> guests(List<String> words) throws InterruptedException {
     return use(foresight -> {
       Commit head = foresight.newest();
-      try (ClusterManager manager = ClusterManager.open(foresight.site(head), caller(head))) {
+      try (ClusterManager manager = ClusterManager.open(foresight.workspace(head), caller(head))) {
         return manager.guests(words);
       }
     });
@@ -149,11 +149,11 @@ public final class GitProposals implements Proposals {
       throws GitException, InterruptedException {
     String below = foresight.repository().below();
     var files = new TreeMap<String, String>();
-    Workspace site = foresight.site(head);
+    Workspace workspace = foresight.workspace(head);
     boolean asItRuns = changes.stream().anyMatch(ManifestChange.AsItRuns.class::isInstance);
-    try (ClusterManager manager = asItRuns ? ClusterManager.open(site, caller(head)) : null) {
+    try (ClusterManager manager = asItRuns ? ClusterManager.open(workspace, caller(head)) : null) {
       if (manager != null) {
-        SortedSet<Integer> waiting = foresight.waiting(manager.around().store(), head);
+        SortedSet<Integer> waiting = foresight.waiting(manager.context().store(), head);
         for (ManifestChange change : changes) {
           if (change instanceof ManifestChange.AsItRuns(var guests, _)) {
             refuseOutdated(guests, waiting);
@@ -162,8 +162,8 @@ public final class GitProposals implements Proposals {
       }
       var texts =
           manager == null
-              ? new ManifestTexts(site)
-              : new ManifestTexts(site, manager.connection().observer()::observe);
+              ? new ManifestTexts(workspace)
+              : new ManifestTexts(workspace, manager.connection().observer()::observe);
       texts
           .apply(changes)
           .changed()

@@ -23,7 +23,7 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
     // An empty selection would mean all guests.
     List<DesiredGuest> entries =
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
-    Instant now = manager.around().time().now();
+    Instant now = manager.context().time().now();
     for (DesiredGuest entry : entries) {
       // Keep the hold for an earlier, unmerged change, so that merging this change doesn't revert
       // the earlier one.

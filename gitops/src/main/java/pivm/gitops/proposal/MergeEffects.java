@@ -48,9 +48,9 @@ record MergeEffects(
    * @param good true if it may be merged
    * @param whole true if every affected cluster could be reached
    */
-  record Answer(boolean good, boolean whole, String status, String text) {
-    static Answer failed(String status, String text) {
-      return new Answer(false, true, status, text);
+  record Summary(boolean good, boolean whole, String status, String text) {
+    static Summary failed(String status, String text) {
+      return new Summary(false, true, status, text);
     }
   }
 
@@ -59,7 +59,7 @@ record MergeEffects(
   }
 
   /** Returns null if there is nothing to comment on yet. */
-  @Nullable Answer plan(Pull pull) throws GitException, InterruptedException {
+  @Nullable Summary plan(Pull pull) throws GitException, InterruptedException {
     try {
       Commit head = first.mirror().fetchOther(pull.ref());
       if (!head.id().equals(pull.head())) {
@@ -72,10 +72,10 @@ record MergeEffects(
             "This pull request conflicts with changes that have been merged in the meantime.",
             List.of());
       }
-      Answer answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
+      Summary answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
           ? answer
-          : new Answer(answer.good(), answer.whole(), answer.status(), answer.text() + of(head));
+          : new Summary(answer.good(), answer.whole(), answer.status(), answer.text() + of(head));
     } catch (GitException unusable) {
       return unusable(unusable);
     }
@@ -96,7 +96,7 @@ record MergeEffects(
   }
 
   /** Plans the merge for one cluster; returns null if the cluster can't be reached now. */
-  private @Nullable Answer one(MergePreview cluster, Pull pull, Commit merged)
+  private @Nullable Summary one(MergePreview cluster, Pull pull, Commit merged)
       throws GitException, InterruptedException {
     try {
       PlanningResult planned =
@@ -122,13 +122,13 @@ record MergeEffects(
   /**
    * Returns null if another run blocks the test. Output from guests is never included in comments.
    */
-  private @Nullable Answer tried(MergePreview cluster, Commit merged, PlanningResult planned)
+  private @Nullable Summary tried(MergePreview cluster, Commit merged, PlanningResult planned)
       throws GitException, InterruptedException {
-    Answer plan = planned(planned);
+    Summary plan = planned(planned);
     var guests = new TreeSet<Integer>();
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     if (guests.isEmpty()) {
-      return new Answer(
+      return new Summary(
           true,
           true,
           plan.status(),
@@ -138,7 +138,7 @@ record MergeEffects(
       TrialReport report = cluster.tryOut(merged, guests);
       String details =
           open || report.lines().isEmpty() ? "" : "\n" + PlanComment.code(report.lines());
-      return new Answer(
+      return new Summary(
           !report.broke(),
           true,
           report.summary() + " " + plan.status(),
@@ -148,7 +148,7 @@ record MergeEffects(
     }
   }
 
-  private static Answer unusable(GitException reason) throws GitException {
+  private static Summary unusable(GitException reason) throws GitException {
     if (reason.kind() != GitException.Kind.UNUSABLE) {
       throw reason;
     }
@@ -156,7 +156,7 @@ record MergeEffects(
   }
 
   /** Adds a section for each affected cluster. */
-  private Answer all(Pull pull, Commit merged) throws GitException, InterruptedException {
+  private Summary all(Pull pull, Commit merged) throws GitException, InterruptedException {
     List<String> files = first.mirror().touched(base, merged);
     List<String> statuses = new ArrayList<>();
     List<String> more = new ArrayList<>();
@@ -164,7 +164,7 @@ record MergeEffects(
     boolean good = true;
     boolean whole = true;
     for (ManagedCluster cluster : clusters) {
-      Answer answer;
+      Summary answer;
       try {
         MergePreview here = first.on(cluster.settings());
         if (!here.isTouched(files)) {
@@ -194,25 +194,25 @@ record MergeEffects(
           .append("\n");
     }
     return statuses.isEmpty()
-        ? new Answer(true, true, "Nothing changes.", "**The clusters won't change.**\n")
-        : new Answer(
+        ? new Summary(true, true, "Nothing changes.", "**The clusters won't change.**\n")
+        : new Summary(
             good, whole, String.join("; ", statuses), text.toString().stripTrailing() + "\n");
   }
 
-  private Answer planned(@Nullable PlanningResult planned) {
+  private Summary planned(@Nullable PlanningResult planned) {
     if (planned == null) {
-      return new Answer(true, true, "Nothing changes.", "**The cluster won't change.**\n");
+      return new Summary(true, true, "Nothing changes.", "**The cluster won't change.**\n");
     }
     PlanReport report =
         PlanReport.of(
             planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
-    return new Answer(
+    return new Summary(
         true, true, PlanComment.answer(report, dates()), PlanComment.of(report, dates(), open));
   }
 
-  private static Answer failed(String sentence, List<String> findings) {
+  private static Summary failed(String sentence, List<String> findings) {
     String text = "**" + sentence + "**\n";
-    return Answer.failed(
+    return Summary.failed(
         sentence, findings.isEmpty() ? text : text + "\n" + PlanComment.code(findings));
   }
 }

@@ -30,7 +30,7 @@ import pivm.gitops.forge.Forge.Comment;
 import pivm.gitops.forge.Forge.Pull;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
-import pivm.gitops.proposal.MergeEffects.Answer;
+import pivm.gitops.proposal.MergeEffects.Summary;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -246,7 +246,7 @@ public final class PlanComments {
           || again.getOrDefault(turn, Instant.EPOCH).isAfter(time.now())) {
         return false;
       }
-      Answer answer = wanted ? (tries ? merges.trying() : merges).plan(pull) : unasked(pull);
+      Summary answer = wanted ? (tries ? merges.trying() : merges).plan(pull) : unasked(pull);
       if (answer == null) {
         return false;
       }
@@ -277,7 +277,7 @@ public final class PlanComments {
       }
     }
 
-    private void say(Pull pull, @Nullable Comment own, Answer answer, String about, String turn)
+    private void say(Pull pull, @Nullable Comment own, Summary answer, String about, String turn)
         throws GitException, InterruptedException {
       String text =
           "<!-- pivm " + about + " " + seal(about, answer.text()) + " -->\n" + answer.text();
@@ -329,8 +329,8 @@ public final class PlanComments {
       return false;
     }
 
-    private Answer unasked(Pull pull) {
-      return Answer.failed(
+    private Summary unasked(Pull pull) {
+      return Summary.failed(
           "",
           "This pull request comes from an outside contributor. To see its plan, someone"
               + " with write access must comment: `pivm plan "

@@ -26,7 +26,7 @@ import pivm.proxmox.config.RedactedValue;
 
 /** Finds the manifest lines and the commits that declare a guest's fields. */
 final class DeclaredReason {
-  private final Workspace site;
+  private final Workspace workspace;
   private final int vmid;
   private final GuestType type;
   private final Set<String> unknown;
@@ -41,8 +41,8 @@ final class DeclaredReason {
   /**
    * @param unknown receives what can't be looked up
    */
-  DeclaredReason(Workspace site, int vmid, GuestType type, Set<String> unknown) {
-    this.site = site;
+  DeclaredReason(Workspace workspace, int vmid, GuestType type, Set<String> unknown) {
+    this.workspace = workspace;
     this.vmid = vmid;
     this.type = type;
     this.unknown = unknown;
@@ -52,7 +52,7 @@ final class DeclaredReason {
   @Nullable Declared of(String field) throws InterruptedException {
     try {
       if (file == null) {
-        file = GuestManifests.of(site).declaring(vmid);
+        file = GuestManifests.of(workspace).declaring(vmid);
       }
       if (file == null) {
         return null;
@@ -82,9 +82,9 @@ final class DeclaredReason {
       throws InterruptedException {
     Origin commit = null;
     InGit history = InGit.UNKNOWN;
-    String name = site.relative(file);
+    String name = workspace.relative(file);
     try {
-      RepositorySettings followed = ManifestCommits.followed(site);
+      RepositorySettings followed = ManifestCommits.followed(workspace);
       Path commits = followed == null ? null : followed.state().resolve("commits");
       if (followed != null && commits != null && file.startsWith(commits)) {
         Path place = commits.relativize(file);

@@ -38,8 +38,8 @@ public final class ManifestCommits {
    *
    * @throws GitException if it can't be read
    */
-  public static ManifestCommits of(Workspace site) throws GitException, InterruptedException {
-    return new ManifestCommits(history(site));
+  public static ManifestCommits of(Workspace workspace) throws GitException, InterruptedException {
+    return new ManifestCommits(history(workspace));
   }
 
   /**
@@ -80,16 +80,17 @@ public final class ManifestCommits {
   }
 
   /** Returns null if the manifests aren't in git. */
-  private static @Nullable FileHistory history(Workspace site)
+  private static @Nullable FileHistory history(Workspace workspace)
       throws GitException, InterruptedException {
-    RepositorySettings followed = followed(site);
-    Commit applied = followed == null ? null : applied(followed, GuestManifests.of(site).main());
+    RepositorySettings followed = followed(workspace);
+    Commit applied =
+        followed == null ? null : applied(followed, GuestManifests.of(workspace).main());
     if (followed != null && applied != null) {
       return FileHistory.of(
           followed.mirror(), applied, followed.below().isEmpty() ? "." : followed.below());
     }
     try {
-      return FileHistory.of(site.directory().resolve("."));
+      return FileHistory.of(workspace.directory().resolve("."));
     } catch (GitException unreadable) {
       if (unreadable.kind() == GitException.Kind.MISSING) {
         return null;
@@ -99,8 +100,8 @@ public final class ManifestCommits {
   }
 
   /** Returns null if the cluster doesn't follow git. */
-  static @Nullable RepositorySettings followed(Workspace site) {
-    return site.settings().text(GitKeys.URL) == null ? null : RepositorySettings.of(site);
+  static @Nullable RepositorySettings followed(Workspace workspace) {
+    return workspace.settings().text(GitKeys.URL) == null ? null : RepositorySettings.of(workspace);
   }
 
   /** Returns the commit that a file was checked out from; null if the file is a local one. */

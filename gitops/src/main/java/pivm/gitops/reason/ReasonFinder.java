@@ -60,7 +60,7 @@ public final class ReasonFinder {
     this.manager = manager;
     this.seen = seen;
     this.guest = guest;
-    this.own = OwnChange.of(new History(manager.around().store()), guest.vmid());
+    this.own = OwnChange.of(new History(manager.context().store()), guest.vmid());
   }
 
   /**
@@ -89,8 +89,8 @@ public final class ReasonFinder {
    * @param fields as a plan names them; the empty name stands for the whole entry
    */
   public static List<GuestReasons.Origin> commits(
-      Workspace site, DesiredGuest entry, List<String> fields) throws InterruptedException {
-    var manifest = new DeclaredReason(site, entry.vmid(), entry.type(), new LinkedHashSet<>());
+      Workspace workspace, DesiredGuest entry, List<String> fields) throws InterruptedException {
+    var manifest = new DeclaredReason(workspace, entry.vmid(), entry.type(), new LinkedHashSet<>());
     var commits = new LinkedHashSet<GuestReasons.Origin>();
     for (String field : fields) {
       Declared declared = manifest.of(DeclaredField.recorded(entry.type(), field));
@@ -122,7 +122,7 @@ public final class ReasonFinder {
   private GuestReasons find(List<String> named, boolean typed) throws InterruptedException {
     List<String> fields =
         named.stream().map(one -> DeclaredField.recorded(guest.type(), one)).toList();
-    Instant recent = manager.around().time().now().minus(RECENT);
+    Instant recent = manager.context().time().now().minus(RECENT);
     Instant since =
         fields.stream()
             .map(field -> LastChange.run(guest, field, value(field), own))
@@ -131,9 +131,9 @@ public final class ReasonFinder {
             .orElse(recent);
     ClusterActivity activity =
         ClusterActivity.since(
-            since, manager.connection().proxmox(), manager.around().shell(), seen);
+            since, manager.connection().proxmox(), manager.context().shell(), seen);
     var reasons = new ArrayList<Reason>();
-    var manifest = new DeclaredReason(manager.site(), guest.vmid(), guest.type(), unknown);
+    var manifest = new DeclaredReason(manager.workspace(), guest.vmid(), guest.type(), unknown);
     for (String one : fields.isEmpty() ? latest(activity.deeds()) : fields) {
       Declared declared = manifest.of(one);
       String obstacle = obstacle(one);
@@ -224,9 +224,9 @@ public final class ReasonFinder {
   private List<String> latest(List<ActivityEntry> deeds) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();
-    for (ActivityEntry deed : deeds) {
-      if (deed.vmid() == guest.vmid() && !deed.failed()) {
-        deed.keys().forEach(key -> all.add(new Named(deed.at(), key)));
+    for (ActivityEntry activityEntry : deeds) {
+      if (activityEntry.vmid() == guest.vmid() && !activityEntry.failed()) {
+        activityEntry.keys().forEach(key -> all.add(new Named(activityEntry.at(), key)));
       }
     }
     for (OwnChange one : own) {
@@ -290,7 +290,7 @@ public final class ReasonFinder {
         change.run().id(),
         change.at(),
         start == null ? "an unknown user" : Actor.parse(start.actor()).displayName(),
-        new PlanRecords(manager.around().store()).approvers(change.run(), guest.vmid()),
+        new PlanRecords(manager.context().store()).approvers(change.run(), guest.vmid()),
         change.action(),
         set == null ? null : set.from(),
         set == null ? null : set.to());

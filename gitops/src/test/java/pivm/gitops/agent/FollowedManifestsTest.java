@@ -30,7 +30,7 @@ class FollowedManifestsTest {
     assertThat(GuestManifests.of(shown).files())
         .hasSize(1)
         .allSatisfy(file -> assertThat(file).hasContent("[]"));
-    assertThatThrownBy(() -> FollowedManifests.site(settings, store))
+    assertThatThrownBy(() -> FollowedManifests.workspace(settings, store))
         .isInstanceOf(PivmException.class)
         .hasMessageContaining("No commit has been applied yet");
   }

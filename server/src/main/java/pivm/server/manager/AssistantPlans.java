@@ -12,7 +12,7 @@ import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
@@ -63,7 +63,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private <T> T use(Person person, String id, Use<T> use) {
     try (ClusterManager manager = managers.open(person.actor())) {
-      var records = new PlanRecords(manager.around().store());
+      var records = new PlanRecords(manager.context().store());
       PlanRecord kept = records.find(id);
       if (kept == null || !sees(person.rights(), kept)) {
         throw new AccessRefused(
@@ -105,11 +105,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   private PlanDraft draft(ClusterManager manager, PlanRecord kept) throws InterruptedException {
-    return PlanDraft.toApprove(site(manager, kept), kept, version);
+    return PlanDraft.toApprove(workspace(manager, kept), kept, version);
   }
 
-  private static Workspace site(ClusterManager manager, PlanRecord kept) {
-    return manager.site().at(kept.directory(), kept.options());
+  private static Workspace workspace(ClusterManager manager, PlanRecord kept) {
+    return manager.workspace().at(kept.directory(), kept.options());
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -172,18 +172,18 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static Effect effect(
       ClusterManager manager, PlanDraft draft, PlanRecord kept, Person person) {
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     List<PlanGroup> groups = List.of();
     List<String> questions = new ArrayList<>();
     List<String> notes = new ArrayList<>(PlanNotes.of(draft));
-    if (proposal != null) {
-      PlanningResult planned = proposal.planned();
-      var dates = new DateText(ZoneId.systemDefault(), manager.around().time().now(), false);
+    if (prepared != null) {
+      PlanningResult planned = prepared.planned();
+      var dates = new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
       // The requested change may require moving other guests.
       var sight = new PlanFilter(planned, person.rights());
       groups = sight.of(PlanGroup.of(report(planned), dates));
       PlanApprovals.questions(planned).forEach(one -> questions.add(sight.text(one.question())));
-      notes.addAll(0, proposal.settled().stream().map(one -> one + ".").toList());
+      notes.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
       notes.replaceAll(sight::text);
     }
     return new Effect(
@@ -191,10 +191,10 @@ record AssistantPlans(ManagerFactory managers, String version) {
         draft.lines(),
         ApprovalNeed.consents(kept.resolved()),
         notes,
-        PlanNotes.onceApproved(site(manager, kept), kept),
+        PlanNotes.onceApproved(workspace(manager, kept), kept),
         questions,
-        lost(proposal),
-        backup(proposal),
+        lost(prepared),
+        backup(prepared),
         seen(draft, kept),
         against(draft, person));
   }
@@ -206,10 +206,10 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static String against(PlanDraft draft, Person person) {
     String against = new UserRights(person.visitor().user(), person.rights()).against(draft);
-    Proposal proposal = draft.proposal();
-    return proposal == null
+    PreparedPlan prepared = draft.proposal();
+    return prepared == null
         ? against
-        : new PlanFilter(proposal.planned(), person.rights()).text(against);
+        : new PlanFilter(prepared.planned(), person.rights()).text(against);
   }
 
   /**
@@ -217,9 +217,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
    * destroys.
    */
   private static String seen(PlanDraft draft, PlanRecord kept) {
-    Proposal proposal = draft.proposal();
+    PreparedPlan prepared = draft.proposal();
     List<Question> questions =
-        proposal == null ? List.of() : PlanApprovals.questions(proposal.planned());
+        prepared == null ? List.of() : PlanApprovals.questions(prepared.planned());
     List<String> keys = questions.stream().map(Question::key).sorted().toList();
     return TextDigest.of(
         draft.id(kept.by(), kept.user()) + JsonText.write(kept.resolved()) + keys + draft.lines(),
@@ -227,11 +227,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /** Returns the backup offer. The user's answer applies to all data that the plan destroys. */
-  private static BackupFirst.@Nullable Offer backup(@Nullable Proposal proposal) {
+  private static BackupFirst.@Nullable Offer backup(@Nullable PreparedPlan prepared) {
     List<BackupFirst.Offer> offers =
-        saved(proposal).stream()
+        saved(prepared).stream()
             .map(question ->
-                BackupFirst.offer(question, Objects.requireNonNull(proposal).planned().request()))
+                BackupFirst.offer(question, Objects.requireNonNull(prepared).planned().request()))
             .filter(Objects::nonNull)
             .toList();
     if (offers.isEmpty()) {
@@ -246,19 +246,19 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /** Returns the questions about data that can be backed up before it is destroyed. */
-  private static List<Question> saved(@Nullable Proposal proposal) {
-    return proposal == null
+  private static List<Question> saved(@Nullable PreparedPlan prepared) {
+    return prepared == null
         ? List.of()
-        : PlanApprovals.questions(proposal.planned()).stream()
-            .filter(one -> BackupFirst.offer(one, proposal.planned().request()) != null)
+        : PlanApprovals.questions(prepared.planned()).stream()
+            .filter(one -> BackupFirst.offer(one, prepared.planned().request()) != null)
             .toList();
   }
 
   /** Returns the names of the guests that would lose data; the approver has to type these names. */
-  private static List<String> lost(@Nullable Proposal proposal) {
-    return proposal == null
+  private static List<String> lost(@Nullable PreparedPlan prepared) {
+    return prepared == null
         ? List.of()
-        : PlanApprovals.questions(proposal.planned()).stream()
+        : PlanApprovals.questions(prepared.planned()).stream()
             .filter(Question::takesName)
             .map(Question::name)
             .distinct()
@@ -267,11 +267,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   /** Approves each change for which the user typed the guest's name. */
   private static List<Answer> answers(
-      @Nullable Proposal proposal, List<String> typed, boolean backup) {
-    List<Question> saved = saved(proposal);
-    return proposal == null
+      @Nullable PreparedPlan prepared, List<String> typed, boolean backup) {
+    List<Question> saved = saved(prepared);
+    return prepared == null
         ? List.of()
-        : PlanApprovals.questions(proposal.planned()).stream()
+        : PlanApprovals.questions(prepared.planned()).stream()
             .flatMap(question ->
                 typed.stream()
                     .filter(question::isApprovedBy)
@@ -315,10 +315,10 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (!against.isEmpty()) {
               return new RequestResult(false, against + " Nothing was approved.");
             }
-            Proposal proposal = draft.proposal();
-            List<Answer> answers = answers(proposal, typed, backup);
+            PreparedPlan prepared = draft.proposal();
+            List<Answer> answers = answers(prepared, typed, backup);
             Question missing =
-                proposal == null ? null : PlanApprovals.unanswered(proposal, answers);
+                prepared == null ? null : PlanApprovals.unanswered(prepared, answers);
             if (missing != null) {
               return new RequestResult(
                   false,
@@ -327,7 +327,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
                       + " to approve the loss of its data. Nothing was approved.");
             }
             return draft.approve(records, kept, person.actor(), answers)
-                ? new RequestResult(true, PlanNotes.onceApproved(site(manager, kept), kept))
+                ? new RequestResult(true, PlanNotes.onceApproved(workspace(manager, kept), kept))
                 : new RequestResult(
                     false,
                     "The plan has just been withdrawn, replaced or started. Nothing was approved.");

@@ -14,7 +14,7 @@ public interface AssistantProvider {
    *
    * @param version the PIVM version to record
    */
-  Open open(Workspace site, String version);
+  Open open(Workspace workspace, String version);
 
   /** Runs until the server stops. */
   interface Open extends AssistantService, AutoCloseable {

@@ -30,22 +30,22 @@ import pivm.server.service.RehearsalView;
 import pivm.server.service.RehearsalView.Inclusion;
 
 /** Provides the data for the backups page: gaps in backup coverage, rehearsals and backup jobs. */
-record BackupsApi(ClusterCache latest) {
+record BackupsApi(ClusterCache cache) {
   private static final String KEY = "backup coverage";
 
   /** Listing the backups of a large storage takes seconds. */
   private static final Duration FRESH = Duration.ofMinutes(1);
 
   /** Returns the last reading without waiting, or null if there is none yet. */
-  static @Nullable BackupStatus known(ClusterCache latest, ClusterCache.View view) {
-    return latest.meanwhile(
+  static @Nullable BackupStatus known(ClusterCache cache, ClusterCache.View view) {
+    return cache.meanwhile(
         KEY,
         ClusterCache.SLOWLY,
         manager -> BackupCoverage.read(manager, view.planned().inventory()));
   }
 
   BackupsView backups(AccessRights rights) {
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     DateText dates = view.dates();
     BackupStatus status = status(view, rights);
     List<BackupsView.Gap> gaps =
@@ -74,7 +74,7 @@ record BackupsApi(ClusterCache latest) {
   }
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
-    return latest
+    return cache
         .look(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
         .seenBy(rights, view.dates().now(), view.dates().zone());
   }
@@ -83,7 +83,7 @@ record BackupsApi(ClusterCache latest) {
    * @throws AccessRefused if there is no rehearsal that the user may see
    */
   RehearsalView rehearsal(AccessRights rights, int vmid) {
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     BackupStatus status = status(view, rights);
     GuestBackup guest = status.guests().get(vmid);
     RehearsalResult result = guest == null ? null : guest.rehearsal();

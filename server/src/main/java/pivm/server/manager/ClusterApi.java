@@ -17,7 +17,7 @@ import pivm.server.service.AssistantPlan;
 import pivm.server.service.BackupsView;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
-import pivm.server.service.ClusterStanding;
+import pivm.server.service.ClusterSummary;
 import pivm.server.service.ClusterWelcome;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.GuestService;
@@ -52,7 +52,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final ChangeCounter changes = new ChangeCounter();
   private final OtherClusters neighbours;
   private final UserLookup visitors;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final RunBoard board;
   private final ClusterIndex index;
   private final RunStarter starter;
@@ -90,26 +90,26 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.version = version;
     this.neighbours = neighbours;
     this.board = new RunBoard(changes, time);
-    this.latest = new ClusterCache(managers, time, changes);
-    this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
-    this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes), board);
-    this.proposals = new ProposalApi(visitors, latest, index);
-    this.starter = new RunStarter(managers, latest, board, proposals);
-    this.timer = new MaintenanceTimer(latest, starter, board, time, version);
-    this.plans = new PlanApi(managers, visitors, latest, index.commits(), starter, time);
-    this.runs = new RunApi(visitors, latest, index, board, starter);
-    this.guests = new GuestApi(managers, visitors, latest, index, proposals, nodes, time);
-    this.images = new ImageApi(latest, time);
-    this.finder = new ClusterSearch(latest, images, proposals);
-    this.networks = new NetworkApi(managers, latest, time);
-    this.updates = new UpdateApi(latest, time);
-    this.history = new HistoryApi(latest, time);
+    this.cache = new ClusterCache(managers, time, changes);
+    this.visitors = new UserLookup(nodes, time, neighbours, managers, cache);
+    this.index = new ClusterIndex(cache, new SideReadings(cache, time, changes), board);
+    this.proposals = new ProposalApi(visitors, cache, index);
+    this.starter = new RunStarter(managers, cache, board, proposals);
+    this.timer = new MaintenanceTimer(cache, starter, board, time, version);
+    this.plans = new PlanApi(managers, visitors, cache, index.commits(), starter, time);
+    this.runs = new RunApi(visitors, cache, index, board, starter);
+    this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
+    this.images = new ImageApi(cache, time);
+    this.finder = new ClusterSearch(cache, images, proposals);
+    this.networks = new NetworkApi(managers, cache, time);
+    this.updates = new UpdateApi(cache, time);
+    this.history = new HistoryApi(cache, time);
     this.assistants = new AssistantPlans(managers, version);
   }
 
   @Override
   public ClusterWelcome welcome() {
-    return new ClusterWelcome(name(), version, latest.lasting("realms", UserLookup::realms));
+    return new ClusterWelcome(name(), version, cache.lasting("realms", UserLookup::realms));
   }
 
   /**
@@ -120,7 +120,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     if (!neighbours.name().isEmpty()) {
       return neighbours.name();
     }
-    return latest.lasting(
+    return cache.lasting(
         "name",
         manager ->
             manager.connection().proxmox().call(ApiCall.get("/cluster/status")).objects().stream()
@@ -148,12 +148,12 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public boolean ready() {
-    return new MonitoringAnswers(latest, visitors, neighbours.name()).ready();
+    return new MonitoringAnswers(cache, visitors, neighbours.name()).ready();
   }
 
   @Override
   public String metrics(String token) {
-    return new MonitoringAnswers(latest, visitors, neighbours.name()).metrics(token);
+    return new MonitoringAnswers(cache, visitors, neighbours.name()).metrics(token);
   }
 
   @Override
@@ -163,7 +163,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   /** Starts reading the cluster, so that the first user doesn't have to wait. */
   public void begin() {
-    latest.begin();
+    cache.begin();
     timer.begin();
   }
 
@@ -187,9 +187,9 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     AccessRights rights = visitors.rights(visitor);
     return new PageHeader(
         name(),
-        PlanApi.changes(PlanApi.answerable(latest.view(), rights)),
+        PlanApi.changes(PlanApi.answerable(cache.view(), rights)),
         urgent(rights),
-        latest.asOf(),
+        cache.asOf(),
         !neighbours.name().isEmpty());
   }
 
@@ -203,13 +203,13 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   @Override
-  public ClusterStanding standing(LoggedInUser visitor) {
-    return new StandingApi(latest).standing(visitors.rights(visitor));
+  public ClusterSummary standing(LoggedInUser visitor) {
+    return new ClusterStatusApi(cache).standing(visitors.rights(visitor));
   }
 
   @Override
   public OutagesView outages(LoggedInUser visitor) {
-    return new OutageApi(latest).outages(visitors.rights(visitor));
+    return new OutageApi(cache).outages(visitors.rights(visitor));
   }
 
   /** True if a realm's users have the same identity on other clusters. */
@@ -232,11 +232,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     // This is read in the background, so that the page never waits for it, even if the cluster is
     // unreachable.
     List<String> untold =
-        latest.meanwhile(
-            "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
+        cache.meanwhile(
+            "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.workspace()));
     GuestOverview fleet = index.guests();
-    RunIndex past = index.runs();
-    RunLine last = past.last(rights);
+    RunIndex runIndex = index.runs();
+    RunLine last = runIndex.last(rights);
     var facts =
         new Overview.Facts(
             new ClusterRisks(fleet, rights).all(),
@@ -244,7 +244,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             OutageApi.facts(fleet.view(), rights, last, index.side()),
             new ManagedKinds(List.of(images, networks, updates))
                 .facts(fleet.view(), rights, last, index.side()));
-    return new OverviewBuilder(fleet, past, rights, latest.asOf(), neighbours.name())
+    return new OverviewBuilder(fleet, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(
             untold == null ? List.of() : untold,
             proposals.open(rights),
@@ -273,7 +273,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return event -> {
       board.on(event);
       if (event instanceof RunEvent.RunEnded) {
-        latest.forget(board.guests());
+        cache.forget(board.guests());
       }
     };
   }
@@ -286,7 +286,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public RequestResult stopAssistants(LoggedInUser visitor, boolean stopped) {
     AccessRights rights = visitors.rightsNow(visitor);
-    RequestResult answered = Assistants.stop(latest.view().store(), rights, stopped);
+    RequestResult answered = Assistants.stop(cache.view().store(), rights, stopped);
     changes.note();
     return answered;
   }
@@ -315,12 +315,12 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public MaintenanceService maintenance() {
-    return new MaintenanceApi(visitors, latest, index, plans, timer);
+    return new MaintenanceApi(visitors, cache, index, plans, timer);
   }
 
   @Override
   public NodeService nodes() {
-    return new NodeApi(visitors, latest, index);
+    return new NodeApi(visitors, cache, index);
   }
 
   @Override
@@ -335,17 +335,17 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public BackupsView backups(LoggedInUser visitor) {
-    return new BackupsApi(latest).backups(visitors.rights(visitor));
+    return new BackupsApi(cache).backups(visitors.rights(visitor));
   }
 
   @Override
   public RehearsalView rehearsal(LoggedInUser visitor, int vmid) {
-    return new BackupsApi(latest).rehearsal(visitors.rights(visitor), vmid);
+    return new BackupsApi(cache).rehearsal(visitors.rights(visitor), vmid);
   }
 
   @Override
   public DatacenterView datacenter(LoggedInUser visitor) {
-    return new DatacenterApi(latest).all(visitors.rights(visitor), proposals.followed());
+    return new DatacenterApi(cache).all(visitors.rights(visitor), proposals.followed());
   }
 
   @Override
@@ -371,7 +371,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public long changed(long seen, boolean watched) {
     if (watched) {
-      latest.keepUp();
+      cache.keepUp();
     }
     return changes.after(seen);
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.HealthLimits;
@@ -99,7 +99,7 @@ final class ClusterCache {
    *     changed since then
    */
   record View(
-      Proposal proposal,
+      PreparedPlan proposal,
       PlanReport report,
       Store store,
       DateText dates,
@@ -309,9 +309,9 @@ final class ClusterCache {
       if (known != null) {
         manager.declared().startFrom(known);
       }
-      Store store = manager.around().store();
+      Store store = manager.context().store();
       String commit = commit(store);
-      Proposal proposal = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
+      PreparedPlan proposal = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
       PlanningResult planned = proposal.planned();
       declared = manager.declared();
       NextChanges next =
@@ -330,8 +330,8 @@ final class ClusterCache {
           earlier == null || before == null
               ? new WholeObservation(now, Duration.between(now, time.now()))
               : before.whole(),
-          manager.site().settings().healthLimits(),
-          manager.site().settings().flag(SettingKeys.GROW_FILESYSTEMS));
+          manager.workspace().settings().healthLimits(),
+          manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS));
     }
   }
 

@@ -11,7 +11,7 @@ final class ClusterIndex {
   /** The maximum time between the end of a run and the agent recording its commit as applied. */
   private static final Duration RECORDING = Duration.ofSeconds(30);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final RunBoard board;
   private final Map<Integer, String> names = new ConcurrentHashMap<>();
   private final SideReadings side;
@@ -19,8 +19,8 @@ final class ClusterIndex {
   private volatile @Nullable GuestOverview guests;
   private volatile RunIndex runs = RunIndex.NONE;
 
-  ClusterIndex(ClusterCache latest, SideReadings side, RunBoard board) {
-    this.latest = latest;
+  ClusterIndex(ClusterCache cache, SideReadings side, RunBoard board) {
+    this.cache = cache;
     this.board = board;
     this.side = side;
     this.commits = new CommitIndex(side);
@@ -45,14 +45,14 @@ final class ClusterIndex {
   }
 
   private GuestOverview compared() {
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     GuestOverview known = guests;
     if (known == null || !known.view().dates().equals(view.dates())) {
       known = GuestOverview.of(view, known);
       known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
       guests = known;
     }
-    PastMoment past = latest.asOf();
+    PastMoment past = cache.asOf();
     return past == null || past.away() == null ? known : known.unseen(past.away());
   }
 
@@ -61,10 +61,9 @@ final class ClusterIndex {
   }
 
   RunIndex runs() {
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     RunIndex known = runs;
-    RunIndex now =
-        latest.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
+    RunIndex now = cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
     runs = now;
     return now;
   }

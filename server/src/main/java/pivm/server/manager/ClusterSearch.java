@@ -52,17 +52,18 @@ final class ClusterSearch {
           GuestState.SYNC,
           GuestState.FOREIGN);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final ImageApi images;
   private final ProposalApi proposals;
 
-  ClusterSearch(ClusterCache latest, ImageApi images, ProposalApi proposals) {
-    this.latest = latest;
+  ClusterSearch(ClusterCache cache, ImageApi images, ProposalApi proposals) {
+    this.cache = cache;
     this.images = images;
     this.proposals = proposals;
   }
 
-  SearchResult find(GuestOverview fleet, RunIndex past, AccessRights rights, SearchQuery search) {
+  SearchResult find(
+      GuestOverview fleet, RunIndex runIndex, AccessRights rights, SearchQuery search) {
     List<String> words = words(search);
     List<GuestLine> fitting = fleet.listed(rights);
     for (String word : words) {
@@ -86,7 +87,7 @@ final class ClusterSearch {
         declared(fleet, shown),
         words.isEmpty() ? List.of() : nodes(fleet, rights, words),
         page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(fleet, rights, found),
-        words.isEmpty() || search.state() != null ? List.of() : runs(past, rights, words),
+        words.isEmpty() || search.state() != null ? List.of() : runs(runIndex, rights, words),
         words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
   }
 
@@ -165,7 +166,7 @@ final class ClusterSearch {
    */
   private SortedMap<Integer, List<String>> addresses(GuestOverview fleet) {
     Collection<ObservedGuest> guests = fleet.view().planned().inventory().guests().values();
-    return latest.look(
+    return cache.look(
         "addresses",
         ClusterCache.SLOWLY,
         manager -> {
@@ -227,8 +228,8 @@ final class ClusterSearch {
         .toList();
   }
 
-  private static List<RunLine> runs(RunIndex past, AccessRights rights, List<String> words) {
-    return past.seenBy(rights).stream()
+  private static List<RunLine> runs(RunIndex runIndex, AccessRights rights, List<String> words) {
+    return runIndex.seenBy(rights).stream()
         .filter(run -> {
           String text = (run.id() + " " + run.by() + " " + run.what()).toLowerCase(Locale.ROOT);
           return words.stream().allMatch(text::contains);

@@ -87,7 +87,9 @@ final class CommitIndex {
     }
     Map<Integer, List<Origin>> found =
         side.exact(
-            view, List.of(view.commit(), fields), manager -> find(manager.site(), planned, fields));
+            view,
+            List.of(view.commit(), fields),
+            manager -> find(manager.workspace(), planned, fields));
     return found == null ? Map.of() : found;
   }
 
@@ -105,13 +107,13 @@ final class CommitIndex {
   }
 
   private static Map<Integer, List<Origin>> find(
-      Workspace site, PlanningResult planned, Map<Integer, List<String>> fields)
+      Workspace workspace, PlanningResult planned, Map<Integer, List<String>> fields)
       throws InterruptedException {
     Map<Integer, List<Origin>> found = new TreeMap<>();
     for (var guest : fields.entrySet()) {
       DesiredGuest entry = planned.desired().guest(guest.getKey());
       if (entry != null) {
-        found.put(entry.vmid(), ReasonFinder.commits(site, entry, guest.getValue()));
+        found.put(entry.vmid(), ReasonFinder.commits(workspace, entry, guest.getValue()));
       }
     }
     return found;

@@ -37,7 +37,7 @@ import pivm.server.service.EntryEditRequest;
  * Lists storages, pools and other datacenter objects for the web page, and checks who may edit
  * their manifest entries.
  */
-record DatacenterApi(ClusterCache latest) {
+record DatacenterApi(ClusterCache cache) {
   private static final Duration FRESH = Duration.ofSeconds(10);
 
   /**
@@ -49,10 +49,10 @@ record DatacenterApi(ClusterCache latest) {
       DesiredObjects declared, SortedMap<String, Json.Obj> objects, String problem) {}
 
   DatacenterView all(AccessRights rights, boolean followed) {
-    PlanningResult planned = latest.view().planned();
+    PlanningResult planned = cache.view().planned();
     List<ObjectList> lists = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
-      Listing listing = latest.look("objects " + row.word(), FRESH, manager -> read(row, manager));
+      Listing listing = cache.look("objects " + row.word(), FRESH, manager -> read(row, manager));
       var ids = new TreeSet<>(listing.objects().keySet());
       ids.addAll(listing.declared().objects().keySet());
       // If the collection couldn't be read, omit its declared objects, since they would wrongly

@@ -24,10 +24,10 @@ import pivm.server.service.ReasonsView;
 final class FieldReasons {
 
   /** The cached reasons stay valid until a value or the commit changes. */
-  private record Question(int vmid, List<Field> fields, String commit) {}
+  private record Lookup(int vmid, List<Field> fields, String commit) {}
 
   static ReasonsView of(
-      ClusterCache latest,
+      ClusterCache cache,
       CommitIndex commits,
       ClusterCache.View view,
       GuestLine guest,
@@ -38,8 +38,8 @@ final class FieldReasons {
     }
     List<String> names = fields.stream().map(Field::name).toList();
     GuestReasons found =
-        latest.shortly(
-            new Question(guest.vmid(), fields, view.commit()),
+        cache.shortly(
+            new Lookup(guest.vmid(), fields, view.commit()),
             ClusterCache.SLOWLY,
             manager -> find(manager, guest, names));
     if (found == null) {

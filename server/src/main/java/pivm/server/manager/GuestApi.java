@@ -65,7 +65,7 @@ final class GuestApi implements GuestService {
 
   private final ManagerFactory managers;
   private final UserLookup visitors;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final ClusterIndex index;
   private final ProposalApi proposals;
   private final URI proxmox;
@@ -82,14 +82,14 @@ final class GuestApi implements GuestService {
   GuestApi(
       ManagerFactory managers,
       UserLookup visitors,
-      ClusterCache latest,
+      ClusterCache cache,
       ClusterIndex index,
       ProposalApi proposals,
       List<Endpoint> nodes,
       TimeSource time) {
     this.managers = managers;
     this.visitors = visitors;
-    this.latest = latest;
+    this.cache = cache;
     this.index = index;
     this.proposals = proposals;
     this.proxmox = nodes.getFirst().address();
@@ -111,7 +111,7 @@ final class GuestApi implements GuestService {
         details.guest().uptime(),
         details.addresses(),
         fields,
-        FieldReasons.of(latest, index.commits(), view, line, fields, rights),
+        FieldReasons.of(cache, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
         // While a commit is still being applied, the differences it causes don't count as manual
@@ -146,7 +146,7 @@ final class GuestApi implements GuestService {
     ObservedGuest known = seen.guest(line.vmid());
     if (line.unseen() == null || known == null) {
       try {
-        return latest.look(
+        return cache.look(
             "guest " + line.vmid(), FRESH, manager -> details(manager, seen, line.vmid()));
       } catch (ServiceUnavailable
           | ProxmoxException.Unreachable
@@ -380,6 +380,6 @@ final class GuestApi implements GuestService {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
     }
-    latest.forget();
+    cache.forget();
   }
 }

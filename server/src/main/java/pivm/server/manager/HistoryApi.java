@@ -32,31 +32,31 @@ final class HistoryApi {
   private static final int MOST_MANUAL = 300;
   private static final int MOST_WINDOWS = 40;
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final TimeSource time;
 
-  HistoryApi(ClusterCache latest, TimeSource time) {
-    this.latest = latest;
+  HistoryApi(ClusterCache cache, TimeSource time) {
+    this.cache = cache;
     this.time = time;
   }
 
   HistoryView history(
-      GuestOverview fleet, RunIndex past, AccessRights rights, HistorySearch search) {
+      GuestOverview fleet, RunIndex runIndex, AccessRights rights, HistorySearch search) {
     Inventory seen = fleet.view().planned().inventory();
     Instant now = time.now();
     ClusterActivity activity =
-        latest.meanwhile(
+        cache.meanwhile(
             "activity",
             ClusterCache.SLOWLY,
             manager ->
                 ClusterActivity.since(
                     now.minus(SHOWN),
                     manager.connection().proxmox(),
-                    manager.around().shell(),
+                    manager.context().shell(),
                     seen));
-    List<RunLine> runs = past.seenBy(rights);
+    List<RunLine> runs = runIndex.seenBy(rights);
     List<Manual> manual =
-        activity == null ? List.of() : manual(activity, past, rights, fleet.view());
+        activity == null ? List.of() : manual(activity, runIndex, rights, fleet.view());
     var people = new TreeSet<String>();
     runs.forEach(run -> people.addAll(run.people()));
     manual.forEach(one -> people.add(one.by()));
@@ -91,20 +91,21 @@ final class HistoryApi {
   }
 
   private static List<Manual> manual(
-      ClusterActivity activity, RunIndex past, AccessRights rights, ClusterCache.View view) {
+      ClusterActivity activity, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
     @Nullable String own = view.planned().request().identity();
     List<Manual> manual = new ArrayList<>();
-    for (ActivityEntry deed : activity.deeds()) {
+    for (ActivityEntry entry : activity.deeds()) {
       // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't
       // apply to root, since anyone may have used that account.
       boolean ours =
-          past.had(deed.task()) || (own != null && own.contains("!") && own.equals(deed.by()));
-      int vmid = deed.vmid();
+          runIndex.had(entry.task())
+              || (own != null && own.contains("!") && own.equals(entry.by()));
+      int vmid = entry.vmid();
       boolean seen =
           vmid == 0 ? rights.has("/nodes", "Sys.Audit") : GuestOverview.sees(rights, vmid);
       if (!ours && seen) {
-        String about = deed.about().isEmpty() ? "" : deed.about() + ": ";
-        manual.add(new Manual(deed.at(), deed.by(), vmid, about + deed.what(), deed.failed()));
+        String about = entry.about().isEmpty() ? "" : entry.about() + ": ";
+        manual.add(new Manual(entry.at(), entry.by(), vmid, about + entry.what(), entry.failed()));
       }
     }
     return manual;

@@ -30,21 +30,21 @@ final class ImageApi implements ManagedKinds.Source {
    */
   private static final Duration FRESH = Duration.ofMinutes(15);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final TimeSource time;
 
   private record Seen(List<ImageState> states, Instant at) {}
 
-  ImageApi(ClusterCache latest, TimeSource time) {
-    this.latest = latest;
+  ImageApi(ClusterCache cache, TimeSource time) {
+    this.cache = cache;
     this.time = time;
   }
 
   /** Finds images by search terms. Outdated image lists are refreshed in the background. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {
-    var inventory = latest.view().planned().inventory();
+    var inventory = cache.view().planned().inventory();
     List<ImageState> seen =
-        latest.meanwhile("image names", FRESH, manager -> manager.images(inventory));
+        cache.meanwhile("image names", FRESH, manager -> manager.images(inventory));
     return seen == null
         ? List.of()
         : seen.stream()
@@ -89,8 +89,8 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   ImagesView images(AccessRights rights) {
-    var inventory = latest.view().planned().inventory();
-    Seen seen = latest.look("images", FRESH, manager -> seen(manager, inventory));
+    var inventory = cache.view().planned().inventory();
+    Seen seen = cache.look("images", FRESH, manager -> seen(manager, inventory));
     var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();

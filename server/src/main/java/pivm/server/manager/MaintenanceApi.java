@@ -40,7 +40,7 @@ import pivm.server.service.RequestResult;
 /** Serves the pages for emptying a node and bringing it back into service. */
 record MaintenanceApi(
     UserLookup visitors,
-    ClusterCache latest,
+    ClusterCache cache,
     ClusterIndex index,
     PlanService plans,
     MaintenanceTimer timer)
@@ -103,7 +103,7 @@ record MaintenanceApi(
   }
 
   private MaintenanceForecast forecast(Request.Maintenance request) {
-    return latest.look(
+    return cache.look(
         List.of("forecast", request),
         ClusterCache.FRESH,
         manager -> manager.maintenance().forecast(request));
@@ -114,7 +114,7 @@ record MaintenanceApi(
    * configured.
    */
   private @Nullable Instant opens() {
-    WindowState window = latest.view().planned().request().window();
+    WindowState window = cache.view().planned().request().window();
     return window.open() ? null : window.opens();
   }
 
@@ -172,7 +172,7 @@ record MaintenanceApi(
   @Override
   public RequestResult begin(LoggedInUser visitor, PageRequest request, SortedSet<Integer> moving) {
     PlanView shown = plans.plan(visitor, request);
-    Plan plan = latest.plan(PageRequests.request(request)).planned().plan();
+    Plan plan = cache.plan(PageRequests.request(request)).planned().plan();
     if (plan.steps().isEmpty()) {
       String why =
           plan.isEmpty() ? "There is nothing to do" : plan.obstacles().getFirst().sentence();

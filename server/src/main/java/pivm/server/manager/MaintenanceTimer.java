@@ -11,7 +11,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.MaintenanceSchedule;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.settings.RailPolicy;
@@ -37,7 +37,7 @@ final class MaintenanceTimer implements AutoCloseable {
    */
   private static final Duration TICK = Duration.ofSeconds(30);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final RunStarter starter;
   private final RunBoard board;
   private final TimeSource time;
@@ -50,10 +50,10 @@ final class MaintenanceTimer implements AutoCloseable {
   private volatile @Nullable Thread thread;
 
   MaintenanceTimer(
-      ClusterCache latest, RunStarter starter, RunBoard board, TimeSource time, String version) {
+      ClusterCache cache, RunStarter starter, RunBoard board, TimeSource time, String version) {
     this.version = version;
 
-    this.latest = latest;
+    this.cache = cache;
     this.starter = starter;
     this.board = board;
     this.time = time;
@@ -62,7 +62,7 @@ final class MaintenanceTimer implements AutoCloseable {
   MaintenanceSchedule schedule() {
     MaintenanceSchedule known = schedule;
     if (known == null) {
-      known = latest.lasting("schedule", manager -> manager.maintenance().schedule());
+      known = cache.lasting("schedule", manager -> manager.maintenance().schedule());
       schedule = known;
     }
     return known;
@@ -98,11 +98,11 @@ final class MaintenanceTimer implements AutoCloseable {
       plans.due(time.now()).stream()
           .filter(due ->
               ScheduledPlans.isForPage(
-                  latest.lasting("site", ClusterManager::site), due, time.now()))
+                  cache.lasting("site", ClusterManager::workspace), due, time.now()))
           .findFirst()
           .ifPresent(due -> starter.start(due.person(), manager -> run(plans, due, manager)));
       if (!plans.running().isEmpty()) {
-        latest.read(manager -> plans.settle(manager, time.now()));
+        cache.read(manager -> plans.settle(manager, time.now()));
       }
     } catch (ServiceUnavailable | PivmException | ProxmoxException | UncheckedIOException _) {
       return;
@@ -120,7 +120,7 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   private void run(ScheduledMaintenance due, ClusterManager manager) throws InterruptedException {
-    RailPolicy.MaintenanceWindow window = manager.around().policy().maintenanceWindow();
+    RailPolicy.MaintenanceWindow window = manager.context().policy().maintenanceWindow();
     if (window == null || !time.now().isBefore(due.opens().plus(window.duration()))) {
       schedule().failed(due, "its window has passed");
     } else {
@@ -138,8 +138,8 @@ final class MaintenanceTimer implements AutoCloseable {
     }
 
     @Override
-    public PlanDecision decide(Proposal proposal) {
-      PlanningResult planned = proposal.planned();
+    public PlanDecision decide(PreparedPlan prepared) {
+      PlanningResult planned = prepared.planned();
       if (!due.equals(schedule.of(due.request().node()))) {
         return new PlanDecision.Leave();
       }
@@ -162,7 +162,7 @@ final class MaintenanceTimer implements AutoCloseable {
     }
 
     @Override
-    public void begins(Proposal agreed) {
+    public void begins(PreparedPlan agreed) {
       PlanningResult planned = agreed.planned();
       board.announce(
           NextChanges.report(planned),

@@ -17,13 +17,13 @@ import pivm.server.service.AccessRefused;
  *
  * @param cluster the cluster's name; empty if there is only one cluster
  */
-record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluster) {
+record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster) {
   private static final Duration FRESH = Duration.ofSeconds(30);
 
   /** True if Proxmox is responding, which means that pages can be shown. */
   boolean ready() {
     try {
-      return latest.look(
+      return cache.look(
           "ready",
           FRESH,
           manager -> {
@@ -46,13 +46,13 @@ record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluste
       throw new AccessRefused(
           false, "This token isn't allowed to read metrics: this requires Sys.Audit on /.");
     }
-    ClusterCache.View view = latest.calmly();
+    ClusterCache.View view = cache.calmly();
     var metrics = new MetricsText();
     if (!cluster.isEmpty()) {
       metrics.on(cluster);
     }
     ClusterMetrics.add(metrics, view.planned(), view.report(), view.store(), view.dates().now());
-    BackupStatus backups = BackupsApi.known(latest, view);
+    BackupStatus backups = BackupsApi.known(cache, view);
     if (backups != null) {
       metrics.backups(backups);
     }

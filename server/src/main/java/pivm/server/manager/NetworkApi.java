@@ -51,20 +51,20 @@ final class NetworkApi implements ManagedKinds.Source {
   private static final String MODIFY = "Sys.Modify";
 
   private final ManagerFactory managers;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final TimeSource time;
 
-  NetworkApi(ManagerFactory managers, ClusterCache latest, TimeSource time) {
+  NetworkApi(ManagerFactory managers, ClusterCache cache, TimeSource time) {
     this.managers = managers;
-    this.latest = latest;
+    this.cache = cache;
     this.time = time;
   }
 
   /** Returns the network changes that are waiting for confirmation. */
   List<Unconfirmed> unconfirmed() {
-    return new StagedStore(latest.view().store()).nodes().isEmpty()
+    return new StagedStore(cache.view().store()).nodes().isEmpty()
         ? List.of()
-        : latest.look("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
+        : cache.look("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
   }
 
   private List<Unconfirmed> unconfirmed(ClusterManager manager) throws InterruptedException {
@@ -72,7 +72,7 @@ final class NetworkApi implements ManagedKinds.Source {
     List<Unconfirmed> open = new ArrayList<>();
     for (UnfinishedNetworkChange one :
         UnfinishedNetworkChange.look(
-            parts.networks(), parts.store(), parts.back(), manager.around().shell(), null)) {
+            parts.networks(), parts.store(), parts.back(), manager.context().shell(), null)) {
       Integer left = one.left();
       if (one.applied() && left != null) {
         open.add(new Unconfirmed(one.node(), time.now().plusSeconds(left)));
@@ -82,10 +82,10 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   NetworksView networks(AccessRights rights) {
-    Inventory seen = latest.view().planned().inventory();
+    Inventory seen = cache.view().planned().inventory();
     DesiredNetwork desired =
-        latest.look("network", FRESH, manager -> manager.declared().of(ResourceKinds.NETWORK));
-    ClusterCache.View view = desired.isEmpty() ? null : latest.plan(PageRequests.request(APPLY));
+        cache.look("network", FRESH, manager -> manager.declared().of(ResourceKinds.NETWORK));
+    ClusterCache.View view = desired.isEmpty() ? null : cache.plan(PageRequests.request(APPLY));
     List<Node> nodes = new ArrayList<>();
     for (String name : seen.nodes().keySet()) {
       if (rights.has("/nodes/" + name, AUDIT)) {
@@ -107,7 +107,7 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   private List<Card> cards(String node) {
-    return latest.look(
+    return cache.look(
         "cards " + node,
         FRESH,
         manager -> {
@@ -233,7 +233,7 @@ final class NetworkApi implements ManagedKinds.Source {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
     } finally {
-      latest.forget();
+      cache.forget();
     }
   }
 

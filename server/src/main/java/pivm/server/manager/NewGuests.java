@@ -30,17 +30,17 @@ final class NewGuests {
   private static final Comparator<Place> ROOMIEST =
       Comparator.comparingLong(Place::free).reversed().thenComparing(Place::name);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
 
   private record Seen(Inventory inventory, int vmid) {}
 
-  NewGuests(ClusterCache latest) {
-    this.latest = latest;
+  NewGuests(ClusterCache cache) {
+    this.cache = cache;
   }
 
   NewGuestView form(GuestOverview fleet, AccessRights rights, boolean followed) {
     Inventory known = fleet.view().planned().inventory();
-    Seen seen = latest.look("new guests", FRESH, manager -> seen(manager, known));
+    Seen seen = cache.look("new guests", FRESH, manager -> seen(manager, known));
     var templates = new TreeSet<String>();
     var images = new TreeSet<String>();
     for (Storage storage : seen.inventory().storages().values()) {

@@ -19,8 +19,7 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.ServiceUnavailable;
 
 /** The page of a node. */
-record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
-    implements NodeService {
+record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) implements NodeService {
 
   private record Loads(NodeLoad day, @Nullable LoadSeries week) {}
 
@@ -60,7 +59,7 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
 
   private @Nullable Loads load(String name) {
     try {
-      return latest.look(
+      return cache.look(
           "load of " + name,
           ClusterCache.FRESH,
           manager -> {

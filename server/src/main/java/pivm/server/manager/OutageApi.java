@@ -26,7 +26,7 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.RunLine;
 
 /** Predicts outages, using the same observation as the other pages. */
-record OutageApi(ClusterCache latest) {
+record OutageApi(ClusterCache cache) {
   private static final String KEY = "outages";
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int MOST_NAMES = 30;
@@ -44,9 +44,9 @@ record OutageApi(ClusterCache latest) {
           "You don't have permission to see outage predictions: this requires Sys.Audit on"
               + " /.");
     }
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     OutageForecast forecast =
-        visible(latest.look(KEY, FRESH, manager -> read(manager, view)), rights);
+        visible(cache.look(KEY, FRESH, manager -> read(manager, view)), rights);
     List<String> unread = new ArrayList<>();
     forecast.unread().forEach(one -> unread.add(one.subject() + ": " + one.reason()));
     if (!rights.hasBelow("/vms", "VM.Audit")) {
@@ -67,7 +67,7 @@ record OutageApi(ClusterCache latest) {
    */
   @Nullable OutageForecast last(ClusterCache.View view, AccessRights rights) {
     OutageForecast forecast =
-        latest.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));
+        cache.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));
     return forecast == null ? null : visible(forecast, rights);
   }
 

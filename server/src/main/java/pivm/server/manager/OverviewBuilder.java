@@ -43,7 +43,7 @@ import pivm.server.service.RunView;
  */
 record OverviewBuilder(
     GuestOverview fleet,
-    RunIndex past,
+    RunIndex runIndex,
     AccessRights rights,
     @Nullable PastMoment asOf,
     String name) {
@@ -115,7 +115,7 @@ record OverviewBuilder(
         ClusterSearch.tags(here, MOST_TAGS),
         view.dates().now(),
         recent,
-        past.last(rights),
+        runIndex.last(rights),
         facts,
         unseen(seen),
         // These messages contain recipients' addresses.

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.function.Function;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.DateText;
@@ -37,8 +37,8 @@ record PageApplyClient(
 
   /** The user only approved what was shown. */
   @Override
-  public PlanDecision decide(Proposal proposal) {
-    PlanningResult planned = proposal.planned();
+  public PlanDecision decide(PreparedPlan prepared) {
+    PlanningResult planned = prepared.planned();
     if (!choice.fits(planned)) {
       return refused("The plan for your selection changed before the run could start.");
     }
@@ -62,7 +62,7 @@ record PageApplyClient(
 
   /** Reports the changes that will only take effect when the guest restarts. */
   @Override
-  public void begins(Proposal answered) {
+  public void begins(PreparedPlan answered) {
     PlanningResult planned = answered.planned();
     board.announce(
         NextChanges.report(planned),

@@ -36,7 +36,7 @@ final class PlanApi implements PlanService {
 
   private final ManagerFactory managers;
   private final UserLookup visitors;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final CommitIndex commits;
   private final RunStarter starter;
   private final TimeSource time;
@@ -44,13 +44,13 @@ final class PlanApi implements PlanService {
   PlanApi(
       ManagerFactory managers,
       UserLookup visitors,
-      ClusterCache latest,
+      ClusterCache cache,
       CommitIndex commits,
       RunStarter starter,
       TimeSource time) {
     this.managers = managers;
     this.visitors = visitors;
-    this.latest = latest;
+    this.cache = cache;
     this.commits = commits;
     this.starter = starter;
     this.time = time;
@@ -89,7 +89,7 @@ final class PlanApi implements PlanService {
   public PlanView plan(LoggedInUser visitor, PageRequest request) {
     AccessRights rights = visitors.rights(visitor);
     check(request, rights);
-    ClusterCache.View view = latest.plan(PageRequests.request(request));
+    ClusterCache.View view = cache.plan(PageRequests.request(request));
     if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
       PageRequests.until(request.detail(), time.now());
     }
@@ -105,7 +105,7 @@ final class PlanApi implements PlanService {
       boolean rest) {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
-    ClusterCache.View view = latest.plan(PageRequests.request(request));
+    ClusterCache.View view = cache.plan(PageRequests.request(request));
     var sheet = new PlanSheet(request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
     // are always included.
@@ -133,7 +133,7 @@ final class PlanApi implements PlanService {
   private void check(PageRequest request, AccessRights rights) {
     PageRequests.check(request, rights);
     if (request.verb() == PageRequest.Verb.UNDO) {
-      PastRuns.checkUndo(latest.view().store(), request.object(), rights);
+      PastRuns.checkUndo(cache.view().store(), request.object(), rights);
     }
   }
 
@@ -156,7 +156,7 @@ final class PlanApi implements PlanService {
         given.stream()
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
-    var sheet = new PlanSheet(request, latest.plan(PageRequests.request(request)), rights);
+    var sheet = new PlanSheet(request, cache.plan(PageRequests.request(request)), rights);
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
@@ -184,7 +184,7 @@ final class PlanApi implements PlanService {
   @Override
   public RequestResult decline(LoggedInUser visitor, List<String> questions) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var sheet = new PlanSheet(PageRequest.ALL, latest.plan(ClusterCache.ALL), rights);
+    var sheet = new PlanSheet(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> declined = new ArrayList<>();
     for (Part part : sheet.parts()) {
@@ -208,13 +208,13 @@ final class PlanApi implements PlanService {
   @Override
   public RequestResult withdraw(LoggedInUser visitor, String question) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var sheet = new PlanSheet(PageRequest.ALL, latest.plan(ClusterCache.ALL), rights);
+    var sheet = new PlanSheet(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> said = new ArrayList<>();
     sheet.planned().request().approvals().stream()
         .filter(Answer::isApproval)
         .forEach(one -> said.add(one.question()));
-    latest.view().next().declines().forEach(one -> said.add(one.question()));
+    cache.view().next().declines().forEach(one -> said.add(one.question()));
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
       return new RequestResult(
@@ -234,7 +234,7 @@ final class PlanApi implements PlanService {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
     }
-    latest.forget();
+    cache.forget();
     return new RequestResult(true, done);
   }
 

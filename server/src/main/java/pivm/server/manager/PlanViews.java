@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.kinds.rehearsal.Trials;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -86,7 +86,7 @@ record PlanViews(
                 seen.proposal().edits().stream()
                     .filter(edit -> sheet.sight().sees(edit.vmid()))
                     .map(edit -> name(edit.vmid()) + ": " + edit.words()),
-                seen.proposal().objectEdits().stream().map(Proposal::words))
+                seen.proposal().objectEdits().stream().map(PreparedPlan::words))
             .toList();
     return Stream.of(
             new PlanView.Aside("Can’t be undone", remains),

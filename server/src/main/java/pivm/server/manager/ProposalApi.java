@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -48,7 +48,7 @@ final class ProposalApi implements ProposalService {
   private static final String OPEN = "proposals";
 
   private final UserLookup visitors;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
@@ -64,9 +64,9 @@ final class ProposalApi implements ProposalService {
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
-  ProposalApi(UserLookup visitors, ClusterCache latest, ClusterIndex index) {
+  ProposalApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) {
     this.visitors = visitors;
-    this.latest = latest;
+    this.cache = cache;
     this.index = index;
   }
 
@@ -93,7 +93,7 @@ final class ProposalApi implements ProposalService {
   @Override
   public NewGuestView newGuest(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
-    return new NewGuests(latest).form(index.guests(), rights, followed());
+    return new NewGuests(cache).form(index.guests(), rights, followed());
   }
 
   @Override
@@ -180,7 +180,7 @@ final class ProposalApi implements ProposalService {
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     } finally {
-      latest.drop(OPEN);
+      cache.drop(OPEN);
     }
   }
 
@@ -307,7 +307,7 @@ final class ProposalApi implements ProposalService {
   private static String title(String name, EntryEditRequest request, ManifestChange change) {
     return switch (change) {
       case ManifestChange.SetFields(_, var fields, _) -> name + ": " + String.join(" ", fields);
-      case ManifestChange.SetObject edit -> Proposal.words(edit);
+      case ManifestChange.SetObject edit -> PreparedPlan.words(edit);
       case ManifestChange.AddGuest _ -> "Add " + name;
       case ManifestChange.AsItRuns(var guests, _) ->
           request.kind() == Kind.IMPORT
@@ -327,7 +327,7 @@ final class ProposalApi implements ProposalService {
     if (found == null || !rights.hasBelow("/vms", "VM.Audit")) {
       return List.of();
     }
-    List<Proposals.Open> open = latest.meanwhile(OPEN, FRESH, _ -> found.open());
+    List<Proposals.Open> open = cache.meanwhile(OPEN, FRESH, _ -> found.open());
     if (open != null) {
       lastOpen = open;
     }
@@ -362,7 +362,7 @@ final class ProposalApi implements ProposalService {
     String own = new Actor.Human(visitor.user()).label();
     try {
       List<Proposed> open = new ArrayList<>();
-      for (Proposals.Open one : latest.keep(OPEN, FRESH, found::open)) {
+      for (Proposals.Open one : cache.keep(OPEN, FRESH, found::open)) {
         if (all || one.by().equals(own)) {
           open.add(
               new Proposed(

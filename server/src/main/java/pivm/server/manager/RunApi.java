@@ -20,11 +20,7 @@ import pivm.server.service.RunView;
 
 /** Shows the current run and past runs. */
 record RunApi(
-    UserLookup visitors,
-    ClusterCache latest,
-    ClusterIndex index,
-    RunBoard board,
-    RunStarter starter)
+    UserLookup visitors, ClusterCache cache, ClusterIndex index, RunBoard board, RunStarter starter)
     implements RunService {
   /** How long the map keeps showing a run's steps after the run has ended. */
   private static final Duration RECENT = Duration.ofMinutes(10);
@@ -49,7 +45,7 @@ record RunApi(
     String shown = id.isEmpty() ? now.id() : id;
     RunView view = now;
     if (!shown.isEmpty()) {
-      Store store = latest.view().store();
+      Store store = cache.view().store();
       Run run = PastRuns.find(store, shown);
       board.read(run);
       view =
@@ -84,7 +80,7 @@ record RunApi(
     Run run =
         now.id().isEmpty() || now.steps().size() > MOST_STEPS
             ? null
-            : new History(latest.view().store()).run(now.id()).orElse(null);
+            : new History(cache.view().store()).run(now.id()).orElse(null);
     if (run != null && run.started() != null) {
       board.read(run);
       now = board.view(index::name).with(start(run, rights), List.of());
@@ -94,7 +90,7 @@ record RunApi(
   }
 
   private RunView.Start start(Run run, AccessRights rights) {
-    ClusterCache.View view = latest.view();
+    ClusterCache.View view = cache.view();
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
     String commit = PastRuns.commit(start);

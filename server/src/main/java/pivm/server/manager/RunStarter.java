@@ -26,7 +26,7 @@ import pivm.server.service.RequestResult;
 /** Starts the runs that users request on the web page. Only one run is active at a time. */
 final class RunStarter {
   private final ManagerFactory managers;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final RunBoard board;
   private final ProposalApi proposals;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -51,9 +51,9 @@ final class RunStarter {
       @Nullable Hold hold,
       Function<PlanningResult, String> against) {}
 
-  RunStarter(ManagerFactory managers, ClusterCache latest, RunBoard board, ProposalApi proposals) {
+  RunStarter(ManagerFactory managers, ClusterCache cache, RunBoard board, ProposalApi proposals) {
     this.managers = managers;
-    this.latest = latest;
+    this.cache = cache;
     this.board = board;
     this.proposals = proposals;
   }
@@ -121,7 +121,7 @@ final class RunStarter {
     } finally {
       board.over();
       by = "";
-      latest.forget(board.guests());
+      cache.forget(board.guests());
       busy.set(false);
     }
   }

@@ -23,16 +23,16 @@ final class SideReadings {
 
   private static final int MOST = 200;
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final TimeSource time;
   private final ChangeCounter changes;
   private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
 
   private record Based<T>(Object basis, T value) {}
 
-  SideReadings(ClusterCache latest, TimeSource time, ChangeCounter changes) {
+  SideReadings(ClusterCache cache, TimeSource time, ChangeCounter changes) {
 
-    this.latest = latest;
+    this.cache = cache;
     this.time = time;
     this.changes = changes;
   }
@@ -67,10 +67,10 @@ final class SideReadings {
     boolean due =
         known == null || !known.basis().equals(basis) || !reading.isFresh(ClusterCache.SLOWLY);
     // Don't refresh this value until the cluster's new state has been read.
-    if (due && latest.asOf() == null) {
+    if (due && cache.asOf() == null) {
       var _ =
           reading
-              .renew(() -> new Based<>(basis, latest.read(source)))
+              .renew(() -> new Based<>(basis, cache.read(source)))
               .end()
               .thenAccept(read -> {
                 if (known == null || !known.value().equals(read.value())) {

@@ -30,7 +30,7 @@ import pivm.server.service.UpdatesView.Result;
 final class UpdateApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofMinutes(2);
 
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final TimeSource time;
 
   private record Seen(
@@ -40,14 +40,14 @@ final class UpdateApi implements ManagedKinds.Source {
       List<Node> nodes,
       List<Result> containers) {}
 
-  UpdateApi(ClusterCache latest, TimeSource time) {
-    this.latest = latest;
+  UpdateApi(ClusterCache cache, TimeSource time) {
+    this.cache = cache;
     this.time = time;
   }
 
   UpdatesView updates(AccessRights rights) {
-    Inventory inventory = latest.view().planned().inventory();
-    Seen seen = latest.look("updates", FRESH, manager -> seen(manager, inventory));
+    Inventory inventory = cache.view().planned().inventory();
+    Seen seen = cache.look("updates", FRESH, manager -> seen(manager, inventory));
     return new UpdatesView(
         seen.nodesNext(),
         seen.nodes().stream()

@@ -50,7 +50,7 @@ final class UserLookup {
   private final TimeSource time;
   private final OtherClusters neighbours;
   private final ManagerFactory managers;
-  private final ClusterCache latest;
+  private final ClusterCache cache;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
 
   /** Cached rights, which pages can still use while Proxmox is unreachable. */
@@ -58,15 +58,15 @@ final class UserLookup {
 
   /**
    * @param managers reads the permissions of users who are logged in to another cluster
-   * @param latest reports whether the cluster is reachable
+   * @param cache reports whether the cluster is reachable
    */
   UserLookup(
       List<Endpoint> nodes,
       TimeSource time,
       OtherClusters neighbours,
       ManagerFactory managers,
-      ClusterCache latest) {
-    this.latest = latest;
+      ClusterCache cache) {
+    this.cache = cache;
     this.nodes = List.copyOf(nodes);
     this.time = time;
     this.neighbours = neighbours;
@@ -170,7 +170,7 @@ final class UserLookup {
         TextDigest.of(visitor.user() + "\n" + visitor.ticket() + "\n" + visitor.home(), DIGITS);
     Known before = known.get(key);
     boolean fresh = before != null && before.at().plus(FRESH).isAfter(time.now());
-    if (!now && before != null && (fresh || latest.isAway())) {
+    if (!now && before != null && (fresh || cache.isAway())) {
       return before.rights();
     }
     try {

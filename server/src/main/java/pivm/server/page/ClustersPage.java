@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import pivm.engine.report.GuestState;
-import pivm.server.service.ClusterStanding;
-import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.ClusterSummary;
+import pivm.server.service.ClusterSummary.Group;
 
 /** The page that lists all clusters, starting with those that have the most serious problems. */
 public final class ClustersPage {
@@ -22,11 +22,11 @@ public final class ClustersPage {
 
   private static final int MOST_NAMED = 2;
 
-  private final Map<Group, SortedMap<String, ClusterStanding>> groups = new EnumMap<>(Group.class);
+  private final Map<Group, SortedMap<String, ClusterSummary>> groups = new EnumMap<>(Group.class);
   private final int count;
   private final Instant now;
 
-  private ClustersPage(SortedMap<String, ClusterStanding> all, Instant now) {
+  private ClustersPage(SortedMap<String, ClusterSummary> all, Instant now) {
     all.forEach(
         (name, one) -> groups.computeIfAbsent(one.group(), _ -> new TreeMap<>()).put(name, one));
     this.count = all.size();
@@ -37,7 +37,7 @@ public final class ClustersPage {
    * @param all clusters by name
    * @param only the {@linkplain #word word} of the group to show; any other value shows all groups
    */
-  public static Html of(SortedMap<String, ClusterStanding> all, String only, Instant now) {
+  public static Html of(SortedMap<String, ClusterSummary> all, String only, Instant now) {
     return new ClustersPage(all, now).page(only);
   }
 
@@ -127,7 +127,7 @@ public final class ClustersPage {
     int guests =
         groups.values().stream()
             .flatMap(one -> one.values().stream())
-            .mapToInt(ClusterStanding::guests)
+            .mapToInt(ClusterSummary::guests)
             .sum();
     return Html.of(
         "<nav class=\"balance\" aria-label=\"Clusters by state\"><a class=\"all\" href=\"/clusters\"{}><b>{}</b> clusters</a>{}<a href=\"/clusters?q=\">List {}</a></nav>",
@@ -154,7 +154,7 @@ public final class ClustersPage {
     };
   }
 
-  private Html row(String name, ClusterStanding one) {
+  private Html row(String name, ClusterSummary one) {
     Group group = one.group();
     boolean lost = group == Group.UNREACHABLE || group == Group.NODE_DOWN;
     return Html.of(
@@ -184,7 +184,7 @@ public final class ClustersPage {
         button(name, one));
   }
 
-  private static Html button(String name, ClusterStanding one) {
+  private static Html button(String name, ClusterSummary one) {
     boolean mine = one.group() == Group.APPROVAL && one.questions() > 0;
     String text =
         switch (one.group()) {
@@ -203,7 +203,7 @@ public final class ClustersPage {
         text);
   }
 
-  private static Html small(String name, ClusterStanding one) {
+  private static Html small(String name, ClusterSummary one) {
     return Html.of(
         "<li><a href=\"/clusters/{}/\">{}<span>{}</span></a></li>",
         name,
@@ -212,14 +212,14 @@ public final class ClustersPage {
   }
 
   /** Old data is marked, since the cluster may be unreachable. */
-  private String seen(ClusterStanding one) {
+  private String seen(ClusterSummary one) {
     Instant seen = one.seen();
     return seen == null || (one.group() != Group.UNREACHABLE && seen.plus(OLD).isAfter(now))
         ? ""
         : "Last seen " + MomentText.past(seen) + ". ";
   }
 
-  private static String since(ClusterStanding one) {
+  private static String since(ClusterSummary one) {
     return one.since() == null ? "" : "since " + MomentText.since(one.since());
   }
 }

@@ -41,7 +41,7 @@ public interface ClusterService {
   PageHeader banner(LoggedInUser visitor);
 
   /** Returns the last known status of the cluster without waiting for a new observation. */
-  ClusterStanding standing(LoggedInUser visitor);
+  ClusterSummary standing(LoggedInUser visitor);
 
   /** Predicts what happens if any one node fails or the power is cut. */
   OutagesView outages(LoggedInUser visitor);

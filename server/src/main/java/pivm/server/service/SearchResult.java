@@ -34,7 +34,7 @@ public record SearchResult(
   /**
    * A search result that isn't a guest and links to its own page.
    *
-   * @param kind {@code Image}, {@code Proposal}
+   * @param kind {@code Image}, {@code PreparedPlan}
    * @param path of the page
    */
   public record Other(String kind, String name, String path) {}

@@ -19,8 +19,8 @@ import pivm.server.page.ClusterSearchPage;
 import pivm.server.page.ClustersPage;
 import pivm.server.page.Html;
 import pivm.server.service.ClusterService;
-import pivm.server.service.ClusterStanding;
-import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.ClusterSummary;
+import pivm.server.service.ClusterSummary.Group;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
@@ -47,13 +47,13 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     if (query.fields().containsKey("q")) {
       return search(new SearchQuery(query.text("q"), null, 1));
     }
-    Replies<ClusterStanding> replies = ask(ClusterService::standing);
-    SortedMap<String, ClusterStanding> all = new TreeMap<>(replies.given());
+    Replies<ClusterSummary> replies = ask(ClusterService::standing);
+    SortedMap<String, ClusterSummary> all = new TreeMap<>(replies.given());
     replies
         .silent()
-        .forEach(name ->
-            all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It isn't responding")));
-    replies.closed().forEach(name -> all.put(name, ClusterStanding.unseen(Group.LOGGED_OUT, "")));
+        .forEach(
+            name -> all.put(name, ClusterSummary.unseen(Group.UNREACHABLE, "It isn't responding")));
+    replies.closed().forEach(name -> all.put(name, ClusterSummary.unseen(Group.LOGGED_OUT, "")));
     return ClustersPage.of(all, query.text("only"), now);
   }
 

@@ -11,7 +11,7 @@ import pivm.server.service.ChangeCounter;
 
 /** Looks are shared, and don't fill the memory. */
 class ClusterCacheTest {
-  private final ClusterCache latest =
+  private final ClusterCache cache =
       new ClusterCache(
           _ -> {
             throw new AssertionError("no manager is asked");
@@ -21,7 +21,7 @@ class ClusterCacheTest {
 
   private int plan(String snapshot, AtomicInteger looks) {
     var request = new Request.Act(100, new GuestActionPlanner.Snapshot(snapshot, ""));
-    return latest.keep(request, ClusterCache.SLOWLY, looks::incrementAndGet);
+    return cache.keep(request, ClusterCache.SLOWLY, looks::incrementAndGet);
   }
 
   @Test

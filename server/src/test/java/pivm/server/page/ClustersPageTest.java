@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import pivm.server.service.ClusterStanding;
-import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.ClusterSummary;
+import pivm.server.service.ClusterSummary.Group;
 
 /** The list of all clusters. */
 class ClustersPageTest {
@@ -16,8 +16,8 @@ class ClustersPageTest {
   void anOutageIsShownWithItsStart() {
     Instant now = Instant.now();
     var lost =
-        new ClusterStanding(Group.UNREACHABLE, "Unreachable", "", 0, now, now, List.of(), 0, "/");
-    var all = new TreeMap<>(Map.of("tampere", lost, "lab", ClusterStanding.unseen(Group.WELL, "")));
+        new ClusterSummary(Group.UNREACHABLE, "Unreachable", "", 0, now, now, List.of(), 0, "/");
+    var all = new TreeMap<>(Map.of("tampere", lost, "lab", ClusterSummary.unseen(Group.WELL, "")));
 
     String since = "since " + MomentText.since(now);
     assertThat(ClustersPage.of(all, "", now).markup())

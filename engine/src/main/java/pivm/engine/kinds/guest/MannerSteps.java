@@ -22,13 +22,13 @@ import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-/** Extends a plan with the steps and ordering that a {@link RunManner} requests. */
-public record MannerSteps(RunManner manner, DesiredState declared, Inventory inventory) {
+/** Extends a plan with the steps and ordering that a {@link RunOptions} requests. */
+public record MannerSteps(RunOptions manner, DesiredState declared, Inventory inventory) {
   /** Time allowed for a guest to come up if it has no declared health check. */
   private static final Duration WITHIN = Duration.ofMinutes(3);
 

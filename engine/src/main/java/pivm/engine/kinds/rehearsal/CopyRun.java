@@ -76,7 +76,7 @@ final class CopyRun {
   }
 
   /** Runs the rehearsal. Doesn't remove the copy, even after a failure. */
-  RehearsalResult run(CopyRoom room, @Nullable String storage)
+  RehearsalResult run(RehearsalCapacity room, @Nullable String storage)
       throws NotTried, IOException, InterruptedException {
     if (original == null || original.type() != member.type() || original.config() == null) {
       throw new NotTried("it no longer exists, or its configuration can't be read");

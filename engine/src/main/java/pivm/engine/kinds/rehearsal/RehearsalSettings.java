@@ -11,7 +11,7 @@ import pivm.engine.model.settings.Settings;
  * @param firstVmid the lowest VMID of a copy
  * @param storage the storage for the copies' disks; null to use the storages of the originals
  */
-public record RehearsalSettings(int firstVmid, @Nullable String storage, CopyRoom room) {
+public record RehearsalSettings(int firstVmid, @Nullable String storage, RehearsalCapacity room) {
 
   /**
    * @param storage overrides the setting; null to use the setting
@@ -20,6 +20,6 @@ public record RehearsalSettings(int firstVmid, @Nullable String storage, CopyRoo
     return new RehearsalSettings(
         settings.whole(RehearsalKeys.VMID),
         storage == null ? settings.text(RehearsalKeys.STORAGE) : storage,
-        new CopyRoom(settings.railPolicy(), settings.whole(SettingKeys.STORAGE_LIMIT)));
+        new RehearsalCapacity(settings.railPolicy(), settings.whole(SettingKeys.STORAGE_LIMIT)));
   }
 }

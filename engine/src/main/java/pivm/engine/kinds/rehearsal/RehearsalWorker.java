@@ -19,7 +19,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Runs rehearsals, and removes their copies whatever the result. */
 public record RehearsalWorker(
-    NodeShell shell, GuestUnlocker unlocker, CopyRoom room, RehearsalRecords records)
+    NodeShell shell, GuestUnlocker unlocker, RehearsalCapacity room, RehearsalRecords records)
     implements OperationWorker {
 
   @Override

@@ -56,17 +56,17 @@ public record ClusterConnection(
   /**
    * @throws PivmException if the settings do not define how to reach a cluster
    */
-  public static ClusterConnection open(Workspace site) {
-    Settings settings = site.settings();
+  public static ClusterConnection open(Workspace workspace) {
+    Settings settings = workspace.settings();
     String pmxcfs = settings.text(SettingKeys.PMXCFS);
     String endpoint = settings.text(SettingKeys.ENDPOINT);
     boolean byCommands = "cli".equals(settings.text(SettingKeys.VIA));
-    Path folder = pmxcfs == null ? null : site.directory().resolve(pmxcfs);
+    Path folder = pmxcfs == null ? null : workspace.directory().resolve(pmxcfs);
     if (folder != null && !byCommands) {
-      return ofFiles(site, folder, endpoint);
+      return ofFiles(workspace, folder, endpoint);
     }
     NodeAccess node =
-        folder == null ? NodeAccess.here() : NodeAccess.at(folder, site.environment());
+        folder == null ? NodeAccess.here() : NodeAccess.at(folder, workspace.environment());
     if (node != null && (byCommands || endpoint == null)) {
       return node.connection();
     }
@@ -89,12 +89,13 @@ public record ClusterConnection(
               "To try PIVM without a cluster: pivm demo"),
           null);
     }
-    String user = token(site, SettingKeys.TOKEN).owner();
-    Proxmox proxmox = new CountedProxmox(https(site, user), endpoint);
+    String user = token(workspace, SettingKeys.TOKEN).owner();
+    Proxmox proxmox = new CountedProxmox(https(workspace, user), endpoint);
     return new ClusterConnection(proxmox, Observer.over(proxmox), user, endpoint, null, null);
   }
 
-  private static ClusterConnection ofFiles(Workspace site, Path folder, @Nullable String endpoint) {
+  private static ClusterConnection ofFiles(
+      Workspace workspace, Path folder, @Nullable String endpoint) {
     if (!Files.isDirectory(folder)) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -107,8 +108,8 @@ public record ClusterConnection(
       return new ClusterConnection(
           new ReadOnly(folder), Observer.overFiles(folder), null, folder.toString(), null, folder);
     }
-    String user = token(site, SettingKeys.TOKEN).owner();
-    Proxmox proxmox = https(site, user);
+    String user = token(workspace, SettingKeys.TOKEN).owner();
+    Proxmox proxmox = https(workspace, user);
     // Root on a node can also use that node's lock and open shells in its containers.
     NodeAccess here = NodeAccess.here();
     return new ClusterConnection(
@@ -118,7 +119,7 @@ public record ClusterConnection(
         folder + " and " + endpoint,
         here != null && here.pmxcfs().equals(folder)
             ? here
-            : NodeAccess.simulated(folder, site.environment()),
+            : NodeAccess.simulated(folder, workspace.environment()),
         folder);
   }
 
@@ -148,28 +149,28 @@ public record ClusterConnection(
   }
 
   /** Returns the settings for access over HTTPS. */
-  public static HttpsSettings settings(Workspace site) {
+  public static HttpsSettings settings(Workspace workspace) {
     return HttpsSettings.of(
-        ConfiguredEndpoints.named(site.settings()), token(site, SettingKeys.TOKEN));
+        ConfiguredEndpoints.named(workspace.settings()), token(workspace, SettingKeys.TOKEN));
   }
 
   /**
    * @param changer the name of the token that can make changes
    */
-  private static Proxmox https(Workspace site, String changer) {
-    var endpoints = new ConfiguredEndpoints(site.settings(), StateFolder.of(site));
-    if (site.settings().text(SettingKeys.LOOK_TOKEN) == null) {
-      return endpoints.connect(settings(site));
+  private static Proxmox https(Workspace workspace, String changer) {
+    var endpoints = new ConfiguredEndpoints(workspace.settings(), StateFolder.of(workspace));
+    if (workspace.settings().text(SettingKeys.LOOK_TOKEN) == null) {
+      return endpoints.connect(settings(workspace));
     }
-    List<Endpoint> named = ConfiguredEndpoints.named(site.settings());
+    List<Endpoint> named = ConfiguredEndpoints.named(workspace.settings());
     return new ReadOnlyToken(
-        endpoints.connect(HttpsSettings.of(named, token(site, SettingKeys.LOOK_TOKEN))),
+        endpoints.connect(HttpsSettings.of(named, token(workspace, SettingKeys.LOOK_TOKEN))),
         changer,
-        () -> endpoints.connect(settings(site)));
+        () -> endpoints.connect(settings(workspace)));
   }
 
-  private static Credentials.ApiToken token(Workspace site, SettingKey key) {
-    Settings settings = site.settings();
+  private static Credentials.ApiToken token(Workspace workspace, SettingKey key) {
+    Settings settings = workspace.settings();
     String text = settings.text(key);
     if (text == null) {
       throw new PivmException(
@@ -184,7 +185,7 @@ public record ClusterConnection(
         settings.source(key) instanceof SettingSource.Environment
             && new SettingType.Secret().fault(text) != null;
     try {
-      return Credentials.ApiToken.parse(literal ? text : secret(site, text));
+      return Credentials.ApiToken.parse(literal ? text : secret(workspace, text));
     } catch (IllegalArgumentException malformed) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -198,12 +199,12 @@ public record ClusterConnection(
     }
   }
 
-  private static String secret(Workspace site, String reference) {
+  private static String secret(Workspace workspace, String reference) {
     int colon = reference.indexOf(':');
     String word = reference.substring(0, colon);
     for (SecretReference.Source source : SecretReference.Source.values()) {
       if (source.word().equals(word)) {
-        return new SecretSource(site.environment(), site.directory())
+        return new SecretSource(workspace.environment(), workspace.directory())
             .read(new SecretReference(source, reference.substring(colon + 1)));
       }
     }
@@ -240,22 +241,22 @@ public record ClusterConnection(
   }
 
   /** Opens the store of this cluster. */
-  public Store store(Workspace site) {
-    return store(site, cluster());
+  public Store store(Workspace workspace) {
+    return store(workspace, cluster());
   }
 
   /** Opens the store of this cluster by its identity. */
-  public Store store(Workspace site, String cluster) {
-    return store(site, cluster, node == null ? filesHere(cluster) : node.pmxcfs());
+  public Store store(Workspace workspace, String cluster) {
+    return store(workspace, cluster, node == null ? filesHere(cluster) : node.pmxcfs());
   }
 
   /** Opens a cluster's store, even if the cluster is currently unreachable. */
-  public static Store remembered(Workspace site, String cluster) {
-    return store(site, cluster, filesHere(cluster));
+  public static Store remembered(Workspace workspace, String cluster) {
+    return store(workspace, cluster, filesHere(cluster));
   }
 
-  private static Store store(Workspace site, String cluster, @Nullable Path shared) {
-    FileStore local = FileStores.of(StateFolder.of(site), cluster);
+  private static Store store(Workspace workspace, String cluster, @Nullable Path shared) {
+    FileStore local = FileStores.of(StateFolder.of(workspace), cluster);
     return shared == null ? local : OpenPart.onNode(local, shared);
   }
 

@@ -34,26 +34,26 @@ import pivm.proxmox.schema.PublishedSchema;
 public final class NewerKeys {
   private static final String FOLDER = "schema";
 
-  private final Workspace site;
+  private final Workspace workspace;
 
-  private NewerKeys(Workspace site) {
-    this.site = site;
+  private NewerKeys(Workspace workspace) {
+    this.workspace = workspace;
   }
 
   /** Returns the keys in PIVM's table, plus the keys that the configured node supports. */
-  public static KnownKeys of(Workspace site) {
-    return KnownKeys.asking(new NewerKeys(site)::ask, new NewerKeys(site)::guests);
+  public static KnownKeys of(Workspace workspace) {
+    return KnownKeys.asking(new NewerKeys(workspace)::ask, new NewerKeys(workspace)::guests);
   }
 
   /**
    * Returns the keys in PIVM's table, plus any that a node has reported before. No request is sent.
    */
-  public static KnownKeys remembered(Workspace site) {
-    return KnownKeys.asking(new NewerKeys(site)::remember, Set::of);
+  public static KnownKeys remembered(Workspace workspace) {
+    return KnownKeys.asking(new NewerKeys(workspace)::remember, Set::of);
   }
 
   private Map<GuestType, Set<String>> ask() {
-    try (ClusterConnection connection = ClusterConnection.open(site)) {
+    try (ClusterConnection connection = ClusterConnection.open(workspace)) {
       Json.Obj answer = connection.proxmox().answer(ApiCall.get("/version")).data().asObject();
       String version = answer.text("version", "unknown").replaceAll("[^A-Za-z0-9._-]", "_");
       Path kept = folder().resolve(version + ".json");
@@ -69,7 +69,7 @@ public final class NewerKeys {
         | IOException
         | IllegalArgumentException
         | JsonText.Malformed unreadable) {
-      site.remark(
+      workspace.remark(
           "note: the node's list of config keys could not be read, so PIVM uses its built-in list: "
               + unreadable.getMessage());
       return Map.of();
@@ -77,7 +77,7 @@ public final class NewerKeys {
   }
 
   private Set<Integer> guests() {
-    try (ClusterConnection connection = ClusterConnection.open(site)) {
+    try (ClusterConnection connection = ClusterConnection.open(workspace)) {
       return connection
           .observer()
           .observe(ObservationRequest.of(new TreeSet<>()))
@@ -90,11 +90,11 @@ public final class NewerKeys {
 
   /** Reads the API schema over HTTPS, or from a file if PIVM is running on a node. */
   private byte[] script(ClusterConnection connection) throws IOException {
-    Settings settings = site.settings();
+    Settings settings = workspace.settings();
     @Nullable String endpoint = settings.text(SettingKeys.ENDPOINT);
     return connection.node() != null || endpoint == null
         ? Files.readAllBytes(Path.of(PublishedSchema.FILE))
-        : StaticFiles.read(ClusterConnection.settings(site), PublishedSchema.PATH);
+        : StaticFiles.read(ClusterConnection.settings(workspace), PublishedSchema.PATH);
   }
 
   /** If the result can't be stored, the node is queried again next time. */
@@ -124,7 +124,7 @@ public final class NewerKeys {
                 (type, names) -> all.computeIfAbsent(type, _ -> new TreeSet<>()).addAll(names));
       }
     } catch (IOException | JsonText.Malformed unreadable) {
-      site.remark(folder + " can't be read: " + unreadable.getMessage());
+      workspace.remark(folder + " can't be read: " + unreadable.getMessage());
     }
     return all;
   }
@@ -145,6 +145,6 @@ public final class NewerKeys {
   }
 
   private Path folder() {
-    return StateFolder.of(site).resolve(FOLDER);
+    return StateFolder.of(workspace).resolve(FOLDER);
   }
 }

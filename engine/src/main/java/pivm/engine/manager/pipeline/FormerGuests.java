@@ -14,10 +14,10 @@ import pivm.engine.run.history.Run;
 
 /** Searches the history for earlier guests that had the same VMIDs as new guests. */
 final class FormerGuests {
-  private final PipelineContext around;
+  private final PipelineContext context;
 
-  FormerGuests(PipelineContext around) {
-    this.around = around;
+  FormerGuests(PipelineContext context) {
+    this.context = context;
   }
 
   SortedMap<Integer, FormerGuestRecord> of(Plan plan) {
@@ -32,7 +32,7 @@ final class FormerGuests {
 
   /** Uses the most recent run that changed the guest. */
   private FormerGuestRecord of(int vmid) {
-    for (Run run : new History(around.store()).runsAbout(vmid)) {
+    for (Run run : new History(context.store()).runsAbout(vmid)) {
       FormerGuestRecord told = told(run, vmid);
       if (told != null) {
         return told;

@@ -32,7 +32,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.observe.Observer;
@@ -50,11 +50,11 @@ import pivm.proxmox.ProxmoxException;
 public final class Pipeline {
   private static final int SHUTDOWN_SECONDS = 180;
 
-  private final PipelineContext around;
+  private final PipelineContext context;
   private final Planner guests = new Planner(List.of(new GuestPlanner()));
 
-  public Pipeline(PipelineContext around) {
-    this.around = around;
+  public Pipeline(PipelineContext context) {
+    this.context = context;
   }
 
   /**
@@ -116,9 +116,9 @@ public final class Pipeline {
    * @param kinds the other kinds
    */
   public record Scope(
-      boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds, RunManner manner) {
+      boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds, RunOptions manner) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
-      this(withGuests, guests, kinds, RunManner.USUAL);
+      this(withGuests, guests, kinds, RunOptions.USUAL);
     }
 
     public Scope {
@@ -130,7 +130,7 @@ public final class Pipeline {
   public PlanningResult plan(DesiredState all, Scope scope, ReviewInput input)
       throws InterruptedException {
     return plan(
-        all, scope, input, BackgroundObservation.at(around.observer(), managed(all, scope)));
+        all, scope, input, BackgroundObservation.at(context.observer(), managed(all, scope)));
   }
 
   private SortedSet<Integer> managed(DesiredState all, Scope scope) {
@@ -180,7 +180,7 @@ public final class Pipeline {
       BiFunction<Inventory, DesiredState, Plan> make,
       ReviewInput input)
       throws InterruptedException {
-    BackgroundObservation.Seen observed = BackgroundObservation.at(around.observer(), guests);
+    BackgroundObservation.Seen observed = BackgroundObservation.at(context.observer(), guests);
     return judged(
         desired,
         observed,
@@ -277,15 +277,15 @@ public final class Pipeline {
         shells.add(step.node());
       }
     }
-    shells.removeIf(node -> !around.shell().reaches(node));
+    shells.removeIf(node -> !context.shell().reaches(node));
     return shells;
   }
 
   /** Returns the options for planners. */
   public PlanOptions options() {
-    return new PlanOptions(around.policy(), around.window().open(), SHUTDOWN_SECONDS)
-        .with(new DeclaredStore(around.store()).read())
-        .withSetups(new DueSetups(around.store()).read());
+    return new PlanOptions(context.policy(), context.window().open(), SHUTDOWN_SECONDS)
+        .with(new DeclaredStore(context.store()).read())
+        .withSetups(new DueSetups(context.store()).read());
   }
 
   private PlanningResult judged(
@@ -298,9 +298,9 @@ public final class Pipeline {
     Inventory detailed = detailed(observed.inventory(), needs);
     Plan made = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
     Inventory inventory =
-        Rails.needUses(made.steps()) ? around.observer().withUses(detailed) : detailed;
+        Rails.needUses(made.steps()) ? context.observer().withUses(detailed) : detailed;
     if (Rails.needAddresses(made, inventory)) {
-      inventory = around.observer().withAddresses(inventory);
+      inventory = context.observer().withAddresses(inventory);
       made = made.withUnknown(both(made.unknown(), inventory.unknown()));
     }
     ReviewRequest request = request(made, inventory, desired, input);
@@ -311,7 +311,7 @@ public final class Pipeline {
       request = request.withOwner(owner());
       reviewed = Rails.review(request);
     }
-    SortedMap<Integer, Duration> times = BackupTimes.of(reviewed.plan(), around.proxmox());
+    SortedMap<Integer, Duration> times = BackupTimes.of(reviewed.plan(), context.proxmox());
     if (!times.isEmpty()) {
       request = request.withBackupTimes(times);
       reviewed = Rails.review(request);
@@ -328,17 +328,17 @@ public final class Pipeline {
    * to both the token and the user.
    */
   private @Nullable AccessRights owner() {
-    String user = around.user();
+    String user = context.user();
     int token = user == null ? -1 : user.indexOf('!');
     return user == null || token < 0
         ? null
-        : Observer.rightsOf(around.proxmox(), user.substring(0, token));
+        : Observer.rightsOf(context.proxmox(), user.substring(0, token));
   }
 
   private Inventory detailed(Inventory inventory, PlanningNeeds needs) {
     return needs.isEmpty()
         ? inventory
-        : around
+        : context
             .observer()
             .details(inventory, needs.and(UnreportedGuests.on(needs.nodes(), inventory)));
   }
@@ -346,16 +346,16 @@ public final class Pipeline {
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
     return ReviewRequest.of(
-            plan, inventory, desired, around.policy(), around.actor(), around.time().now())
+            plan, inventory, desired, context.policy(), context.actor(), context.time().now())
         .withGiven(input.given())
         .withApprovals(input.approvals())
         .withHolds(input.holds())
         .withNamed(input.named())
         .withReset(input.reset())
-        .withWindow(around.window())
+        .withWindow(context.window())
         .withShells(shells(plan))
-        .withFormer(new FormerGuests(around).of(plan))
-        .withIdentity(around.user());
+        .withFormer(new FormerGuests(context).of(plan))
+        .withIdentity(context.user());
   }
 
   private SortedMap<Integer, Preflight> preflights(ReviewRequest request, Inventory inventory)
@@ -364,7 +364,7 @@ public final class Pipeline {
     for (int vmid : Rails.targets(request)) {
       ObservedGuest guest = inventory.guest(vmid);
       if (guest != null) {
-        preflights.put(vmid, around.preflights().of(guest, inventory));
+        preflights.put(vmid, context.preflights().of(guest, inventory));
       }
     }
     for (Step step : request.plan().steps()) {
@@ -375,11 +375,11 @@ public final class Pipeline {
       }
     }
     if (!preflights.isEmpty()) {
-      RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))
+      RestartTimes.last(new History(context.store()), new TreeSet<>(preflights.keySet()))
           .forEach((vmid, last) ->
               preflights.computeIfPresent(vmid, (_, known) -> known.withLastDown(last)));
-      new RehearsalRecords(around.store())
-          .of(preflights.keySet(), inventory, around.observer(), around.proxmox())
+      new RehearsalRecords(context.store())
+          .of(preflights.keySet(), inventory, context.observer(), context.proxmox())
           .forEach((vmid, last) ->
               preflights.computeIfPresent(vmid, (_, known) -> known.withRehearsal(last)));
     }

@@ -30,13 +30,13 @@ import pivm.engine.store.Store;
  * so that no other run on this machine can interfere.
  */
 public final class PlanApplier implements AutoCloseable {
-  private final PipelineContext around;
+  private final PipelineContext pipelineContext;
   private final History history;
   private final Store.Held lock;
 
-  private PlanApplier(PipelineContext around, Store.Held lock) {
-    this.around = around;
-    this.history = new History(around.store());
+  private PlanApplier(PipelineContext pipelineContext, Store.Held lock) {
+    this.pipelineContext = pipelineContext;
+    this.history = new History(pipelineContext.store());
     this.lock = lock;
   }
 
@@ -44,8 +44,8 @@ public final class PlanApplier implements AutoCloseable {
    * @param what the current command, shown to other runs: {@code apply}
    * @throws Store.Busy if another run is using the state folder
    */
-  public static PlanApplier begin(PipelineContext around, String what) {
-    return new PlanApplier(around, around.store().lock(what));
+  public static PlanApplier begin(PipelineContext pipelineContext, String what) {
+    return new PlanApplier(pipelineContext, pipelineContext.store().lock(what));
   }
 
   /**
@@ -68,17 +68,18 @@ public final class PlanApplier implements AutoCloseable {
     if (history.unfinished().isEmpty()) {
       return List.of();
     }
-    try (ClusterLock.Held held = around.clusterLock().takeToChange(waiting(stop, listener))) {
+    try (ClusterLock.Held held =
+        pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
       var resumer =
           new RunResumer(
-              LockedProxmox.under(held, around.proxmox()),
-              around.observer(),
-              around.time(),
-              around.limits(),
+              LockedProxmox.under(held, pipelineContext.proxmox()),
+              pipelineContext.observer(),
+              pipelineContext.time(),
+              pipelineContext.limits(),
               stop,
-              around.unlocker(),
-              around.workers());
-      SortedMap<Integer, Hold> holds = new AnswerStore(around.store()).holds();
+              pipelineContext.unlocker(),
+              pipelineContext.workers());
+      SortedMap<Integer, Hold> holds = new AnswerStore(pipelineContext.store()).holds();
       List<RunResumer.Report> reports = new ArrayList<>();
       for (Run run : history.unfinished()) {
         try (RunJournal journal = history.open(run.id())) {
@@ -114,7 +115,8 @@ public final class PlanApplier implements AutoCloseable {
       PlanRenewal renewal,
       @Nullable String commit)
       throws InterruptedException {
-    try (ClusterLock.Held held = around.clusterLock().takeToChange(waiting(stop, listener))) {
+    try (ClusterLock.Held held =
+        pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
       PlanningResult now = renewal.renew(planned);
       return run(now, stop, listener, held, commit);
     }
@@ -127,7 +129,7 @@ public final class PlanApplier implements AutoCloseable {
     var told = new AtomicBoolean();
     return reason -> {
       if (!told.getAndSet(true)) {
-        listener.on(new RunEvent.Waiting(around.time().now(), "run", reason));
+        listener.on(new RunEvent.Waiting(pipelineContext.time().now(), "run", reason));
       }
       return !stop.stopping();
     };
@@ -140,29 +142,30 @@ public final class PlanApplier implements AutoCloseable {
       ClusterLock.Held held,
       @Nullable String commit) {
     var guard =
-        new RailGuard(around, planned.reviewed(), planned.request().holds(), new MemoryLedger());
-    String run = history.newRun(around.time().now(), planned.plan().id());
+        new RailGuard(
+            pipelineContext, planned.reviewed(), planned.request().holds(), new MemoryLedger());
+    String run = history.newRun(pipelineContext.time().now(), planned.plan().id());
     try (RunJournal journal = history.open(run)) {
       var context =
           new RunContext(
               run,
-              around.actor(),
-              around.user(),
-              around.version(),
-              around.cluster(),
-              LockedProxmox.under(held, around.proxmox()),
-              around.observer(),
-              around.time(),
+              pipelineContext.actor(),
+              pipelineContext.user(),
+              pipelineContext.version(),
+              pipelineContext.cluster(),
+              LockedProxmox.under(held, pipelineContext.proxmox()),
+              pipelineContext.observer(),
+              pipelineContext.time(),
               journal,
-              around.secrets(),
+              pipelineContext.secrets(),
               guard,
-              around.policy(),
-              around.limits(),
+              pipelineContext.policy(),
+              pipelineContext.limits(),
               stop,
               held,
-              around.unlocker(),
-              around.workers());
-      new DueSetups(around.store()).expect(planned.reviewed().runnable());
+              pipelineContext.unlocker(),
+              pipelineContext.workers());
+      new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());
       return new Executor(commit).run(planned.reviewed(), context, listener);
     }
   }
@@ -175,7 +178,7 @@ public final class PlanApplier implements AutoCloseable {
    * @param now a plan of the same entries after the run
    */
   public void remember(PlanningResult applied, PlanningResult now) {
-    new DeclaredStore(around.store())
+    new DeclaredStore(pipelineContext.store())
         .change(before ->
             AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
   }

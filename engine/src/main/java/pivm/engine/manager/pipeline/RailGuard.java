@@ -35,7 +35,7 @@ final class RailGuard implements StepGuard {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  private final PipelineContext around;
+  private final PipelineContext context;
   private final ReviewedPlan reviewed;
   private final SortedMap<Integer, Hold> holds;
   private final AnswerStore consents;
@@ -49,14 +49,14 @@ final class RailGuard implements StepGuard {
   private record Reading(Inventory inventory, Instant begun) {}
 
   RailGuard(
-      PipelineContext around,
+      PipelineContext context,
       ReviewedPlan reviewed,
       SortedMap<Integer, Hold> holds,
       MemoryLedger ledger) {
-    this.around = around;
+    this.context = context;
     this.reviewed = reviewed;
     this.holds = holds;
-    this.consents = new AnswerStore(around.store());
+    this.consents = new AnswerStore(context.store());
     this.ledger = ledger;
   }
 
@@ -71,10 +71,10 @@ final class RailGuard implements StepGuard {
     // Statistics are delayed by ten seconds, and a stopping process releases its memory gradually.
     PlanningNeeds now =
         new PlanningNeeds(new TreeSet<>(), freed, new TreeMap<>(), memoryNodes(step, node));
-    Instant patience = around.time().now().plus(PATIENCE);
+    Instant patience = context.time().now().plus(PATIENCE);
     while (onlyMemory(verdicts)) {
       verdicts = check(step, node, guest, reading(Duration.ZERO), now);
-      if (!onlyMemory(verdicts) || !around.time().now().isBefore(patience) || !pause()) {
+      if (!onlyMemory(verdicts) || !context.time().now().isBefore(patience) || !pause()) {
         return verdicts;
       }
     }
@@ -87,7 +87,7 @@ final class RailGuard implements StepGuard {
 
   private boolean pause() {
     try {
-      around.time().sleep(PAUSE);
+      context.time().sleep(PAUSE);
       return true;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -122,7 +122,7 @@ final class RailGuard implements StepGuard {
       Step step, String node, @Nullable ObservedGuest guest, Reading reading, PlanningNeeds more) {
     Inventory inventory = with(step, node, guest, reading.inventory(), more);
     var facts =
-        new FreshReadings(inventory, reading.begun(), around.window(), holds(step), finished());
+        new FreshReadings(inventory, reading.begun(), context.window(), holds(step), finished());
     return Rails.recheck(reviewed, step, facts, ledger).stream()
         .filter(verdict -> verdict.result() != Verdict.Result.ALLOWED)
         .map(verdict ->
@@ -155,10 +155,11 @@ final class RailGuard implements StepGuard {
   }
 
   private synchronized Reading reading(Duration maxAge) {
-    Instant now = around.time().now();
+    Instant now = context.time().now();
     Reading present = latest;
     if (present == null || present.begun().plus(maxAge).isBefore(now)) {
-      present = new Reading(around.observer().observe(ObservationRequest.of(new TreeSet<>())), now);
+      present =
+          new Reading(context.observer().observe(ObservationRequest.of(new TreeSet<>())), now);
       latest = present;
     }
     return present;
@@ -208,9 +209,9 @@ final class RailGuard implements StepGuard {
       needs = needs.and(PlanningNeeds.snapshotsOf(new TreeSet<>(List.of(vmid))));
     }
     if (Rails.needUses(List.of(step))) {
-      current = around.observer().withUses(current);
+      current = context.observer().withUses(current);
     }
-    return needs.isEmpty() ? current : around.observer().details(current, needs);
+    return needs.isEmpty() ? current : context.observer().details(current, needs);
   }
 
   /** HA starts a guest automatically when its requested state becomes "started". */
@@ -235,7 +236,7 @@ final class RailGuard implements StepGuard {
       }
     }
     if (succeeded) {
-      ledger.done(step.id(), around.time().now());
+      ledger.done(step.id(), context.time().now());
     } else {
       ledger.release(step.id());
     }

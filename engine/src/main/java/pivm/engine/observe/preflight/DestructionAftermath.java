@@ -22,12 +22,12 @@ import pivm.proxmox.json.Json;
 
 /** Determines what remains after a guest is destroyed, and what is removed with it. */
 final class DestructionAftermath {
-  private final Function<ApiCall, PreflightReader.Answer> ask;
+  private final Function<ApiCall, PreflightReader.Reply> ask;
   private final ObservedGuest guest;
-  private PreflightReader.@Nullable Answer jobs;
+  private PreflightReader.@Nullable Reply jobs;
   private List<String> jobPlaces = List.of();
 
-  DestructionAftermath(Function<ApiCall, PreflightReader.Answer> ask, ObservedGuest guest) {
+  DestructionAftermath(Function<ApiCall, PreflightReader.Reply> ask, ObservedGuest guest) {
     this.ask = ask;
     this.guest = guest;
   }
@@ -44,7 +44,7 @@ final class DestructionAftermath {
       if (!storage.content().contains("backup") || !storage.onNode(guest.node())) {
         continue;
       }
-      PreflightReader.Answer answer =
+      PreflightReader.Reply answer =
           ask.apply(
               ApiCall.get("/nodes/" + guest.node() + "/storage/" + storage.id() + "/content")
                   .with("content", "backup")
@@ -89,8 +89,8 @@ final class DestructionAftermath {
         .objects();
   }
 
-  private PreflightReader.Answer jobs() {
-    PreflightReader.Answer answer = jobs;
+  private PreflightReader.Reply jobs() {
+    PreflightReader.Reply answer = jobs;
     if (answer == null) {
       answer = ask.apply(ApiCall.get("/cluster/replication"));
       jobs = answer;
@@ -99,7 +99,7 @@ final class DestructionAftermath {
   }
 
   Reading<List<String>> replication() {
-    PreflightReader.Answer answer = jobs();
+    PreflightReader.Reply answer = jobs();
     if (answer.refusal() != null) {
       return Reading.unreadable("replication can't be read: " + answer.refusal());
     }
@@ -216,7 +216,7 @@ final class DestructionAftermath {
       List<String> all,
       List<String> refused,
       String what,
-      PreflightReader.Answer answer,
+      PreflightReader.Reply answer,
       Function<Json.Obj, String> words) {
     if (answer.refusal() != null) {
       refused.add(what + ", which can't be read (" + answer.refusal() + ")");

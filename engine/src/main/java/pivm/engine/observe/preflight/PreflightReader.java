@@ -54,7 +54,7 @@ public final class PreflightReader {
    * @throws InterruptedException if the thread is interrupted
    */
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {
-    Answer status = ask(ApiCall.get(path(guest) + "/status/current"));
+    Reply status = ask(ApiCall.get(path(guest) + "/status/current"));
     // Record when the uptime was read, because a guest agent may be slow to answer the other calls.
     Instant at = time.now();
     Json.Obj now = status.data().asObject();
@@ -99,21 +99,21 @@ public final class PreflightReader {
    *
    * @param refusal Proxmox's message if it refused the call, else null
    */
-  record Answer(Json data, @Nullable String refusal) {}
+  record Reply(Json data, @Nullable String refusal) {}
 
   /**
    * Sends an API call; if Proxmox refuses the call, returns the reason. Throws an exception only if
    * the connection fails.
    */
-  private Answer ask(ApiCall call) {
+  private Reply ask(ApiCall call) {
     try {
-      return new Answer(proxmox.call(call), null);
+      return new Reply(proxmox.call(call), null);
     } catch (ProxmoxException refused) {
       if (refused.concernsAllCalls()) {
         throw refused;
       }
       String message = refused.getMessage();
-      return new Answer(Json.Null.NULL, message == null ? "no reason given" : message.strip());
+      return new Reply(Json.Null.NULL, message == null ? "no reason given" : message.strip());
     }
   }
 
@@ -133,7 +133,7 @@ public final class PreflightReader {
   }
 
   private Reading<List<String>> addresses(ObservedGuest guest) {
-    Answer answer = ask(AddressReader.question(guest));
+    Reply answer = ask(AddressReader.question(guest));
     if (answer.refusal() != null) {
       return Reading.unreadable(
           "addresses of " + guest.subject() + " can't be read: " + answer.refusal());
@@ -146,7 +146,7 @@ public final class PreflightReader {
     if (read != null) {
       return Reading.of(read.stream().map(Snapshot::name).toList());
     }
-    Answer answer = ask(ApiCall.get(path(guest) + "/snapshot"));
+    Reply answer = ask(ApiCall.get(path(guest) + "/snapshot"));
     if (answer.refusal() != null) {
       return Reading.unreadable(
           "snapshots of " + guest.subject() + " can't be read: " + answer.refusal());

@@ -23,10 +23,10 @@ import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskKeeperRail;
 import pivm.engine.rails.rule.ExistenceRail;
 import pivm.engine.rails.rule.ForeignRail;
-import pivm.engine.rails.rule.GoneRail;
 import pivm.engine.rails.rule.HoldRail;
 import pivm.engine.rails.rule.LockRail;
 import pivm.engine.rails.rule.MemoryLedger;
+import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.engine.rails.rule.NamingRail;
 import pivm.engine.rails.rule.OutOfServiceRail;
 import pivm.engine.rails.rule.QuorumRail;
@@ -144,7 +144,7 @@ public final class Rails {
     rules.add(new OutOfServiceRail());
     if (!atOnce) {
       rules.add(new DiskKeeperRail());
-      rules.add(new GoneRail());
+      rules.add(new MissingGuestRail());
       rules.add(new AddressRail());
     }
     rules.add(new ForeignRail());

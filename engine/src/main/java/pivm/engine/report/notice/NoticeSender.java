@@ -89,40 +89,40 @@ public final class NoticeSender {
    *
    * @param cluster the cluster's display name, even if there is only one cluster
    */
-  public static NoticeSender of(Workspace site, String cluster) {
-    Settings settings = site.settings();
+  public static NoticeSender of(Workspace workspace, String cluster) {
+    Settings settings = workspace.settings();
     List<NoticeChannel> channels = new ArrayList<>();
     String mail = settings.text(NotificationKeys.MAIL);
     if (mail != null) {
       try {
-        channels.add(mail(site, List.of(mail.strip().split("[,\\s]+"))));
+        channels.add(mail(workspace, List.of(mail.strip().split("[,\\s]+"))));
       } catch (SecretUnavailable | IllegalArgumentException wrong) {
-        site.remark("No mail was sent: " + wrong.getMessage() + ".");
+        workspace.remark("No mail was sent: " + wrong.getMessage() + ".");
       }
     }
     String address = settings.text(NotificationKeys.WEBHOOK);
     if (address != null) {
       try {
-        channels.add(webhook(site, address));
+        channels.add(webhook(workspace, address));
       } catch (SecretUnavailable missing) {
-        site.remark("No webhook was called: " + missing.getMessage() + ".");
+        workspace.remark("No webhook was called: " + missing.getMessage() + ".");
       } catch (IllegalArgumentException wrong) {
         // The address isn't shown, because it may contain a token.
-        site.remark("No webhook was called: notifications.webhook is not a valid URL.");
+        workspace.remark("No webhook was called: notifications.webhook is not a valid URL.");
       }
     }
     String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
-    String one = site.option(Workspace.CLUSTER);
+    String one = workspace.option(Workspace.CLUSTER);
     return new NoticeSender(
-        told(site),
+        told(workspace),
         one == null ? cluster : one,
         Set.copyOf(List.of(events.strip().split("[,\\s]+"))),
         channels,
-        site::remark);
+        workspace::remark);
   }
 
-  private static NoticeChannel mail(Workspace site, List<String> to) {
-    Settings settings = site.settings();
+  private static NoticeChannel mail(Workspace workspace, List<String> to) {
+    Settings settings = workspace.settings();
     String server = settings.text(NotificationKeys.SMTP);
     if (server == null) {
       return new LocalMail(Objects.requireNonNull(settings.text(NotificationKeys.SENDMAIL)), to);
@@ -135,28 +135,28 @@ public final class NoticeSender {
     String from = settings.text(NotificationKeys.FROM);
     return new SmtpMail(
         place,
-        secret(site, NotificationKeys.SMTP_PASSWORD),
+        secret(workspace, NotificationKeys.SMTP_PASSWORD),
         from == null ? to.getFirst() : from,
         to);
   }
 
-  private static @Nullable String secret(Workspace site, SettingKey key) {
-    String kept = site.settings().text(key);
+  private static @Nullable String secret(Workspace workspace, SettingKey key) {
+    String kept = workspace.settings().text(key);
     SecretReference reference = kept == null ? null : SecretReference.parse(kept);
     return reference == null
         ? null
-        : new SecretSource(site.environment(), site.directory()).read(reference);
+        : new SecretSource(workspace.environment(), workspace.directory()).read(reference);
   }
 
-  private static Webhook webhook(Workspace site, String address) {
+  private static Webhook webhook(Workspace workspace, String address) {
     URI place = URI.create(address);
     if (place.getHost() == null) {
       throw new IllegalArgumentException("it doesn't specify a server");
     }
     return new Webhook(
         place,
-        secret(site, NotificationKeys.TOKEN),
-        site.settings().text(NotificationKeys.TEMPLATE));
+        secret(workspace, NotificationKeys.TOKEN),
+        workspace.settings().text(NotificationKeys.TEMPLATE));
   }
 
   /** True if notifications of this type are sent through any channel. */
@@ -226,9 +226,9 @@ public final class NoticeSender {
    *
    * @return a sentence for each channel
    */
-  public static List<String> refused(Workspace site) {
+  public static List<String> refused(Workspace workspace) {
     var refused = new TreeMap<String, List<Refusal>>();
-    for (Entry entry : entries(told(site).read(DOCUMENT))) {
+    for (Entry entry : entries(told(workspace).read(DOCUMENT))) {
       if (entry.refusal() != null) {
         refused.computeIfAbsent(entry.channel(), _ -> new ArrayList<>()).add(entry.refusal());
       }
@@ -244,9 +244,9 @@ public final class NoticeSender {
     return sentences;
   }
 
-  private static Store told(Workspace site) {
-    String one = site.option(Workspace.CLUSTER);
-    Path told = StateFolder.of(site).resolve("notices");
+  private static Store told(Workspace workspace) {
+    String one = workspace.option(Workspace.CLUSTER);
+    Path told = StateFolder.of(workspace).resolve("notices");
     // Each cluster has its own record of sent notifications.
     return new FileStore(one == null ? told : told.resolve(one));
   }

@@ -67,11 +67,11 @@ final class ApiLog {
       Matcher parts = LINE.matcher(line);
       Instant at = parts.matches() ? time(parts.group(2)) : null;
       if (at != null && !at.isBefore(since)) {
-        ActivityEntry deed = deed(at, parts.group(1), parts.group(3), parts.group(4), name);
+        ActivityEntry entry = deed(at, parts.group(1), parts.group(3), parts.group(4), name);
         if (parts.group(5).startsWith(LOCK)) {
           forgetPool(deeds, parts.group(1));
-        } else if (deed != null) {
-          deeds.add(deed);
+        } else if (entry != null) {
+          deeds.add(entry);
         }
       }
     }
@@ -85,10 +85,10 @@ final class ApiLog {
    */
   private static void forgetPool(List<ActivityEntry> deeds, String by) {
     for (int i = deeds.size() - 1; i >= 0; i--) {
-      ActivityEntry deed = deeds.get(i);
-      if (deed.by().equals(by) && deed.about().equals("pools")) {
+      ActivityEntry entry = deeds.get(i);
+      if (entry.by().equals(by) && entry.about().equals("pools")) {
         deeds.remove(i);
-        if (deed.type() == ActivityType.ADDED) {
+        if (entry.type() == ActivityType.ADDED) {
           return;
         }
       }

@@ -94,17 +94,17 @@ public final class ChangeAuthors {
     for (Field field : fields) {
       DriftLog.Changed when = changed.get(field);
       var people = new TreeSet<String>();
-      for (ActivityEntry deed : deeds) {
-        if (!deed.failed() && deed.vmid() == field.vmid()) {
-          boolean own = deed.by().equals(way.self()) || ownTasks.contains(deed.task());
-          if (own && isAbout(deed, field)) {
+      for (ActivityEntry entry : deeds) {
+        if (!entry.failed() && entry.vmid() == field.vmid()) {
+          boolean own = entry.by().equals(way.self()) || ownTasks.contains(entry.task());
+          if (own && isAbout(entry, field)) {
             // PIVM's own edit has corrected any older change, so stop searching here.
             break;
           }
           // A change can't be the cause if it was made before the field was last seen to match git.
-          if (!own && when != null && when.covers(deed.at()) && isAbout(deed, field)) {
-            people.add(deed.by());
-            if (isCertain(deed, field)) {
+          if (!own && when != null && when.covers(entry.at()) && isAbout(entry, field)) {
+            people.add(entry.by());
+            if (isCertain(entry, field)) {
               break;
             }
           }
@@ -117,15 +117,15 @@ public final class ChangeAuthors {
     return found;
   }
 
-  private static boolean isAbout(ActivityEntry deed, Field field) {
+  private static boolean isAbout(ActivityEntry entry, Field field) {
     return field.path().equals("power")
-        ? deed.isAny(POWER)
-        : deed.type() == ActivityType.CONFIGURED || isCertain(deed, field);
+        ? entry.isAny(POWER)
+        : entry.type() == ActivityType.CONFIGURED || isCertain(entry, field);
   }
 
   /** Some records name the changed setting, others only the changed object. */
-  private static boolean isCertain(ActivityEntry deed, Field field) {
+  private static boolean isCertain(ActivityEntry entry, Field field) {
     String key = field.path().replaceFirst("\\..*", "");
-    return field.path().equals("power") || deed.keys().contains(key);
+    return field.path().equals("power") || entry.keys().contains(key);
   }
 }

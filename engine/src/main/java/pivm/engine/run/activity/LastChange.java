@@ -119,8 +119,10 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       // Reversed first, so that changes within the same second keep their order.
       List<ActivityEntry> others =
           deeds.reversed().stream()
-              .filter(deed -> deed.vmid() == guest.vmid() && !deed.failed())
-              .filter(deed -> !tasks.contains(deed.task()) && !deed.at().isBefore(since))
+              .filter(
+                  activityEntry -> activityEntry.vmid() == guest.vmid() && !activityEntry.failed())
+              .filter(activityEntry ->
+                  !tasks.contains(activityEntry.task()) && !activityEntry.at().isBefore(since))
               .sorted(Comparator.comparing(ActivityEntry::at))
               .toList();
       List<Edit> edits = manual(others);
@@ -141,7 +143,8 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
-              .filter(deed -> deed.isAny(ANY_SETTING) && !deed.by().equals(user(run)))
+              .filter(activityEntry ->
+                  activityEntry.isAny(ANY_SETTING) && !activityEntry.by().equals(user(run)))
               .toList();
       List<String> people = possible.stream().map(ActivityEntry::by).distinct().toList();
       return new Manual(possible.size() == 1 ? possible.getFirst().at() : null, people);
@@ -155,7 +158,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     /** Returns the edits to the field, oldest first, excluding those that PIVM sent. */
     private List<Edit> manual(List<ActivityEntry> others) {
       List<Edit> edits = new ArrayList<>();
-      others.forEach(deed -> add(deed, edits));
+      others.forEach(activityEntry -> add(activityEntry, edits));
       for (OwnChange one : own.reversed()) {
         FieldChange change = one.fields().get(field);
         if (change != null) {
@@ -170,27 +173,27 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       return edits;
     }
 
-    private void add(ActivityEntry deed, List<Edit> edits) {
+    private void add(ActivityEntry activityEntry, List<Edit> edits) {
       if (field.equals("node")) {
-        if (deed.isAny(Set.of(ActivityType.MIGRATED)) && !isByHa(deed)) {
-          edits.add(new Edit(deed, now));
+        if (activityEntry.isAny(Set.of(ActivityType.MIGRATED)) && !isByHa(activityEntry)) {
+          edits.add(new Edit(activityEntry, now));
         }
       } else if (field.equals("power")) {
-        if ((deed.isAny(STARTS) || deed.isAny(STOPS)) && !isByHa(deed)) {
-          edits.add(new Edit(deed, deed.isAny(STARTS) ? "running" : "stopped"));
+        if ((activityEntry.isAny(STARTS) || activityEntry.isAny(STOPS)) && !isByHa(activityEntry)) {
+          edits.add(new Edit(activityEntry, activityEntry.isAny(STARTS) ? "running" : "stopped"));
         }
       } else {
-        deed.edits().stream()
+        activityEntry.edits().stream()
             .filter(one -> one.key().equals(field))
-            .forEach(one -> edits.add(new Edit(deed, one.value())));
+            .forEach(one -> edits.add(new Edit(activityEntry, one.value())));
       }
     }
 
     /** If HA manages a guest, users only submit requests, and HA runs the actual tasks. */
-    private boolean isByHa(ActivityEntry deed) {
+    private boolean isByHa(ActivityEntry activityEntry) {
       return guest.byHa()
-          && deed.by().equals(HA_USER)
-          && !deed.isAny(Set.of(ActivityType.HA_START, ActivityType.HA_STOP));
+          && activityEntry.by().equals(HA_USER)
+          && !activityEntry.isAny(Set.of(ActivityType.HA_START, ActivityType.HA_STOP));
     }
 
     /** True if the field still has the value that a run set, or if the values can't be compared. */

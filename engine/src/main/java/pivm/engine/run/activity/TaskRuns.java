@@ -77,14 +77,14 @@ public final class TaskRuns {
   }
 
   /** Returns null if none of the runs made the change. */
-  public @Nullable Run of(ActivityEntry deed) {
-    Run known = byTask.get(deed.task());
-    Upid task = Upid.parse(deed.task());
+  public @Nullable Run of(ActivityEntry entry) {
+    Run known = byTask.get(entry.task());
+    Upid task = Upid.parse(entry.task());
     if (known != null || task == null || !task.user().equals("root@pam")) {
       return known;
     }
     List<LocalCall> calls = new ArrayList<>(byGuest.getOrDefault(task.id(), List.of()));
-    if (deed.isAny(Set.of(ActivityType.MIGRATED))) {
+    if (entry.isAny(Set.of(ActivityType.MIGRATED))) {
       calls.addAll(moves.getOrDefault(task.id(), List.of()));
     }
     return calls.stream()

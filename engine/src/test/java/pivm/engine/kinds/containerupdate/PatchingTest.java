@@ -193,7 +193,7 @@ class PatchingTest {
         world.prepare(
             "{\"include\": [201, \"ct20?\", \"tag:none\"], \"exclude\": [204, \"ct206\"]}");
     var planned =
-        new pivm.engine.manager.pipeline.Pipeline(world.around())
+        new pivm.engine.manager.pipeline.Pipeline(world.context())
             .planDirectly(
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
@@ -240,7 +240,7 @@ class PatchingTest {
   @Test
   void withoutAShellOnTheNodesNothingIsPermitted() throws InterruptedException {
     var world = new PatchingWorld(folder, 202);
-    var around = world.around(NodeShell.none());
+    var around = world.context(NodeShell.none());
     var prepared = world.prepare("{}");
     var planned =
         new pivm.engine.manager.pipeline.Pipeline(around)

@@ -179,11 +179,11 @@ final class PatchingWorld {
         ZoneOffset.UTC);
   }
 
-  PipelineContext around() {
-    return around(nodes);
+  PipelineContext context() {
+    return context(nodes);
   }
 
-  PipelineContext around(NodeShell shell) {
+  PipelineContext context(NodeShell shell) {
     Proxmox seen = way.apply(proxmox);
     ContainerShell inside =
         (node, vmid, script) ->
@@ -222,27 +222,27 @@ final class PatchingWorld {
   }
 
   PlanningResult plan(String manifest, Integer... named) throws InterruptedException {
-    return plan(around(), manifest, named);
+    return plan(context(), manifest, named);
   }
 
   ContainerPatching.Prepared prepare(String manifest, Integer... named)
       throws InterruptedException {
     return patching()
         .prepare(
-            around().observer(),
+            context().observer(),
             new AgentShell(proxmox, proxmox),
             manifest(manifest),
             PatchScope.of(type, new TreeSet<>(Arrays.asList(named)), byTimer));
   }
 
-  private PlanningResult plan(PipelineContext around, String manifest, Integer... named)
+  private PlanningResult plan(PipelineContext context, String manifest, Integer... named)
       throws InterruptedException {
-    return planned(around, prepare(manifest, named));
+    return planned(context, prepare(manifest, named));
   }
 
-  private PlanningResult planned(PipelineContext around, ContainerPatching.Prepared prepared)
+  private PlanningResult planned(PipelineContext context, ContainerPatching.Prepared prepared)
       throws InterruptedException {
-    return new Pipeline(around)
+    return new Pipeline(context)
         .planDirectly(
             entries,
             prepared.guests(),
@@ -251,9 +251,9 @@ final class PatchingWorld {
   }
 
   RunResult patch(String manifest, Integer... named) throws InterruptedException {
-    PipelineContext around = around();
-    try (PlanApplier application = PlanApplier.begin(around, "test")) {
-      return run(application, plan(around, manifest, named));
+    PipelineContext context = context();
+    try (PlanApplier application = PlanApplier.begin(context, "test")) {
+      return run(application, plan(context, manifest, named));
     }
   }
 
@@ -262,21 +262,21 @@ final class PatchingWorld {
    * planned again.
    */
   Overtaken patchRenewing(String manifest) throws InterruptedException {
-    PipelineContext around = around();
+    PipelineContext context = context();
     var prepared = new ContainerPatching.Prepared[] {prepare(manifest)};
     var told = new TreeSet<Integer>();
-    PlanningResult planned = planned(around, prepared[0]);
+    PlanningResult planned = planned(context, prepared[0]);
     var renewal =
         new PatchRenewal(
             patching(),
-            around.observer(),
+            context.observer(),
             prepared[0],
             (anew, _) -> {
               prepared[0] = anew;
-              return planned(around, anew);
+              return planned(context, anew);
             },
             told::addAll);
-    try (PlanApplier application = PlanApplier.begin(around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(context, "test")) {
       RunResult result =
           application.run(planned, new StopSignal(), RunEventListener.none(), renewal, null);
       return new Overtaken(result, told, prepared[0].left());
@@ -290,7 +290,7 @@ final class PatchingWorld {
 
   /** Applies an earlier plan. */
   RunResult patch(PlanningResult planned) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(around(), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(), "test")) {
       return run(application, planned);
     }
   }
@@ -323,7 +323,7 @@ final class PatchingWorld {
   }
 
   List<RunResumer.Report> settle() throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(around(), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(), "test")) {
       return application.settle(new StopSignal());
     }
   }

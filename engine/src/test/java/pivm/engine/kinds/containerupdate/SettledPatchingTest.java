@@ -113,7 +113,7 @@ class SettledPatchingTest {
     assertThat(world.plan("{}").plan().steps()).isEmpty();
     var prepared = world.prepare("{}");
     prepared.plan(
-        world.around().observer().observe(ObservationRequest.of(prepared.guests())),
+        world.context().observer().observe(ObservationRequest.of(prepared.guests())),
         new DesiredState(List.of()));
     assertThat(prepared.left().get(201))
         .contains("patched within the last three hours", "still needs a restart (libc6)", "never");

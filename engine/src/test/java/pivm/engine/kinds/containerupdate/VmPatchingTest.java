@@ -117,7 +117,7 @@ class VmPatchingTest {
   void windowsAndAVmWithoutAgentAreNamed() throws InterruptedException {
     PatchingWorld world = world("[]", 9007, 9008);
     ContainerPatching.Prepared prepared = world.prepare(ALL);
-    Inventory seen = world.around().observer().observe(ObservationRequest.of(prepared.guests()));
+    Inventory seen = world.context().observer().observe(ObservationRequest.of(prepared.guests()));
     Plan plan = prepared.plan(seen, new DesiredState(List.of()));
     assertThat(plan.steps()).isEmpty();
     assertThat(prepared.left().get(9007)).startsWith("its guest agent is disabled");

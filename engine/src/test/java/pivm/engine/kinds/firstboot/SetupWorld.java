@@ -79,7 +79,7 @@ final class SetupWorld {
     manifest = text;
   }
 
-  private PipelineContext around(SetupWorker.Scripts scripts) {
+  private PipelineContext context(SetupWorker.Scripts scripts) {
     var store = new FileStore(folder.resolve("state"));
     var worker = new SetupWorker(nodes, new DueSetups(store), scripts);
     return new PipelineContext(
@@ -102,8 +102,8 @@ final class SetupWorld {
             nodes);
   }
 
-  private PipelineContext around() {
-    return around(_ -> SCRIPT);
+  private PipelineContext context() {
+    return context(_ -> SCRIPT);
   }
 
   private DesiredState entries() {
@@ -117,7 +117,7 @@ final class SetupWorld {
   }
 
   PlanningResult plan() throws InterruptedException {
-    return new Pipeline(around()).plan(entries(), Pipeline.ReviewInput.none());
+    return new Pipeline(context()).plan(entries(), Pipeline.ReviewInput.none());
   }
 
   List<String> steps() throws InterruptedException {
@@ -132,14 +132,14 @@ final class SetupWorld {
    * @param script current content of the script
    */
   RunResult apply(PlanningResult planned, String script) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(around(_ -> script), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(_ -> script), "test")) {
       return application.run(planned, new StopSignal(), RunEventListener.none());
     }
   }
 
   List<RunResumer.Finding> settle() throws InterruptedException {
     nodes.fault((_, _) -> null);
-    try (PlanApplier application = PlanApplier.begin(around(), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(), "test")) {
       return application.settle(new StopSignal()).getFirst().findings();
     }
   }

@@ -107,7 +107,7 @@ abstract class HostUpdateScene {
         .with(() -> GuestRelations.NONE, chosen);
   }
 
-  PipelineContext around(HostUpdate update) {
+  PipelineContext context(HostUpdate update) {
     return new PipelineContext(
             proxmox,
             Observer.overAsRoot(proxmox),
@@ -145,10 +145,10 @@ abstract class HostUpdateScene {
   PlanningResult plan(String manifest, @Nullable String local, boolean goesOn, List<String> named)
       throws InterruptedException {
     HostUpdate update = update(local);
-    PipelineContext around = around(update);
+    PipelineContext context = context(update);
     HostUpdate.Prepared prepared =
         update.prepare(
-            around.observer(),
+            context.observer(),
             proxmox,
             manifest(manifest),
             named,
@@ -156,7 +156,7 @@ abstract class HostUpdateScene {
             window,
             RailPolicy.defaults(),
             proxmox.now());
-    return new Pipeline(around)
+    return new Pipeline(context)
         .planDirectly(
             new DesiredState(List.of()),
             new TreeSet<>(),
@@ -171,7 +171,7 @@ abstract class HostUpdateScene {
 
   RunResult run(PlanningResult planned, @Nullable String local) throws InterruptedException {
     assertThat(planned.reviewed().blocked()).as(planned.reviewed().verdicts().toString()).isFalse();
-    try (PlanApplier application = PlanApplier.begin(around(update(local)), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(update(local)), "test")) {
       return application.run(planned, new StopSignal(), RunEventListener.none());
     }
   }

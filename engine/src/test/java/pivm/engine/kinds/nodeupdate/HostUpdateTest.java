@@ -136,7 +136,7 @@ class HostUpdateTest extends HostUpdateScene {
     assertThatThrownBy(() -> run(AGREED, "pve-01")).hasMessageContaining("the node is gone");
     assertThat(update("pve-01").open()).containsExactly("pve-01");
     nodes.fault((_, _) -> null);
-    try (PlanApplier application = PlanApplier.begin(around(update("pve-01")), "test")) {
+    try (PlanApplier application = PlanApplier.begin(context(update("pve-01")), "test")) {
       assertThat(application.settle(new StopSignal()).getFirst().findings())
           .singleElement()
           .satisfies(finding -> {

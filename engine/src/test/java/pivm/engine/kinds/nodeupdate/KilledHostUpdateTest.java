@@ -134,7 +134,7 @@ class KilledHostUpdateTest {
 
   /** A manager of the cluster that can be killed. */
   private final class Manager {
-    final PipelineContext around;
+    final PipelineContext context;
     final HostUpdate update;
     final HostUpdates manifest;
     final World world;
@@ -145,7 +145,7 @@ class KilledHostUpdateTest {
       manifest =
           UpdateReader.hosts("manifest", "{\"reboot\": \"always\", \"drain\": \"" + drain + "\"}")
               .value();
-      around =
+      context =
           new PipelineContext(
                   dying,
                   Observer.overAsRoot(dying),
@@ -173,8 +173,8 @@ class KilledHostUpdateTest {
     RunResult run(boolean goesOn, List<String> nodes) throws InterruptedException {
       HostUpdate.Prepared prepared =
           update.prepare(
-              around.observer(),
-              around.proxmox(),
+              context.observer(),
+              context.proxmox(),
               manifest,
               nodes,
               goesOn,
@@ -182,7 +182,7 @@ class KilledHostUpdateTest {
               RailPolicy.defaults(),
               world.proxmox.now());
       PlanningResult planned =
-          new Pipeline(around)
+          new Pipeline(context)
               .planDirectly(
                   new DesiredState(List.of()),
                   new TreeSet<>(),
@@ -192,13 +192,13 @@ class KilledHostUpdateTest {
           .as(planned.reviewed().verdicts().toString())
           .isFalse();
       assertThat(planned.reviewed().openConfirmations()).isEmpty();
-      try (PlanApplier application = PlanApplier.begin(around, "test")) {
+      try (PlanApplier application = PlanApplier.begin(context, "test")) {
         return application.run(planned, new StopSignal(), RunEventListener.none());
       }
     }
 
     void settle() throws InterruptedException {
-      try (PlanApplier application = PlanApplier.begin(around, "test")) {
+      try (PlanApplier application = PlanApplier.begin(context, "test")) {
         application
             .settle(new StopSignal())
             .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());

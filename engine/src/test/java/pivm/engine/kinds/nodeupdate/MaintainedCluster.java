@@ -208,7 +208,7 @@ final class MaintainedCluster {
     return run(returning(node, StayingGuests.NONE).plan());
   }
 
-  PipelineContext around() {
+  PipelineContext context() {
     return new PipelineContext(
             connection,
             Observer.overAsRoot(connection),
@@ -233,21 +233,21 @@ final class MaintainedCluster {
   }
 
   PlanningResult review(Plan plan) throws InterruptedException {
-    return new Pipeline(around())
+    return new Pipeline(context())
         .planDirectly(declared, new TreeSet<>(), (_, _) -> plan, Pipeline.ReviewInput.none());
   }
 
   /** Approves a plan and runs its only step. */
   StepResult run(Plan plan) throws InterruptedException {
-    PipelineContext around = around();
+    PipelineContext context = context();
     PlanningResult asked = review(plan);
     assertThat(asked.reviewed().blocked()).as(asked.reviewed().verdicts().toString()).isFalse();
     List<Answer> answers =
         asked.reviewed().openConfirmations().stream()
-            .map(question -> Answer.approval(question, around.actor(), proxmox.now()))
+            .map(question -> Answer.approval(question, context.actor(), proxmox.now()))
             .toList();
-    PlanningResult approved = new Pipeline(around).again(asked, List.of(), answers);
-    try (PlanApplier application = PlanApplier.begin(around, "test")) {
+    PlanningResult approved = new Pipeline(context).again(asked, List.of(), answers);
+    try (PlanApplier application = PlanApplier.begin(context, "test")) {
       application
           .settle(new StopSignal())
           .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());

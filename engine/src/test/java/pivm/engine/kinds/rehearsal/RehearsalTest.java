@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
@@ -231,7 +231,7 @@ class RehearsalTest {
   /** Ends the run like a kill, right after the effect of its n-th call. */
   private static boolean killed(RehearsalWorld world, int after, Predicate<ApiCall> counted)
       throws InterruptedException {
-    Proposal plan = world.plan(100, 202);
+    PreparedPlan plan = world.plan(100, 202);
     var calls = new AtomicInteger();
     world.way =
         call -> {
@@ -269,7 +269,7 @@ class RehearsalTest {
     world.manifest = "[]";
 
     world.guest(9001, taken -> taken.config().put("protection", "1"));
-    Proposal clean = world.plan(0);
+    PreparedPlan clean = world.plan(0);
     assertThat(clean.settled())
         .hasSize(2)
         .anyMatch(one -> one.contains("203") && one.contains("not a copy that PIVM created"))
@@ -284,7 +284,7 @@ class RehearsalTest {
 
   @Test
   void aGuestThatTakesTheVmidOfACopyIsLeftAlone() throws InterruptedException {
-    Proposal plan = world.plan(100, 203);
+    PreparedPlan plan = world.plan(100, 203);
     world.proxmox.call(ApiCall.post("/nodes/pve-01/qemu").with("vmid", 9000));
     world.cluster.advance(Duration.ofMinutes(1));
     String before = world.state();
@@ -300,7 +300,7 @@ class RehearsalTest {
     world.guest(201, db -> db.config().put("memory", "5120"));
     assertThat(world.plan(100).planned().plan().steps())
         .allSatisfy(step -> assertThat(step.lanes()).contains("copies on pve-01#2"));
-    Proposal early = world.plan(100, 203);
+    PreparedPlan early = world.plan(100, 203);
 
     world.guest(201, db -> db.config().put("memory", "12000"));
     world.cluster.advance(Duration.ofMinutes(1));
@@ -310,7 +310,8 @@ class RehearsalTest {
 
     world.guest(201, db -> db.config().put("memory", "512"));
     world.cluster.advance(Duration.ofMinutes(1));
-    world.settings = new RehearsalSettings(9000, null, new CopyRoom(RailPolicy.defaults(), 1));
+    world.settings =
+        new RehearsalSettings(9000, null, new RehearsalCapacity(RailPolicy.defaults(), 1));
     assertThat(world.plan(100, 203).planned().plan().obstacles().getFirst().message())
         .contains("on local-lvm, which can only spare");
   }
@@ -319,7 +320,7 @@ class RehearsalTest {
   void sharesTakeTurnsAndASecondTimerAddsNothing() throws InterruptedException {
     world.manifest = "[]";
     for (int vmid : List.of(201, 202, 203, 201)) {
-      Proposal plan = world.plan(15);
+      PreparedPlan plan = world.plan(15);
       assertThat(plan.planned().plan().steps())
           .extracting(Step::id)
           .containsExactly("rehearse/" + vmid);

@@ -18,7 +18,7 @@ import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.Proposal;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.RehearsalPlanning;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.TrialReport;
@@ -75,7 +75,7 @@ final class RehearsalWorld {
   final SimulatedNodes nodes;
   final RehearsalRecords records;
   RehearsalSettings settings =
-      new RehearsalSettings(9000, null, new CopyRoom(RailPolicy.defaults(), 90));
+      new RehearsalSettings(9000, null, new RehearsalCapacity(RailPolicy.defaults(), 90));
   String manifest = MANIFEST;
 
   /** Sees each call of PIVM, and may change it or its answer. */
@@ -166,7 +166,7 @@ final class RehearsalWorld {
     }
   }
 
-  PipelineContext around() {
+  PipelineContext context() {
     Proxmox seen =
         new Proxmox() {
           @Override
@@ -203,20 +203,20 @@ final class RehearsalWorld {
             nodes);
   }
 
-  Proposal plan(int share, Integer... vmids) throws InterruptedException {
-    return new RehearsalPlanning(around(), PlanningWorld.read(manifest), settings)
+  PreparedPlan plan(int share, Integer... vmids) throws InterruptedException {
+    return new RehearsalPlanning(context(), PlanningWorld.read(manifest), settings)
         .plan(new Request.Rehearse(new TreeSet<>(List.of(vmids)), share, null));
   }
 
   /** Tries what the manifest asks for. */
   TrialReport tryOut(boolean upgrades) throws InterruptedException {
     DesiredState desired = PlanningWorld.read(manifest);
-    PlanningResult changes = new Pipeline(around()).plan(desired, Pipeline.ReviewInput.none());
-    Proposal plan =
-        new RehearsalPlanning(around(), desired, settings)
+    PlanningResult changes = new Pipeline(context()).plan(desired, Pipeline.ReviewInput.none());
+    PreparedPlan plan =
+        new RehearsalPlanning(context(), desired, settings)
             .plan(new Request.TryOut(new TreeSet<>(), upgrades), changes);
     Instant began = proxmox.now().plusMillis(1);
-    return TrialReport.of(new ApplyOutcome(plan, run(plan), null), began, around());
+    return TrialReport.of(new ApplyOutcome(plan, run(plan), null), began, context());
   }
 
   /** Updates all containers, each only if its copy has survived that. */
@@ -225,20 +225,20 @@ final class RehearsalWorld {
     ContainerPatching.Prepared prepared =
         patching()
             .prepare(
-                around().observer(),
+                context().observer(),
                 new AgentShell(proxmox, proxmox),
                 UpdateReader.containers("updates", "{}").value(),
                 PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
     PlanningResult planned =
-        new Pipeline(around())
+        new Pipeline(context())
             .planDirectly(
                 desired,
                 prepared.guests(),
                 (seen, all) ->
-                    new RehearsalPlanning(around(), all, settings)
+                    new RehearsalPlanning(context(), all, settings)
                         .triedFirst(prepared.plan(seen, all), seen),
                 Pipeline.ReviewInput.about(prepared.guests()));
-    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
+    try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
       return applier.run(planned, new StopSignal(), RunEventListener.none());
     }
   }
@@ -255,9 +255,9 @@ final class RehearsalWorld {
             .getOrDefault("openssl", ""));
   }
 
-  RunResult run(Proposal proposal) throws InterruptedException {
-    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
-      return applier.run(proposal.planned(), new StopSignal(), RunEventListener.none());
+  RunResult run(PreparedPlan preparedPlan) throws InterruptedException {
+    try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
+      return applier.run(preparedPlan.planned(), new StopSignal(), RunEventListener.none());
     }
   }
 
@@ -266,7 +266,7 @@ final class RehearsalWorld {
   }
 
   void settle() throws InterruptedException {
-    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
+    try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
       applier.settle(new StopSignal());
     }
   }

@@ -30,7 +30,7 @@ class ReusedVmidTest {
   }
 
   private GuestBackup coverage(int vmid) {
-    Observer observer = world.around().observer();
+    Observer observer = world.context().observer();
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     return Objects.requireNonNull(
         new BackupReader(world.proxmox)

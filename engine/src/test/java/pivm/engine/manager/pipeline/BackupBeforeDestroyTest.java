@@ -79,7 +79,7 @@ class BackupBeforeDestroyTest {
                 Answer.typed(question, Answer.When.NOW, question.word()).withBackup(true))
             .toList();
     assertThat(given).isNotEmpty();
-    try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
       return application.run(manager.pipeline.again(planned, given), new StopSignal(), listener);
     }
   }
@@ -104,7 +104,7 @@ class BackupBeforeDestroyTest {
   }
 
   private List<String> remarks() {
-    return new History(manager.around.store())
+    return new History(manager.context.store())
         .runs().stream()
             .flatMap(run -> run.remarks().stream())
             .map(JournalRecord.Remark::text)
@@ -249,14 +249,14 @@ class BackupBeforeDestroyTest {
           if (event instanceof RunEvent.StepEnded end
               && end.result().step().equals("210/shutdown")) {
             String entry = Hold.entry(Manager.read(ABSENT).guests().getFirst());
-            new AnswerStore(manager.around.store())
+            new AnswerStore(manager.context.store())
                 .hold(new Hold(210, manager.proxmox.now(), Hold.Cause.HELD, "still needed", entry));
           }
         });
 
     assertThat(result.steps().getLast().message()).contains("is held since", "still needed");
     assertThat(isThere()).isTrue();
-    Run run = new History(manager.around.store()).runs().getFirst();
+    Run run = new History(manager.context.store()).runs().getFirst();
     assertThat(CompletedWork.of(run, requireNonNull(run.started()).changes()))
         .isEqualTo("1 not done");
   }
@@ -289,7 +289,7 @@ class BackupBeforeDestroyTest {
     } catch (Killed killed) {
       assertThat(remarks()).isEmpty();
     }
-    try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
       assertThat(application.settle(new StopSignal()))
           .singleElement()
           .satisfies(report -> {

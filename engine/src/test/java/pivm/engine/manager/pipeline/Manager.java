@@ -34,7 +34,7 @@ public final class Manager {
   public static final String TOKEN = "root@pam!pivm=secret";
 
   public final SimulatedProxmox proxmox;
-  final PipelineContext around;
+  final PipelineContext context;
   final Pipeline pipeline;
 
   public Manager(SimulatedCluster cluster, Path state) {
@@ -77,7 +77,7 @@ public final class Manager {
       RailPolicy policy) {
     this.proxmox = new SimulatedProxmox(cluster, token);
     Proxmox seen = way.apply(proxmox);
-    this.around =
+    this.context =
         new PipelineContext(
             seen,
             Observer.over(seen),
@@ -92,7 +92,7 @@ public final class Manager {
             PoolLock.over(seen, proxmox, holder, store),
             GuestUnlocker.none(),
             proxmox);
-    this.pipeline = new Pipeline(around);
+    this.pipeline = new Pipeline(context);
   }
 
   public static SimulatedCluster.Builder cluster() {
@@ -122,10 +122,10 @@ public final class Manager {
   }
 
   public RunResult run(PlanningResult planned) throws InterruptedException {
-    return run(pipeline, around, planned);
+    return run(pipeline, context, planned);
   }
 
-  static RunResult run(Pipeline pipeline, PipelineContext around, PlanningResult planned)
+  static RunResult run(Pipeline pipeline, PipelineContext context, PlanningResult planned)
       throws InterruptedException {
     List<Answer> given = new ArrayList<>();
     planned
@@ -133,7 +133,7 @@ public final class Manager {
         .openConfirmations()
         .forEach(question -> given.add(Answer.typed(question, Answer.When.NOW, question.word())));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
-    try (PlanApplier application = PlanApplier.begin(around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(context, "test")) {
       return application.run(confirmed, new StopSignal(), RunEventListener.none());
     }
   }

@@ -90,7 +90,7 @@ class NetworkKilledTest extends NetworkScene {
         var options = new NetworkOptions(90, true, false);
         done |= runsToItsEnd(new Person("[" + interfaces + "]", options, dying, dying));
         Person next = keeping(interfaces);
-        try (PlanApplier application = PlanApplier.begin(next.around, "test")) {
+        try (PlanApplier application = PlanApplier.begin(next.context, "test")) {
           assertThat(application.settle(new StopSignal()))
               .as("killed at %d, heard %s", last, heard)
               .allSatisfy(report -> assertThat(report.settled()).isTrue());
@@ -98,7 +98,7 @@ class NetworkKilledTest extends NetworkScene {
         assertThat(back().state()).isNotEqualTo(NetworkBack.State.ARMED);
         PlanningResult planned = next.plan();
         if (!planned.plan().isEmpty()) {
-          assertThat(Manager.run(next.pipeline, next.around, planned).succeeded())
+          assertThat(Manager.run(next.pipeline, next.context, planned).succeeded())
               .as("killed at %d, heard %s", last, heard)
               .isTrue();
         }

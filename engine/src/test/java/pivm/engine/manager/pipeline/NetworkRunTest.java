@@ -207,7 +207,7 @@ class NetworkRunTest extends NetworkScene {
     Person person = keeping(BRIDGE);
     PlanningResult planned = person.plan();
     new Manager(cluster, state).proxmox.call(theirs);
-    RunResult result = Manager.run(person.pipeline, person.around, planned);
+    RunResult result = Manager.run(person.pipeline, person.context, planned);
     assertThat(result.steps().getFirst().status()).isEqualTo(StepStatus.REFUSED);
     assertThat(result.steps().getFirst().message()).contains("someone else");
     assertThat(pending()).contains("vmbr8").doesNotContain("vmbr5");

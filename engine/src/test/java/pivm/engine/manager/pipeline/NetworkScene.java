@@ -98,7 +98,7 @@ abstract class NetworkScene {
   final class Person {
     final NetworkWorker worker;
     final NetworkKind kind;
-    final PipelineContext around;
+    final PipelineContext context;
     final Pipeline pipeline;
 
     Person(String interfaces, NetworkOptions options, Proxmox proxmox, NodeShell shell) {
@@ -119,10 +119,10 @@ abstract class NetworkScene {
               store,
               new TreeSet<>(),
               (node, seen) -> hosts.read(node, seen, cluster.now()));
-      around =
+      context =
           new Manager(cluster, state, _ -> proxmox)
-              .around.with(new OperationWorkers(Map.of(NetworkOperation.KIND, worker)), shell);
-      pipeline = new Pipeline(around);
+              .context.with(new OperationWorkers(Map.of(NetworkOperation.KIND, worker)), shell);
+      pipeline = new Pipeline(context);
     }
 
     PlanningResult plan() throws InterruptedException {
@@ -148,13 +148,13 @@ abstract class NetworkScene {
       assertThat(planned.plan().obstacles()).isEmpty();
       assertThat(planned.reviewed().openConfirmations()).as("a person is asked").hasSize(1);
       assertThat(pending()).as("planning leaves nothing behind").isEmpty();
-      return Manager.run(pipeline, around, planned);
+      return Manager.run(pipeline, context, planned);
     }
 
     RunResult apply() throws InterruptedException {
       PlanningResult planned = plan();
       assertThat(planned.plan().obstacles()).isEmpty();
-      return Manager.run(pipeline, around, planned);
+      return Manager.run(pipeline, context, planned);
     }
   }
 

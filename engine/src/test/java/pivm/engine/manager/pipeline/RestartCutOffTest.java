@@ -122,7 +122,7 @@ class RestartCutOffTest {
         planned.reviewed().openConfirmations().stream()
             .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
             .toList();
-    try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
       return application.run(manager.pipeline.again(planned, given), stop, RunEventListener.none());
     }
   }
@@ -140,7 +140,7 @@ class RestartCutOffTest {
   }
 
   private static List<RunResumer.Report> settle(Manager manager) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
       return application.settle(new StopSignal());
     }
   }
@@ -166,14 +166,14 @@ class RestartCutOffTest {
   }
 
   private static void isSettled(Manager manager) {
-    assertThat(new History(manager.around.store()).unfinished()).isEmpty();
+    assertThat(new History(manager.context.store()).unfinished()).isEmpty();
   }
 
   @Test
   void theNextRunStartsWhatAKilledOneHadOnlyShutDown() throws Exception {
     Manager manager = on("pve-01");
     killed(manager, false);
-    assertThat(new History(manager.around.store()).openRestarts())
+    assertThat(new History(manager.context.store()).openRestarts())
         .singleElement()
         .asString()
         .contains("container 209", "pivm resume starts it");
@@ -261,8 +261,9 @@ class RestartCutOffTest {
   void whatIsOnHoldSinceStaysStopped() throws Exception {
     Manager manager = on("pve-01");
     killed(manager, false);
-    Instant now = manager.around.time().now();
-    new AnswerStore(manager.around.store()).hold(new Hold(209, now, Hold.Cause.HELD, "repair", ""));
+    Instant now = manager.context.time().now();
+    new AnswerStore(manager.context.store())
+        .hold(new Hold(209, now, Hold.Cause.HELD, "repair", ""));
 
     settle(manager);
 

@@ -100,10 +100,10 @@ class TakeOverTest {
     try {
       whole = first.apply(MANIFEST).succeeded();
     } catch (Killed killed) {
-      opened += new History(first.around.store()).unfinished().size();
+      opened += new History(first.context.store()).unfinished().size();
     }
     Manager second = on(cluster, place, "pve-02", Integer.MAX_VALUE, true);
-    int open = new History(first.around.store()).unfinished().size();
+    int open = new History(first.context.store()).unfinished().size();
     assertThat(settle(second)).hasSize(open).allMatch(RunResumer.Report::settled);
     PlanningResult rest = second.plan(MANIFEST);
     RunResult result = second.run(rest);
@@ -112,12 +112,14 @@ class TakeOverTest {
 
     Manager back = on(cluster, place, "pve-01", Integer.MAX_VALUE, true);
     assertThat(settle(back)).as("settled already").isEmpty();
-    assertThat(new History(back.around.store()).runs()).extracting(Run::ended).doesNotContainNull();
+    assertThat(new History(back.context.store()).runs())
+        .extracting(Run::ended)
+        .doesNotContainNull();
     return whole;
   }
 
   private static List<RunResumer.Report> settle(Manager manager) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
+    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
       return application.settle(new StopSignal());
     }
   }

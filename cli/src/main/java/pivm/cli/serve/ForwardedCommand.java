@@ -21,7 +21,7 @@ import pivm.cli.terminal.Terminal;
  * @param mounts identifies its mounted file systems
  * @param java the command line that would start PIVM, with properties and arguments
  */
-record HandedCommand(
+record ForwardedCommand(
     String build,
     String place,
     String mounts,
@@ -34,7 +34,7 @@ record HandedCommand(
    */
   private static final int LONGEST = 8 << 20;
 
-  static HandedCommand read(InputStream from) throws IOException {
+  static ForwardedCommand read(InputStream from) throws IOException {
     var in = new DataInputStream(from);
     int length = in.readInt();
     if (length < 0 || length > LONGEST) {
@@ -49,7 +49,7 @@ record HandedCommand(
         int end = variable.indexOf('=');
         environment.put(variable.substring(0, end), variable.substring(end + 1));
       }
-      return new HandedCommand(
+      return new ForwardedCommand(
           parts.get(0),
           parts.get(1),
           parts.get(2),

@@ -8,6 +8,6 @@ package pivm.engine.model.plan;
  * @param growFileSystems true to enlarge the file system in a running VM after its disk has been
  *     enlarged
  */
-public record RunManner(boolean oneByOne, boolean growFileSystems) {
-  public static final RunManner USUAL = new RunManner(false, false);
+public record RunOptions(boolean oneByOne, boolean growFileSystems) {
+  public static final RunOptions USUAL = new RunOptions(false, false);
 }

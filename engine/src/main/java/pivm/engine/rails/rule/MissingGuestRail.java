@@ -24,7 +24,7 @@ import pivm.proxmox.GuestType;
  * and its backups would soon replace those of the old one. Commands that explicitly name the guest
  * may still re-create it.
  */
-public final class GoneRail implements RailRule {
+public final class MissingGuestRail implements RailRule {
 
   @Override
   public List<Verdict> judge(Step step, ProjectedCluster before) {

@@ -18,7 +18,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.proxmox.GuestType;
 
 /** A declared guest that no longer exists needs a decision by the user. */
-class GoneRailTest {
+class MissingGuestRailTest {
   private final World world =
       new World().node("pve-01", 100, 10).storage("local", "dir", "rootdir", "backup");
 
@@ -39,7 +39,7 @@ class GoneRailTest {
     return said(Rails.review(world.request().withFormer(former)), Rail.DECISION, "210/create");
   }
 
-  GoneRailTest() {
+  MissingGuestRailTest() {
     world.create(210, "pve-01", 512);
   }
 

@@ -13,26 +13,26 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.OutageText;
-import pivm.server.service.ClusterStanding;
-import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.ClusterSummary;
+import pivm.server.service.ClusterSummary.Group;
 import pivm.server.service.GuestLine;
 import pivm.server.service.PastMoment;
 
 /** Summarizes a cluster's last observation for the list of all clusters. */
-record StandingApi(ClusterCache latest) {
+record ClusterStatusApi(ClusterCache cache) {
   private static final int MOST_RISKS = 3;
 
   /** A risk, with the page that explains it. */
   private record Danger(String sentence, String path) {}
 
-  ClusterStanding standing(AccessRights rights) {
-    ClusterCache.View view = latest.last();
+  ClusterSummary standing(AccessRights rights) {
+    ClusterCache.View view = cache.last();
     if (view == null) {
-      return latest.isAway()
-          ? ClusterStanding.unseen(Group.UNREACHABLE, "Unreachable")
-          : ClusterStanding.unseen(Group.NOT_KNOWN, "It is being read");
+      return cache.isAway()
+          ? ClusterSummary.unseen(Group.UNREACHABLE, "Unreachable")
+          : ClusterSummary.unseen(Group.NOT_KNOWN, "It is being read");
     }
-    PastMoment past = latest.asOf();
+    PastMoment past = cache.asOf();
     GuestOverview guests = GuestOverview.of(view);
     ClusterHeadline headline =
         new OverviewBuilder(guests, RunIndex.NONE, rights, past, "").headline();
@@ -41,7 +41,7 @@ record StandingApi(ClusterCache latest) {
     String rest = headline.rest();
     String path = group == Group.APPROVAL ? "/plan" : "/";
     if (group != Group.UNREACHABLE && OutageApi.may(rights)) {
-      OutageForecast forecast = new OutageApi(latest).last(view, rights);
+      OutageForecast forecast = new OutageApi(cache).last(view, rights);
       List<Danger> dangers = new ArrayList<>();
       new ClusterRisks(guests, rights)
           .all()
@@ -75,7 +75,7 @@ record StandingApi(ClusterCache latest) {
               + CountedNouns.of(known.size(), "guest was", "guests were")
               + " running.";
     }
-    return new ClusterStanding(
+    return new ClusterSummary(
         group,
         answer,
         rest,

@@ -17,7 +17,7 @@ import pivm.server.service.Overview.NodeView;
  * @param nodes the nodes, without their guests; empty if the cluster has not been seen
  * @param path the path of the cluster's page that explains the answer
  */
-public record ClusterStanding(
+public record ClusterSummary(
     Group group,
     String answer,
     String rest,
@@ -43,7 +43,7 @@ public record ClusterStanding(
   }
 
   /** Returns the status of a cluster about which nothing else is known. */
-  public static ClusterStanding unseen(Group group, String answer) {
-    return new ClusterStanding(group, answer, "", 0, null, null, List.of(), 0, "/");
+  public static ClusterSummary unseen(Group group, String answer) {
+    return new ClusterSummary(group, answer, "", 0, null, null, List.of(), 0, "/");
   }
 }

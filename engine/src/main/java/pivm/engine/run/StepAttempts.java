@@ -4,7 +4,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 
 /** Counts the attempts to execute a step. Instances are only used by a single thread. */
-final class StepLife {
+final class StepAttempts {
 
   /**
    * The number of migrations by other users that are tolerated during a step. Any further migration
@@ -19,7 +19,7 @@ final class StepLife {
   private int moves;
   private boolean waited;
 
-  StepLife(Step step, Operation.Call call) {
+  StepAttempts(Step step, Operation.Call call) {
     this.step = step;
     this.call = call;
   }
@@ -67,7 +67,7 @@ final class StepLife {
     return waited;
   }
 
-  StepLife waitedEnough() {
+  StepAttempts waitedEnough() {
     waited = false;
     return this;
   }

@@ -22,12 +22,12 @@ import pivm.engine.model.manifest.schema.KnownKeys;
  * Creates a temporary manifest entry, so that PIVM can change some fields of a guest that isn't in
  * any manifest. The same entry is used to check the result.
  */
-final class ChangedOnce {
+final class TemporaryEntry {
   private final Request.ChangeOnce request;
   private final KnownKeys keys;
   private @Nullable DesiredGuest made;
 
-  ChangedOnce(Request.ChangeOnce request, KnownKeys keys) {
+  TemporaryEntry(Request.ChangeOnce request, KnownKeys keys) {
     this.request = request;
     this.keys = keys;
   }

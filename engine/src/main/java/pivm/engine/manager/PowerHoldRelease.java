@@ -20,7 +20,7 @@ import pivm.engine.run.progress.RunResult;
  *
  * @param leftOut guests that were requested but not selected
  */
-record SwitchedBack(AnswerStore consents, PlanningResult planned, SortedSet<Integer> leftOut) {
+record PowerHoldRelease(AnswerStore consents, PlanningResult planned, SortedSet<Integer> leftOut) {
 
   /**
    * @param result null if nothing had to be done

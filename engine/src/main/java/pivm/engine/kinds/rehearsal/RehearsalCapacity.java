@@ -22,7 +22,7 @@ import pivm.engine.rails.SpelledNumbers;
  *
  * @param storagePercent the maximum usage of any storage, in percent
  */
-public record CopyRoom(RailPolicy policy, int storagePercent) {
+public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
 
   /** Returns the bytes that copies may use on a storage; 0 if its usage is unknown. */
   long space(Inventory seen, String node, String id) {

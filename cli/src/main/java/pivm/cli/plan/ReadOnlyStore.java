@@ -20,7 +20,7 @@ import pivm.proxmox.ProxmoxException;
  * @param end the exit code of a command that shows it: {@link ExitCode#UNREACHABLE} if the cluster
  *     didn't answer, since the data may belong to another cluster
  */
-public record KeptStore(Store store, ExitCode end) {
+public record ReadOnlyStore(Store store, ExitCode end) {
 
   /**
    * If the cluster is unreachable, this method uses the data of the cluster that the options name,
@@ -28,16 +28,16 @@ public record KeptStore(Store store, ExitCode end) {
    *
    * @throws PivmException if several clusters have stored data
    */
-  public static KeptStore of(CommandCall call) {
+  public static ReadOnlyStore of(CommandCall call) {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
-      return new KeptStore(connection.store(call.workspace()), ExitCode.DONE);
+      return new ReadOnlyStore(connection.store(call.workspace()), ExitCode.DONE);
     } catch (PivmException unnamed) {
-      return new KeptStore(only(call, unnamed), ExitCode.DONE);
+      return new ReadOnlyStore(only(call, unnamed), ExitCode.DONE);
     } catch (ProxmoxException silent) {
       if (ProxmoxFailure.exit(silent) != ExitCode.UNREACHABLE) {
         throw silent;
       }
-      var kept = new KeptStore(only(call, silent), ExitCode.UNREACHABLE);
+      var kept = new ReadOnlyStore(only(call, silent), ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
       if (!isNamed(call)) {
         call.say(
@@ -51,7 +51,7 @@ public record KeptStore(Store store, ExitCode end) {
    * Opens the stored data for commands that can read several clusters. If the cluster is
    * unreachable, this method uses the stored data of all clusters and tells the user.
    */
-  public static List<KeptStore> orAll(CommandCall call) {
+  public static List<ReadOnlyStore> orAll(CommandCall call) {
     try {
       return List.of(of(call));
     } catch (PivmException unnamed) {
@@ -60,13 +60,14 @@ public record KeptStore(Store store, ExitCode end) {
       if (ProxmoxFailure.exit(silent) != ExitCode.UNREACHABLE) {
         throw silent;
       }
-      List<KeptStore> all = all(call, silent, ExitCode.UNREACHABLE);
+      List<ReadOnlyStore> all = all(call, silent, ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
       return all;
     }
   }
 
-  private static List<KeptStore> all(CommandCall call, RuntimeException outOfReach, ExitCode end) {
+  private static List<ReadOnlyStore> all(
+      CommandCall call, RuntimeException outOfReach, ExitCode end) {
     List<FileStore> known = FileStores.all(StateFolder.of(call.workspace()));
     if (known.size() < 2 || isNamed(call)) {
       throw outOfReach;
@@ -75,7 +76,7 @@ public record KeptStore(Store store, ExitCode end) {
         "The output covers all "
             + known.size()
             + " clusters that PIVM has managed from this machine.");
-    return known.stream().map(store -> new KeptStore(store, end)).toList();
+    return known.stream().map(store -> new ReadOnlyStore(store, end)).toList();
   }
 
   private static boolean isNamed(CommandCall call) {

@@ -23,7 +23,7 @@ import pivm.proxmox.GuestType;
  * <p>Only the update's start time is stored, and whether it includes all VMs. The results recorded
  * for guests and nodes since that time show what remains to be done.
  */
-public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
+public record UpdateAllRun(Store store, ContainerPatching patching, HostUpdate hosts) {
   private static final String DOCUMENT = "updates/all";
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
   private static final String SNAPSHOTS =

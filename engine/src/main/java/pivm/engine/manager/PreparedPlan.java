@@ -32,7 +32,7 @@ import pivm.engine.run.progress.StepResult;
  * @param objectEdits the entries of storages, pools and the like after the run
  * @param renewal updates the plan once its run has acquired the cluster's lock
  */
-public record Proposal(
+public record PreparedPlan(
     Request request,
     PlanningResult planned,
     List<String> settled,
@@ -42,7 +42,7 @@ public record Proposal(
     List<EntryEdit> edits,
     List<ManifestChange.SetObject> objectEdits,
     PlanRenewal renewal) {
-  public Proposal {
+  public PreparedPlan {
     settled = List.copyOf(settled);
     remains = List.copyOf(remains);
     edits = List.copyOf(edits);
@@ -51,7 +51,7 @@ public record Proposal(
   }
 
   /** Constructor for a plan that doesn't change manifests. */
-  Proposal(
+  PreparedPlan(
       Request request,
       PlanningResult planned,
       List<String> settled,
@@ -61,15 +61,15 @@ public record Proposal(
     this(request, planned, settled, leftOut, packages, List.of(), List.of(), List.of(), renewal);
   }
 
-  static Proposal of(Request request, PlanningResult planned) {
-    return new Proposal(request, planned, List.of(), new TreeMap<>(), null, PlanRenewal.none());
+  static PreparedPlan of(Request request, PlanningResult planned) {
+    return new PreparedPlan(request, planned, List.of(), new TreeMap<>(), null, PlanRenewal.none());
   }
 
   /** Adds notes to be shown before the plan. */
-  Proposal remarking(List<String> more) {
+  PreparedPlan remarking(List<String> more) {
     List<String> all = new ArrayList<>(more);
     all.addAll(settled);
-    return new Proposal(
+    return new PreparedPlan(
         request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 
@@ -77,11 +77,11 @@ public record Proposal(
    * Removes the given steps from the plan, along with everything else that concerns those steps'
    * guests.
    */
-  Proposal without(Collection<String> steps) {
+  PreparedPlan without(Collection<String> steps) {
     PlanningResult rest = planned.without(steps);
     SortedSet<Integer> gone = guests(planned);
     gone.removeAll(guests(rest));
-    return new Proposal(
+    return new PreparedPlan(
         request,
         rest,
         settled,
@@ -138,8 +138,8 @@ public record Proposal(
   }
 
   /** Replaces the judged plan. */
-  Proposal with(PlanningResult judged) {
-    return new Proposal(
+  PreparedPlan with(PlanningResult judged) {
+    return new PreparedPlan(
         request, judged, settled, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 }
