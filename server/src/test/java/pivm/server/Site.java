@@ -380,7 +380,6 @@ final class Site implements AutoCloseable {
     desk.onPush(look);
   }
 
-  /** What open pages wait for. */
   long changed(long seen) {
     return desk.changed(seen, true);
   }
