@@ -178,6 +178,14 @@ class ScheduledPlansTest extends ScheduleScene {
   }
 
   @Test
+  void anUpdateDoesNotReachANodeThatJoinedSinceItsApproval() throws Exception {
+    onNode();
+    typing("yes\n\n", "approve", updateNow("all_nodes"));
+    simulation.cluster().change(all -> all.addNode("pve-9", 8, 32L << 30));
+    assertThat(run("assistant", "run-scheduled").out()).contains("Not started", "node pve-9");
+  }
+
+  @Test
   void aPlanWhoseProcessWasKilledEndsAsPossiblyPartlyDone() throws Exception {
     String id = shutDownIn(Duration.ZERO);
     typing("yes\n\n", "approve", id);

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
@@ -51,9 +53,15 @@ public record UpdateAllRun(Store store, ContainerPatching patching, HostUpdate h
    * Returns the guests to work on. A continued update skips what the last update has done.
    *
    * @param spare true to skip guests that another run has just patched
+   * @throws PivmException if a continuation asks for more VMs than the update that it continues
    */
   public PatchScope scope(Request.UpdateAll request, boolean spare, Instant now) {
     Start start = request.goesOn() ? start() : new Start(null, request.allVms());
+    if (request.allVms() != null && start.allVms() == null) {
+      throw new PivmException(
+          ExitCode.WRONG_USAGE,
+          "The last update didn't include all VMs, so its continuation can't either. Run it without --all-vms.");
+    }
     Instant since = start.began();
     var earlier = new TreeMap<Integer, Boolean>();
     boolean reached = false;

@@ -2,6 +2,7 @@ package pivm.gitops.plan;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.report.NameList;
@@ -16,8 +18,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The guests that each scheduled update covered when it was approved. By the time the update
- * starts, a tag, name or VMID may refer to other guests.
+ * The guests and nodes that each scheduled update covered when it was approved. By the time the
+ * update starts, a tag, name or VMID may refer to other guests.
  */
 record ApprovedGuests(Store store) {
   private static final String DOCUMENT = "scheduled-guests";
@@ -25,21 +27,23 @@ record ApprovedGuests(Store store) {
 
   void keep(PlanRecord plan, PlanningResult approved) {
     Json.Builder guests = Json.object();
-    updated(approved).forEach((vmid, identity) -> guests.put(vmid.toString(), identity));
+    updated(approved).forEach((name, identity) -> guests.put(name, identity));
     store.change(DOCUMENT, all -> all.asObject().with(plan.id(), guests.build()));
   }
 
-  /** Explains which guests would now be updated without approval; null if there are none. */
+  /**
+   * Explains which guests and nodes would now be updated without approval; null if there are none.
+   */
   @Nullable String exceeded(PlanRecord plan, PlanningResult now) {
     Json.Obj approved = store.read(DOCUMENT).asObject().get(plan.id()).asObject();
     List<String> others =
         updated(now).entrySet().stream()
-            .filter(one -> !one.getValue().equals(approved.text(one.getKey().toString())))
-            .map(one -> one.getKey().toString())
+            .filter(one -> !one.getValue().equals(approved.text(one.getKey())))
+            .map(Map.Entry::getKey)
             .toList();
     return others.isEmpty()
         ? null
-        : "It would now update guests that weren't in the approved plan, or have been replaced since: "
+        : "It would now update guests or nodes that weren't in the approved plan, or have been replaced since: "
             + NameList.some(others, MOST_NAMED)
             + ".";
   }
@@ -49,12 +53,14 @@ record ApprovedGuests(Store store) {
     store.change(DOCUMENT, all -> all.asObject().only(plans));
   }
 
-  private static SortedMap<Integer, String> updated(PlanningResult planned) {
-    var guests = new TreeMap<Integer, String>();
+  private static SortedMap<String, String> updated(PlanningResult planned) {
+    var guests = new TreeMap<String, String>();
     for (Step step : planned.plan().steps()) {
       if (step.operation() instanceof PatchOperation) {
         ObservedGuest guest = planned.inventory().guest(step.vmid());
-        guests.put(step.vmid(), guest == null ? "" : GuestIdentity.of(guest));
+        guests.put(Integer.toString(step.vmid()), guest == null ? "" : GuestIdentity.of(guest));
+      } else if (step.operation() instanceof HostOperation.Upgrade upgrade) {
+        guests.put("node " + upgrade.node(), upgrade.node());
       }
     }
     return guests;

@@ -90,7 +90,7 @@ record InterruptedPlans(ClusterManager manager) {
     Run next = null;
     for (Run run : new History(store).latestFirst()) {
       if (run.id().equals(plan.run())) {
-        return next == null ? null : result(next);
+        return next == null ? null : result(run, next);
       }
       JournalRecord.RunStarted start = run.started();
       if (start != null && start.actor().equals(AT_BOOT)) {
@@ -100,10 +100,24 @@ record InterruptedPlans(ClusterManager manager) {
     return null;
   }
 
-  private @Nullable RunWords result(Run run) {
+  private @Nullable RunWords result(Run first, Run run) {
     JournalRecord.RunEnded end = run.ended();
     if (end == null) {
       return null;
+    }
+    List<String> failed =
+        first.steps().stream()
+            .filter(step -> step.ended(StepStatus.FAILED.word()))
+            .map(Run.StepRecord::step)
+            .toList();
+    if (!failed.isEmpty()) {
+      return new RunWords(
+          State.FAILED,
+          first.id(),
+          "Before PIVM's node restarted, these steps failed: "
+              + String.join(", ", failed)
+              + ". To see what is left: pivm status",
+          false);
     }
     boolean done = end.result().equals("done") && manager.hostUpdates().open().isEmpty();
     return new RunWords(

@@ -72,7 +72,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       List<JournalRecord.Settled> settled,
       JournalRecord.@Nullable Outcome outcome) {
 
-    boolean ended(String result) {
+    public boolean ended(String result) {
       return outcome != null && outcome.result().equals(result);
     }
 

@@ -57,15 +57,8 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         && (type == null || BackupName.mayHold(type, volume.id()))
         && (until == null || volume.created() <= until.getEpochSecond())
         && (named == null
-            ? owner != null
-                && owner == vmid
-                && (!LastBackup.precedesRestore(volume.notes()) || names(until, volume))
+            ? owner != null && owner == vmid && !LastBackup.precedesRestore(volume.notes())
             : named.equals(volume.id()));
-  }
-
-  /** True if the time is in the minute in which the backup was made. */
-  private static boolean names(@Nullable Instant until, Storage.Volume volume) {
-    return until != null && until.getEpochSecond() / 60 == volume.created() / 60;
   }
 
   /**

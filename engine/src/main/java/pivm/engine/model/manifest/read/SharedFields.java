@@ -154,7 +154,7 @@ public record SharedFields(
                         + text.value()
                         + "\": {…}}"
                     : NearestName.hint(text.value(), profiles.keySet()))
-            : "profile has " + name.what() + "; write the name of a profile, or a list of names");
+            : "profile contains " + name.what() + "; it must be a profile name or a list of names");
     return EntryLayer.NONE;
   }
 }
