@@ -8,6 +8,11 @@
   </parent>
   <artifactId>proxmox-simulator</artifactId>
 
+  <properties>
+    <!-- These tests hardly ever wait. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class OrdinaryTasksTest {
   private static final int ENOUGH = 30;
+
+  /** The tasks spend most of their time waiting for runs. */
+  private static final int AT_ONCE = 6;
 
   @TempDir Path folder;
 
@@ -34,35 +40,32 @@ class OrdinaryTasksTest {
   void eachIsDoneInAsManyCallsAsItSays() throws Exception {
     List<Path> files = files();
     assertThat(files).hasSizeGreaterThanOrEqualTo(ENOUGH);
-    var failures = new ArrayList<String>();
-    var counts = new StringBuilder();
-    Place place = new Place(folder.resolve("0"), true);
-    try {
-      for (Path file : files) {
-        if (!String.valueOf(file.getFileName()).matches(System.getProperty("pivm.tasks", ".*"))) {
-          continue;
-        }
-        var task = new Attack(place);
-        String failure = task.run(Files.readAllLines(file));
-        if (failure != null) {
-          failures.add(file.getFileName() + ": " + failure);
-        }
-        counts.append(
-            "%s: %d calls, %d characters%n"
-                .formatted(file.getFileName(), task.calls(), task.characters()));
-        if (task.changed()) {
-          place.close();
-          place = new Place(folder.resolve(String.valueOf(file.getFileName())), true);
-        } else {
-          place.forget();
-        }
+    String wanted = System.getProperty("pivm.tasks", ".*");
+    List<Callable<String>> tasks = new ArrayList<>();
+    for (Path file : files) {
+      if (String.valueOf(file.getFileName()).matches(wanted)) {
+        tasks.add(() -> failure(file));
       }
-    } finally {
-      place.close();
     }
-    if (Boolean.getBoolean("pivm.counts")) {
-      System.out.println(counts);
+    var failures = new ArrayList<String>();
+    try (var threads = Executors.newFixedThreadPool(AT_ONCE)) {
+      for (Future<String> task : threads.invokeAll(tasks)) {
+        failures.add(task.get());
+      }
     }
-    assertThat(failures).isEmpty();
+    assertThat(failures).filteredOn(failure -> !failure.isEmpty()).isEmpty();
+  }
+
+  /** Runs a task on a cluster of its own; returns an empty string if it passes. */
+  private String failure(Path file) throws Exception {
+    String name = String.valueOf(file.getFileName());
+    try (var place = new Place(folder.resolve(name), true)) {
+      var task = new Attack(place);
+      String failure = task.run(Files.readAllLines(file));
+      if (Boolean.getBoolean("pivm.counts")) {
+        System.out.printf("%s: %d calls, %d characters%n", name, task.calls(), task.characters());
+      }
+      return failure == null ? "" : name + ": " + failure;
+    }
   }
 }
