@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.manager.FoundImage;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -31,8 +33,10 @@ import pivm.proxmox.json.Json;
  * Completes the request for a new guest by filling in its VMID, name, image and packages.
  *
  * @param planned VMIDs that other plans use
+ * @param alone true if the request has no other changes; the planner itself spreads several new
+ *     guests over the nodes
  */
-record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
+record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alone) {
   private static final String SERVICE = "service";
   private static final String IMAGE = "image";
   private static final String NAMING =
@@ -76,7 +80,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
         throw RequestCompletion.refused(NAMING + "leave out either name or service.");
       }
     }
-    copy(set);
+    boolean placed =
+        !Collections.disjoint(set.keySet(), List.of("node", "node_policy", "storage", "net0"));
+    DesiredGuest model = copy(set);
     String id = change.text("id", "");
     int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
     if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
@@ -110,6 +116,18 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
       set.put("template", found.volume());
       if (found.declaration() != null) {
         all.add(image(found.declaration()));
+      }
+    }
+    String template = set.getOrDefault("template", "");
+    // A clone has to be made where its source is.
+    if (model != null
+        && alone
+        && !placed
+        && !defaults.containsKey("node")
+        && template.matches("[\\w.-]+:.+")) {
+      String node = new TwinPlacement(context).node(model.vmid(), all.isEmpty() ? template : null);
+      if (node != null) {
+        set.put("node", node);
       }
     }
     usual(set, defaults, type);
@@ -148,11 +166,13 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
   /**
    * Replaces {@code like=GUEST} with that guest's fields. Fields that the request sets explicitly
    * take precedence.
+   *
+   * @return that guest; null if the request names none
    */
-  private void copy(Map<String, String> set) {
+  private @Nullable DesiredGuest copy(Map<String, String> set) {
     String like = set.remove("like");
     if (like == null) {
-      return;
+      return null;
     }
     DesiredGuest model = context.manager().declared().guests().guest(context.manager().guest(like));
     if (model == null) {
@@ -168,6 +188,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned) {
     if (!purpose.isEmpty()) {
       set.putIfAbsent(SERVICE, purpose);
     }
+    return model;
   }
 
   /** A default or copied {@code net0} must not overwrite a requested {@code net0.tag}. */

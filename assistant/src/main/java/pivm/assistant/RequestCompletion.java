@@ -47,7 +47,9 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       } else if (!asked.text("kind", "").equals("guest")) {
         changes.add(asked);
       } else if (action.equals("create")) {
-        changes.addAll(new NewGuestCompletion(context, planned).created(named(asked)));
+        changes.addAll(
+            new NewGuestCompletion(context, planned, arguments.list("changes").size() == 1)
+                .created(named(asked)));
       } else if (action.equals("change")) {
         Json.Obj meant = meant(renamed(named(asked)), action);
         keepsStorage(meant);
