@@ -77,9 +77,9 @@ class OwnRightsTest {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), true)) {
       Visitor mara = mara(site, "/vms/100", "PVEAuditor");
       String plan = "/plan?do=update-containers&of=100";
-      assertThat(mara.get(plan).body()).contains("this requires VM.Console");
+      assertThat(mara.get(plan).body()).contains("which requires VM.Console");
       String form = mara.form("/guests/100") + "&do=update-containers&of=100&plan=guessed";
-      assertThat(mara.post("/apply", form).body()).contains("this requires VM.Console");
+      assertThat(mara.post("/apply", form).body()).contains("which requires VM.Console");
     }
   }
 
@@ -89,9 +89,9 @@ class OwnRightsTest {
       site.write("compute/host/proxmox_autoupdate.json", "{\"reboot\": \"never\"}");
       Visitor mara = mara(site, "/", "PVEAuditor");
       String plan = "/plan?do=update-nodes&of=pve-1";
-      assertThat(mara.get(plan).body()).contains("this requires Sys.Modify");
+      assertThat(mara.get(plan).body()).contains("which requires Sys.Modify");
       String form = mara.form("/updates") + "&do=update-nodes&of=pve-1&plan=guessed";
-      assertThat(mara.post("/apply", form).body()).contains("this requires Sys.Modify");
+      assertThat(mara.post("/apply", form).body()).contains("which requires Sys.Modify");
     }
   }
 

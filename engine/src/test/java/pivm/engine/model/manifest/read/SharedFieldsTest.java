@@ -154,8 +154,7 @@ final class SharedFieldsTest {
             + " null}}]` | the except field lists 110, which is not one of 100-109",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid*2}'}]` | 1:48: vm 100: '{vmid*2}'"
             + " can't be read",
-        "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid-105}'}]` | vm 100: {vmid-105} is"
-            + " -5 for guest 100",
+        "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid-105}'}]` | vm 100: {vmid-105} gives a negative number (-5) for guest 100",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a_{vmid}'}]` | vm 100: hostname is"
             + " 'a_100'",
         "`[{'type': 'vm', 'vmid': '109-100', 'hostname': 'a'}]` | write 100-109",
