@@ -25,7 +25,10 @@ public final class GuestChoice {
 
   private final SortedMap<Integer, Known> guests = new TreeMap<>();
 
+  private final DesiredState desired;
+
   private GuestChoice(DesiredState desired, Collection<ObservedGuest> there) {
+    this.desired = desired;
     for (DesiredGuest one : desired.guests()) {
       String name = one.hostname() == null ? "" : one.hostname();
       guests.put(one.vmid(), new Known(name, tags(one), one.pool(), null));
@@ -92,6 +95,12 @@ public final class GuestChoice {
         named.add(vmid);
       }
     });
+    if (named.isEmpty() && selector instanceof GuestSelector.Name name && name.exact()) {
+      // For some seconds after a VMID is reused, Proxmox still lists the earlier guest's name.
+      desired.guests().stream()
+          .filter(one -> name.pattern().equalsIgnoreCase(one.hostname()))
+          .forEach(one -> named.add(one.vmid()));
+    }
     if (named.isEmpty()) {
       throw new IllegalArgumentException("There is no guest " + word);
     }

@@ -82,6 +82,17 @@ class GuestChoiceTest {
   }
 
   @Test
+  void theDeclaredNameCountsIfNoGuestIsListedWithIt() {
+    DesiredState desired = ManifestReader.read("guests.json", DECLARED).value();
+    assertThat(GuestChoice.of(List.of("web-1"), desired, List.of(there(401, "earlier"))))
+        .containsExactly(401);
+    assertThat(
+            GuestChoice.of(
+                List.of("web-1"), desired, List.of(there(401, "earlier"), there(500, "web-1"))))
+        .containsExactly(500);
+  }
+
+  @Test
   void wordsAreTakenTogether() {
     assertThat(chosen("db", "tag:web", "402")).containsExactly(210, 401, 402);
   }
