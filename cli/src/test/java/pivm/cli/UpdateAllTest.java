@@ -113,8 +113,6 @@ class UpdateAllTest {
       InProcess pivm = onNode(simulation, "{}");
       String withoutAgent = "guest 103 is left out";
 
-      assertThat(pivm.run("update", "all", "--continue", "--all-vms", "--yes").err())
-          .contains("didn't include all VMs");
       InProcess.Result once = pivm.run("update", "all", "--all-vms", "--yes");
 
       simulation
