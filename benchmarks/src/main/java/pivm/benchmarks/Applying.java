@@ -22,13 +22,18 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
@@ -67,19 +72,15 @@ final class Applying {
     var proxmox = new InProcess(cluster, SPEED);
     context =
         new PipelineContext(
+            new RunConnection(proxmox, Observer.overAsRoot(proxmox), "root@pam", null),
+            new RunSettings(
+                new Actor.Human("benchmark"), "benchmark", RailPolicy.defaults(), limits),
+            new RunServices(reference -> "", GuestUnlocker.none(), OperationWorkers.none()),
             proxmox,
-            Observer.overAsRoot(proxmox),
-            new Actor.Human("benchmark"),
-            "root@pam",
-            RailPolicy.defaults(),
             new FileStore(state),
-            "benchmark",
-            limits,
-            reference -> "",
             new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
             ClusterLock.none(),
-            GuestUnlocker.none(),
-            proxmox);
+            NodeShell.none());
   }
 
   static Result run(int containers) throws IOException, InterruptedException {

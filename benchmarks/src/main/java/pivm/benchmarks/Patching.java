@@ -32,6 +32,9 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -88,28 +91,27 @@ final class Patching {
             nodes, new FileStore(state), state.resolve("update-logs"), ZoneOffset.UTC);
     context =
         context(proxmox, proxmox, nodes, state, manifest.parallel())
-            .with(
-                new OperationWorkers(Map.of(PatchOperation.KIND, patching.worker(proxmox.now()))),
-                nodes);
+            .withWorkers(
+                new OperationWorkers(Map.of(PatchOperation.KIND, patching.worker(proxmox.now()))))
+            .withShell(nodes);
   }
 
   /** Returns the context of a timer that runs as root on a node. */
   static PipelineContext context(
       Proxmox proxmox, TimeSource time, NodeShell nodes, Path state, int perNode) {
     return new PipelineContext(
-        proxmox,
-        Observer.overAsRoot(proxmox),
-        new Actor.Timer("benchmark"),
-        "root@pam",
-        RailPolicy.defaults(),
+        new RunConnection(proxmox, Observer.overAsRoot(proxmox), "root@pam", null),
+        new RunSettings(
+            new Actor.Timer("benchmark"),
+            "benchmark",
+            RailPolicy.defaults(),
+            WaitLimits.defaults().withParallelism(perNode, 32)),
+        new RunServices(reference -> "", GuestUnlocker.none(), OperationWorkers.none()),
+        time,
         new FileStore(state),
-        "benchmark",
-        WaitLimits.defaults().withParallelism(perNode, 32),
-        reference -> "",
         new PreflightReader(proxmox, ContainerShell.over(nodes), time)::read,
         ClusterLock.none(),
-        GuestUnlocker.none(),
-        time);
+        NodeShell.none());
   }
 
   private static SimulatedCluster cluster(int containers) {

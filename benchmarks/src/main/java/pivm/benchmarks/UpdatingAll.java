@@ -128,7 +128,7 @@ final class UpdatingAll {
     OperationWorker guests = patching.worker(clock.now());
     PipelineContext context =
         Patching.context(proxmox, clock, nodes, state, AT_ONCE)
-            .with(
+            .withWorkers(
                 new OperationWorkers(
                     Map.of(
                         PatchOperation.KIND,
@@ -136,8 +136,8 @@ final class UpdatingAll {
                         PatchOperation.VM_KIND,
                         guests,
                         HostOperation.KIND,
-                        whole.hosts().worker("", RailPolicy.defaults(), AT_ONCE))),
-                nodes);
+                        whole.hosts().worker("", RailPolicy.defaults(), AT_ONCE))))
+            .withShell(nodes);
     ContainerPatching.Prepared prepared =
         patching.prepare(
             context.observer(),

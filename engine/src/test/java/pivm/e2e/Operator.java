@@ -24,14 +24,19 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.PoolLock;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 
 /** A user who works on a {@link Site} with PIVM and confirms every question. */
 final class Operator {
@@ -42,19 +47,18 @@ final class Operator {
   Operator(Site site, Path state) {
     this.context =
         new PipelineContext(
-            site.proxmox(),
-            site.observer(),
-            new Actor.Human("e2e"),
-            site.user(),
-            RailPolicy.defaults(),
+            new RunConnection(site.proxmox(), site.observer(), site.user(), null),
+            new RunSettings(
+                new Actor.Human("e2e"), "e2e", RailPolicy.defaults(), WaitLimits.defaults()),
+            new RunServices(
+                reference -> "e2e-" + reference.locator(),
+                GuestUnlocker.none(),
+                OperationWorkers.none()),
+            TimeSource.system(),
             new FileStore(state),
-            "e2e",
-            WaitLimits.defaults(),
-            reference -> "e2e-" + reference.locator(),
             new PreflightReader(site.proxmox(), ContainerShell.none(), TimeSource.system())::read,
             PoolLock.over(site.proxmox(), TimeSource.system(), "e2e", new FileStore(state)),
-            GuestUnlocker.none(),
-            TimeSource.system());
+            NodeShell.none());
     this.pipeline = new Pipeline(context);
   }
 

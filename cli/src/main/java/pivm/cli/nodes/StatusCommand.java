@@ -89,7 +89,7 @@ public final class StatusCommand implements Command {
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;
     }
-    VisibilityNote.warn(call, planned.inventory(), planned.request().identity());
+    VisibilityNote.warn(call, planned.inventory(), planned.request().access().identity());
     if (call.output().json()) {
       call.output()
           .json(

@@ -79,7 +79,7 @@ public final class DriftCommand implements Command {
         TimerNotices.backups(call, manager, planned.inventory());
       }
     }
-    VisibilityNote.warn(call, planned.inventory(), planned.request().identity());
+    VisibilityNote.warn(call, planned.inventory(), planned.request().access().identity());
     Plan plan = planned.plan();
     boolean none = isSettled(plan) && plan.obstacles().isEmpty();
     if (call.format() != CommandCall.Format.TABLE) {

@@ -51,6 +51,9 @@ import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.settle.GuestUnlocker;
@@ -163,23 +166,21 @@ final class ClusterParts {
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.context =
         new PipelineContext(
-                connection.proxmox(),
-                connection.observer(),
+            new RunConnection(
+                connection.proxmox(), connection.observer(), connection.user(), cluster),
+            new RunSettings(
                 caller.actor(),
-                connection.user(),
-                policy,
-                store,
                 caller.version(),
+                policy,
                 WaitLimits.defaults()
                     .withParallelism(
-                        workspace.settings().whole(SettingKeys.PARALLEL), STEPS_IN_TOTAL),
-                secrets(workspace, store),
-                preflights::read,
-                lock,
-                unlocker,
-                TimeSource.system())
-            .on(cluster)
-            .with(new OperationWorkers(workers), shell);
+                        workspace.settings().whole(SettingKeys.PARALLEL), STEPS_IN_TOTAL)),
+            new RunServices(secrets(workspace, store), unlocker, new OperationWorkers(workers)),
+            TimeSource.system(),
+            store,
+            preflights::read,
+            lock,
+            shell);
   }
 
   /**
@@ -232,9 +233,9 @@ final class ClusterParts {
           case Request.UpdateContainers _, Request.UpdateVms _, Request.UpdateAll _
               when workspace.option("--parallel") == null ->
               declared.of(ResourceKinds.CONTAINER_UPDATES).parallel();
-          default -> context.limits().perNode();
+          default -> context.settings().limits().perNode();
         };
-    return context.limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
+    return context.settings().limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
   }
 
   /**
@@ -302,17 +303,17 @@ final class ClusterParts {
     if (request.urgent()) {
       var store = new UrgentStore(context.store());
       var workers = new OperationWorkers(Map.of(PowerOperation.KIND, power.worker(store)));
-      return context.with(workers, context.shell()).urgent(store);
+      return context.withWorkers(workers).urgent(store);
     }
     if (!(request instanceof Request.UpdateAll)) {
       return context;
     }
-    var workers = new HashMap<>(context.workers().byKind());
+    var workers = new HashMap<>(context.services().workers().byKind());
     workers.put(
         HostOperation.KIND,
         hostUpdate.worker(
             UpdateParts.continuation(workspace, "all"), context.policy(), maintenance.parallel()));
-    return context.with(new OperationWorkers(workers), context.shell());
+    return context.withWorkers(new OperationWorkers(workers));
   }
 
   /** Returns the guests that are on hold. */

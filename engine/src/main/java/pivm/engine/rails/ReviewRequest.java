@@ -2,7 +2,6 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,25 +20,12 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.rails.review.Rails;
 
 /**
  * The input of a review.
  *
- * @param preflights by VMID, for the targets of destructive steps ({@link Rails#targets}); if one
- *     is missing, the step needs a user's approval
  * @param given answers for this run
  * @param approvals advance and standing approvals, given with {@code pivm approve} or on the page
- * @param holds by VMID
- * @param named undeclared guests that the command names itself
- * @param reset guests that a user wants to reset to their entries, including manual starts and
- *     stops
- * @param identity the connected user or token, {@code USER@REALM} or {@code USER@REALM!TOKEN}; null
- *     if unknown
- * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
- * @param shells nodes with a root shell
- * @param former by VMID, the history of guests that the plan creates
- * @param backupTimes by VMID, the duration of a guest's last backup, if known
  */
 public record ReviewRequest(
     Plan plan,
@@ -47,30 +33,16 @@ public record ReviewRequest(
     DesiredState desired,
     RailPolicy policy,
     Actor actor,
-    SortedMap<Integer, Preflight> preflights,
     List<Answer> given,
     List<Answer> approvals,
-    SortedMap<Integer, Hold> holds,
-    Instant now,
-    WindowState window,
-    SortedSet<Integer> named,
-    SortedSet<Integer> reset,
-    @Nullable String identity,
-    @Nullable AccessRights owner,
-    SortedSet<String> shells,
-    SortedMap<Integer, FormerGuestRecord> former,
-    SortedMap<Integer, Duration> backupTimes) {
+    GuestOverrides overrides,
+    GuestBackground background,
+    ConnectionAccess access,
+    ReviewTime time) {
 
   public ReviewRequest {
-    preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     given = List.copyOf(given);
     approvals = List.copyOf(approvals);
-    holds = Collections.unmodifiableSortedMap(new TreeMap<>(holds));
-    named = Collections.unmodifiableSortedSet(new TreeSet<>(named));
-    reset = Collections.unmodifiableSortedSet(new TreeSet<>(reset));
-    shells = Collections.unmodifiableSortedSet(new TreeSet<>(shells));
-    former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
-    backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));
   }
 
   /** Creates a request that has no pre-flight checks, answers, holds or maintenance window. */
@@ -87,23 +59,38 @@ public record ReviewRequest(
         desired,
         policy,
         actor,
-        new TreeMap<>(),
         List.of(),
         List.of(),
-        new TreeMap<>(),
-        now,
-        WindowState.NONE,
-        new TreeSet<>(),
-        new TreeSet<>(),
-        null,
-        null,
-        new TreeSet<>(),
-        new TreeMap<>(),
-        new TreeMap<>());
+        new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>()),
+        new GuestBackground(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
+        new ConnectionAccess(null, null, new TreeSet<>()),
+        new ReviewTime(now, WindowState.NONE));
+  }
+
+  public Instant now() {
+    return time.now();
+  }
+
+  public WindowState window() {
+    return time.window();
+  }
+
+  public SortedMap<Integer, Hold> holds() {
+    return overrides.holds();
+  }
+
+  public SortedSet<Integer> named() {
+    return overrides.named();
+  }
+
+  public SortedMap<Integer, Preflight> preflights() {
+    return background.preflights();
   }
 
   public ReviewRequest withPreflights(SortedMap<Integer, Preflight> gathered) {
-    return with(draft -> draft.preflights = gathered);
+    return with(draft ->
+        draft.background =
+            new GuestBackground(gathered, background.former(), background.backupTimes()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -115,38 +102,41 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withHolds(SortedMap<Integer, Hold> held) {
-    return with(draft -> draft.holds = held);
+    return with(draft -> draft.overrides = new GuestOverrides(held, named(), overrides.reset()));
   }
 
   public ReviewRequest withWindow(WindowState state) {
-    return with(draft -> draft.window = state);
+    return with(draft -> draft.time = new ReviewTime(now(), state));
   }
 
   public ReviewRequest withNamed(SortedSet<Integer> vmids) {
-    return with(draft -> draft.named = vmids);
+    return with(draft -> draft.overrides = new GuestOverrides(holds(), vmids, overrides.reset()));
   }
 
   public ReviewRequest withReset(SortedSet<Integer> vmids) {
-    return with(draft -> draft.reset = vmids);
+    return with(draft -> draft.overrides = new GuestOverrides(holds(), named(), vmids));
   }
 
   /** Adds the connected user or token. */
   public ReviewRequest withIdentity(@Nullable String connectedAs) {
-    return with(draft -> draft.identity = connectedAs);
+    return with(
+        draft -> draft.access = new ConnectionAccess(connectedAs, access.owner(), access.shells()));
   }
 
   /** Adds the rights of the user that owns the connected token. */
   public ReviewRequest withOwner(@Nullable AccessRights ofUser) {
-    return with(draft -> draft.owner = ofUser);
+    return with(
+        draft -> draft.access = new ConnectionAccess(access.identity(), ofUser, access.shells()));
   }
 
   /** Returns the commands that grant missing privileges to the connected user or token. */
   public GrantCommands grant() {
-    return new GrantCommands(identity, inventory.rights(), owner);
+    return new GrantCommands(access.identity(), inventory.rights(), access.owner());
   }
 
   public ReviewRequest withShells(SortedSet<String> nodes) {
-    return with(draft -> draft.shells = nodes);
+    return with(
+        draft -> draft.access = new ConnectionAccess(access.identity(), access.owner(), nodes));
   }
 
   /**
@@ -159,18 +149,20 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
-    return with(draft -> draft.former = known);
+    return with(draft ->
+        draft.background = new GuestBackground(preflights(), known, background.backupTimes()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
-    return with(draft -> draft.backupTimes = known);
+    return with(
+        draft -> draft.background = new GuestBackground(preflights(), background.former(), known));
   }
 
   /** Replaces the readings. */
   public ReviewRequest withInventory(Inventory read, Instant at) {
     return with(draft -> {
       draft.inventory = read;
-      draft.now = at;
+      draft.time = new ReviewTime(at, window());
     });
   }
 
@@ -200,7 +192,7 @@ public record ReviewRequest(
       }
     }
     approvals.stream()
-        .filter(one -> one.isValid(now) && isAbout(one.question(), losses))
+        .filter(one -> one.isValid(now()) && isAbout(one.question(), losses))
         .forEach(one -> note(one.question(), one.backup(), vmids));
     given.stream()
         .filter(one -> isAbout(one.question(), losses))
@@ -235,71 +227,42 @@ public record ReviewRequest(
   private ReviewRequest with(Consumer<Draft> change) {
     var draft = new Draft(this);
     change.accept(draft);
-    return draft.done();
+    return new ReviewRequest(
+        draft.plan,
+        draft.inventory,
+        desired,
+        policy,
+        draft.actor,
+        draft.given,
+        draft.approvals,
+        draft.overrides,
+        draft.background,
+        draft.access,
+        draft.time);
   }
 
   /** A mutable copy that is used to change individual components. */
   private static final class Draft {
     private Plan plan;
     private Inventory inventory;
-    private DesiredState desired;
-    private RailPolicy policy;
     private Actor actor;
-    private SortedMap<Integer, Preflight> preflights;
     private List<Answer> given;
     private List<Answer> approvals;
-    private SortedMap<Integer, Hold> holds;
-    private Instant now;
-    private WindowState window;
-    private SortedSet<Integer> named;
-    private SortedSet<Integer> reset;
-    private @Nullable String identity;
-    private @Nullable AccessRights owner;
-    private SortedSet<String> shells;
-    private SortedMap<Integer, FormerGuestRecord> former;
-    private SortedMap<Integer, Duration> backupTimes;
+    private GuestOverrides overrides;
+    private GuestBackground background;
+    private ConnectionAccess access;
+    private ReviewTime time;
 
     Draft(ReviewRequest from) {
       plan = from.plan;
       inventory = from.inventory;
-      desired = from.desired;
-      policy = from.policy;
       actor = from.actor;
-      preflights = from.preflights;
       given = from.given;
       approvals = from.approvals;
-      holds = from.holds;
-      now = from.now;
-      window = from.window;
-      named = from.named;
-      reset = from.reset;
-      identity = from.identity;
-      owner = from.owner;
-      shells = from.shells;
-      former = from.former;
-      backupTimes = from.backupTimes;
-    }
-
-    ReviewRequest done() {
-      return new ReviewRequest(
-          plan,
-          inventory,
-          desired,
-          policy,
-          actor,
-          preflights,
-          given,
-          approvals,
-          holds,
-          now,
-          window,
-          named,
-          reset,
-          identity,
-          owner,
-          shells,
-          former,
-          backupTimes);
+      overrides = from.overrides;
+      background = from.background;
+      access = from.access;
+      time = from.time;
     }
   }
 }

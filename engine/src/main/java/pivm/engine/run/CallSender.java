@@ -51,7 +51,7 @@ final class CallSender {
     this.parts = parts;
     this.basis = basis;
     this.recorder = recorder;
-    this.calls = new OperationCalls(context.secrets());
+    this.calls = new OperationCalls(context.services().secrets());
   }
 
   /**
@@ -115,7 +115,7 @@ final class CallSender {
 
   private StepAttempt sent(Sending sending, ApiCall call) {
     try {
-      Proxmox.Answer answer = context.proxmox().answer(call);
+      Proxmox.Answer answer = context.connection().proxmox().answer(call);
       Upid upid = Upid.parse(answer.data().asText());
       if (upid == null) {
         List<String> log = answer.log();

@@ -85,12 +85,12 @@ public final class Executor {
       var patience = new RunWaits(context.time(), context.stop());
       RunParts parts =
           RunParts.of(
-              context.proxmox(),
-              context.observer(),
+              context.connection().proxmox(),
+              context.connection().observer(),
               patience,
               context.limits(),
-              context.user(),
-              context.unlocker());
+              context.connection().user(),
+              context.services().unlocker());
       this.steps =
           new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder, patience);
       this.schedule =
@@ -116,10 +116,10 @@ public final class Executor {
               recorder.now(),
               context.run(),
               plan.plan().id(),
-              context.actor().label(),
-              context.user(),
-              context.version(),
-              context.cluster(),
+              context.settings().actor().label(),
+              context.connection().user(),
+              context.settings().version(),
+              context.connection().cluster(),
               plan.plan().changes().stream().map(Change::sentence).toList(),
               plan.verdicts(),
               commit));

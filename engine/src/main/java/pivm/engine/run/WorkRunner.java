@@ -34,7 +34,7 @@ final class WorkRunner {
 
   StepAttempt.End run(Step step, Work work) {
     patience.checkNotStopping();
-    OperationWorker worker = context.workers().of(work);
+    OperationWorker worker = context.services().workers().of(work);
     if (worker == null) {
       return StepAttempt.failed(
           "this version of PIVM doesn't support the operation " + work.kind(), List.of());
@@ -76,7 +76,12 @@ final class WorkRunner {
   private StepAttempt.End work(Step step, OperationWorker worker, String node) {
     recorder.intent(step, 1, node, null);
     var around =
-        new WorkContext(step.id(), context.proxmox(), context.observer(), recorder, patience);
+        new WorkContext(
+            step.id(),
+            context.connection().proxmox(),
+            context.connection().observer(),
+            recorder,
+            patience);
     try {
       WorkEnd end = worker.work(step.on(node), around);
       boolean settled = end.status() != StepStatus.UNSETTLED;

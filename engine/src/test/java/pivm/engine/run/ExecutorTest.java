@@ -242,7 +242,10 @@ class ExecutorTest extends ExecutorFixture {
     Step step =
         ToyPlanner.step(
             new Operation.Configure(GuestType.LXC, 1, set, new TreeSet<>()), "configure", "a");
-    var trial = new Trial(cluster).with(context -> context.withSecrets(_ -> "canary-4711"));
+    var trial =
+        new Trial(cluster)
+            .with(context ->
+                context.withServices(context.services().withSecrets(_ -> "canary-4711")));
 
     assertThat(trial.run(step).succeeded()).isTrue();
     assertThat(guest.values).containsEntry("description", "canary-4711");

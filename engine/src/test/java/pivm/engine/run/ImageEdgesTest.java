@@ -133,9 +133,11 @@ class ImageEdgesTest {
       RunContext context =
           RunContext.of("run-1", new Actor.Human("root"), TOKEN, way, MortalJournal.immortal())
               .withTime(proxmox)
-              .withWorkers(
-                  new OperationWorkers(
-                      Map.of(ImageOperation.KIND, new ImageWorker(records, transfers))));
+              .withServices(
+                  RunServices.none()
+                      .withWorkers(
+                          new OperationWorkers(
+                              Map.of(ImageOperation.KIND, new ImageWorker(records, transfers)))));
       return new Executor()
           .run(
               Reviews.allowed(ToyPlanner.of(List.of(step), new TreeMap<>())),

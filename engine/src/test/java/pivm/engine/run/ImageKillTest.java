@@ -160,7 +160,7 @@ class ImageKillTest {
       RunContext context =
           RunContext.of("run-1", new Actor.Human("root"), TOKEN, way, journal)
               .withTime(proxmox)
-              .withWorkers(workers);
+              .withServices(RunServices.none().withWorkers(workers));
       try {
         new Executor()
             .run(

@@ -145,7 +145,8 @@ class LockedGuestTest {
   void withoutANodeShellTheCommandIsTold() {
     var trial =
         new Trial(cluster, ToyFaults.fates(_ -> ToyFaults.Fate.CUT_OFF))
-            .with(context -> context.withUnlocker(GuestUnlocker.none()));
+            .with(context ->
+                context.withServices(context.services().withUnlocker(GuestUnlocker.none())));
 
     RunResult run = trial.run(List.of(Wanted.lxc(5, "a", Wanted.Power.STOPPED)));
 

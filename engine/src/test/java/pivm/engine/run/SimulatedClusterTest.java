@@ -32,6 +32,7 @@ import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
@@ -125,23 +126,25 @@ class SimulatedClusterTest {
       proxmox = new TickingProxmox(cluster, TOKEN, "secret");
       pipelineContext =
           new PipelineContext(
+              new RunConnection(proxmox, Observer.over(proxmox), TOKEN, null),
+              new RunSettings(
+                  new Actor.Human("root"),
+                  "test",
+                  RailPolicy.defaults(),
+                  WaitLimits.defaults().withParallelism(1, 1)),
+              new RunServices(
+                  reference -> {
+                    throw new IllegalStateException("no secrets here: " + reference);
+                  },
+                  GuestUnlocker.none(),
+                  OperationWorkers.none()),
               proxmox,
-              Observer.over(proxmox),
-              new Actor.Human("root"),
-              TOKEN,
-              RailPolicy.defaults(),
               new FileStore(Path.of("unused")),
-              "test",
-              WaitLimits.defaults().withParallelism(1, 1),
-              reference -> {
-                throw new IllegalStateException("no secrets here: " + reference);
-              },
               (guest, _) -> {
                 throw new IllegalStateException("nothing is destroyed here: " + guest.subject());
               },
               ClusterLock.none(),
-              GuestUnlocker.none(),
-              proxmox);
+              NodeShell.none());
       var read = ManifestReader.read("guests.json", MANIFEST);
       assertThat(read.findings()).isEmpty();
       desired = read.value();
@@ -160,7 +163,7 @@ class SimulatedClusterTest {
       var context =
           RunContext.of("run-1", pipelineContext.actor(), TOKEN, proxmox, journal)
               .withTime(proxmox)
-              .withLimits(pipelineContext.limits());
+              .withLimits(pipelineContext.settings().limits());
       try {
         new Executor().run(plan, context, RunEventListener.none());
       } catch (Killed killed) {

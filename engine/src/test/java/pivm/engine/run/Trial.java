@@ -45,7 +45,7 @@ final class Trial {
   static RunContext context(ToyCluster cluster, ToyFaults faults, String user, Journal journal) {
     return RunContext.of("run-1", new Actor.Human("root"), user, cluster.as(user, faults), journal)
         .withTime(cluster)
-        .withUnlocker(cluster.unlocker())
+        .withServices(RunServices.none().withUnlocker(cluster.unlocker()))
         .withLimits(WaitLimits.defaults().withParallelism(1, 1));
   }
 

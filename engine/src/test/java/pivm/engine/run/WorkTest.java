@@ -74,7 +74,10 @@ class WorkTest {
   private RunResult run(OperationWorker worker) {
     return trial
         .with(context ->
-            context.withWorkers(new OperationWorkers(Map.of(ImageOperation.KIND, worker))))
+            context.withServices(
+                context
+                    .services()
+                    .withWorkers(new OperationWorkers(Map.of(ImageOperation.KIND, worker)))))
         .run(DELETE);
   }
 

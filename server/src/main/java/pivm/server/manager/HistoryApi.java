@@ -92,7 +92,7 @@ final class HistoryApi {
 
   private static List<Manual> manual(
       ClusterActivity activity, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
-    @Nullable String own = view.planned().request().identity();
+    @Nullable String own = view.planned().request().access().identity();
     List<Manual> manual = new ArrayList<>();
     for (ActivityEntry entry : activity.deeds()) {
       // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't

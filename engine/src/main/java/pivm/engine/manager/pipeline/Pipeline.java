@@ -328,7 +328,7 @@ public final class Pipeline {
    * to both the token and the user.
    */
   private @Nullable AccessRights owner() {
-    String user = context.user();
+    String user = context.connection().user();
     int token = user == null ? -1 : user.indexOf('!');
     return user == null || token < 0
         ? null
@@ -355,7 +355,7 @@ public final class Pipeline {
         .withWindow(context.window())
         .withShells(shells(plan))
         .withFormer(new FormerGuests(context).of(plan))
-        .withIdentity(context.user());
+        .withIdentity(context.connection().user());
   }
 
   private SortedMap<Integer, Preflight> preflights(ReviewRequest request, Inventory inventory)

@@ -75,10 +75,10 @@ public final class PlanApplier implements AutoCloseable {
               LockedProxmox.under(held, pipelineContext.proxmox()),
               pipelineContext.observer(),
               pipelineContext.time(),
-              pipelineContext.limits(),
+              pipelineContext.settings().limits(),
               stop,
-              pipelineContext.unlocker(),
-              pipelineContext.workers());
+              pipelineContext.services().unlocker(),
+              pipelineContext.services().workers());
       SortedMap<Integer, Hold> holds = new AnswerStore(pipelineContext.store()).holds();
       List<RunResumer.Report> reports = new ArrayList<>();
       for (Run run : history.unfinished()) {
@@ -149,22 +149,16 @@ public final class PlanApplier implements AutoCloseable {
       var context =
           new RunContext(
               run,
-              pipelineContext.actor(),
-              pipelineContext.user(),
-              pipelineContext.version(),
-              pipelineContext.cluster(),
-              LockedProxmox.under(held, pipelineContext.proxmox()),
-              pipelineContext.observer(),
+              pipelineContext
+                  .connection()
+                  .through(LockedProxmox.under(held, pipelineContext.proxmox())),
+              pipelineContext.settings(),
+              pipelineContext.services(),
               pipelineContext.time(),
               journal,
-              pipelineContext.secrets(),
               guard,
-              pipelineContext.policy(),
-              pipelineContext.limits(),
               stop,
-              held,
-              pipelineContext.unlocker(),
-              pipelineContext.workers());
+              held);
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());
       return new Executor(commit).run(planned.reviewed(), context, listener);
     }

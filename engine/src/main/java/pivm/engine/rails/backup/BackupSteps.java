@@ -101,7 +101,7 @@ final class BackupSteps {
   }
 
   private String lastDuration() {
-    Duration took = request.backupTimes().get(vmid);
+    Duration took = request.background().backupTimes().get(vmid);
     return took == null ? "" : "; the last one took " + SpelledNumbers.passed(took);
   }
 

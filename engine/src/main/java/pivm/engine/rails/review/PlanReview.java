@@ -83,7 +83,7 @@ final class PlanReview {
     if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
       verdicts.addAll(
           looks
-              ? List.of(onlyLooks(request.identity()))
+              ? List.of(onlyLooks(request.access().identity()))
               : new OtherManagersRail().judge(new ProjectedCluster(request)));
     }
     var questions = new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet());

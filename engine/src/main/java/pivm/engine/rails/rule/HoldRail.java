@@ -26,7 +26,8 @@ public final class HoldRail implements RailRule {
     boolean goesOn =
         hold.isByHand()
             && request.actor() instanceof Actor.Human
-            && (request.named().contains(step.vmid()) || request.reset().contains(step.vmid()));
+            && (request.named().contains(step.vmid())
+                || request.overrides().reset().contains(step.vmid()));
     if (goesOn) {
       return List.of();
     }

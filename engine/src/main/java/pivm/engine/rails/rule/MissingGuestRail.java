@@ -37,7 +37,7 @@ public final class MissingGuestRail implements RailRule {
     }
     GuestType type = ExistenceRail.type(step.operation());
     FormerGuestRecord former =
-        before.request().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
+        before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
     Storage.Volume backup = youngest(vmid, type, former.destroyed(), before);
     String trace = trace(former, backup, before);
     return trace == null

@@ -58,7 +58,7 @@ public final class RightsRail implements RailRule {
     String node = before.node(step);
     if (step.operation() instanceof Work work
         && work.needsShell()
-        && !before.request().shells().contains(node)) {
+        && !before.request().access().shells().contains(node)) {
       verdicts.add(
           Verdict.blocked(
               Rail.RIGHTS,

@@ -30,7 +30,10 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
+import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunResumer;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -194,23 +197,22 @@ final class PatchingWorld {
                         "pct", "exec", Integer.toString(vmid), "--", "/bin/sh", "-c", script))
                 .output();
     return new PipelineContext(
-            seen,
-            Observer.overAsRoot(seen),
+        new RunConnection(seen, Observer.overAsRoot(seen), "root@pam", null),
+        new RunSettings(
             new Actor.Timer("pivm-containers"),
-            "root@pam",
-            RailPolicy.defaults(),
-            new FileStore(folder.resolve("state")),
             "test",
-            WaitLimits.defaults().withParallelism(1, 1),
+            RailPolicy.defaults(),
+            WaitLimits.defaults().withParallelism(1, 1)),
+        new RunServices(
             reference -> "",
-            new PreflightReader(seen, inside, proxmox)::read,
-            lock,
             GuestUnlocker.none(),
-            proxmox)
-        .with(
             new OperationWorkers(
-                Map.of(PatchOperation.kind(type), patching().worker(proxmox.now()))),
-            shell);
+                Map.of(PatchOperation.kind(type), patching().worker(proxmox.now())))),
+        proxmox,
+        new FileStore(folder.resolve("state")),
+        new PreflightReader(seen, inside, proxmox)::read,
+        lock,
+        shell);
   }
 
   static ContainerUpdates manifest(String text) {

@@ -29,7 +29,10 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
+import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunResumer;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -83,23 +86,20 @@ final class SetupWorld {
     var store = new FileStore(folder.resolve("state"));
     var worker = new SetupWorker(nodes, new DueSetups(store), scripts);
     return new PipelineContext(
-            proxmox,
-            Observer.overAsRoot(proxmox),
-            new Actor.Timer("pivm-guests"),
-            "root@pam",
-            RailPolicy.defaults(),
-            store,
-            "test",
-            WaitLimits.defaults(),
+        new RunConnection(proxmox, Observer.overAsRoot(proxmox), "root@pam", null),
+        new RunSettings(
+            new Actor.Timer("pivm-guests"), "test", RailPolicy.defaults(), WaitLimits.defaults()),
+        new RunServices(
             _ -> "",
-            new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
-            ClusterLock.none(),
             GuestUnlocker.none(),
-            proxmox)
-        .with(
             new OperationWorkers(
-                Map.of(SetupOperation.KIND, worker, HealthOperation.KIND, new HealthWorker(nodes))),
-            nodes);
+                Map.of(
+                    SetupOperation.KIND, worker, HealthOperation.KIND, new HealthWorker(nodes)))),
+        proxmox,
+        store,
+        new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
+        ClusterLock.none(),
+        nodes);
   }
 
   private PipelineContext context() {

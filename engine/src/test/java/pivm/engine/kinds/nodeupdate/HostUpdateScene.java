@@ -27,6 +27,9 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -109,26 +112,25 @@ abstract class HostUpdateScene {
 
   PipelineContext context(HostUpdate update) {
     return new PipelineContext(
-            proxmox,
-            Observer.overAsRoot(proxmox),
+        new RunConnection(proxmox, Observer.overAsRoot(proxmox), "root@pam", null),
+        new RunSettings(
             new Actor.Timer("pivm-hosts"),
-            "root@pam",
-            RailPolicy.defaults(),
-            new FileStore(folder.resolve("state")),
             "test",
-            WaitLimits.defaults().withParallelism(1, 1),
+            RailPolicy.defaults(),
+            WaitLimits.defaults().withParallelism(1, 1)),
+        new RunServices(
             reference -> "",
-            (guest, _) -> {
-              throw new IllegalStateException("no guest is destroyed: " + guest.subject());
-            },
-            ClusterLock.none(),
             GuestUnlocker.none(),
-            proxmox)
-        .with(
             new OperationWorkers(
                 Map.of(
-                    HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4))),
-            nodes);
+                    HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4)))),
+        proxmox,
+        new FileStore(folder.resolve("state")),
+        (guest, _) -> {
+          throw new IllegalStateException("no guest is destroyed: " + guest.subject());
+        },
+        ClusterLock.none(),
+        nodes);
   }
 
   static HostUpdates manifest(String text) {

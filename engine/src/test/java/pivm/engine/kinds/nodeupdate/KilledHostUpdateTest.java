@@ -29,6 +29,9 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -147,27 +150,26 @@ class KilledHostUpdateTest {
               .value();
       context =
           new PipelineContext(
-                  dying,
-                  Observer.overAsRoot(dying),
+              new RunConnection(dying, Observer.overAsRoot(dying), "root@pam", null),
+              new RunSettings(
                   new Actor.Timer("pivm-hosts"),
-                  "root@pam",
-                  RailPolicy.defaults(),
-                  new FileStore(state),
                   "test",
-                  WaitLimits.defaults().withParallelism(1, 1),
+                  RailPolicy.defaults(),
+                  WaitLimits.defaults().withParallelism(1, 1)),
+              new RunServices(
                   reference -> "",
-                  (guest, _) -> {
-                    throw new IllegalStateException("no guest is destroyed: " + guest.subject());
-                  },
-                  ClusterLock.none(),
                   GuestUnlocker.none(),
-                  world.proxmox)
-              .with(
                   new OperationWorkers(
                       Map.of(
                           HostOperation.KIND,
-                          update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4))),
-                  dying);
+                          update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4)))),
+              world.proxmox,
+              new FileStore(state),
+              (guest, _) -> {
+                throw new IllegalStateException("no guest is destroyed: " + guest.subject());
+              },
+              ClusterLock.none(),
+              dying);
     }
 
     RunResult run(boolean goesOn, List<String> nodes) throws InterruptedException {

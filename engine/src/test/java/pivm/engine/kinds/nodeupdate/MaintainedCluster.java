@@ -36,6 +36,9 @@ import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -210,26 +213,25 @@ final class MaintainedCluster {
 
   PipelineContext context() {
     return new PipelineContext(
-            connection,
-            Observer.overAsRoot(connection),
+        new RunConnection(connection, Observer.overAsRoot(connection), "root@pam", null),
+        new RunSettings(
             new Actor.Human("mara"),
-            "root@pam",
-            RailPolicy.defaults(),
-            new FileStore(state),
             "test",
-            WaitLimits.defaults().withParallelism(1, 1),
+            RailPolicy.defaults(),
+            WaitLimits.defaults().withParallelism(1, 1)),
+        new RunServices(
             _ -> "",
-            (guest, _) -> {
-              throw new IllegalStateException(
-                  "no question is about a single guest: " + guest.subject());
-            },
-            ClusterLock.none(),
             GuestUnlocker.none(),
-            proxmox)
-        .with(
             new OperationWorkers(
-                Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara"))),
-            shell);
+                Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara")))),
+        proxmox,
+        new FileStore(state),
+        (guest, _) -> {
+          throw new IllegalStateException(
+              "no question is about a single guest: " + guest.subject());
+        },
+        ClusterLock.none(),
+        shell);
   }
 
   PlanningResult review(Plan plan) throws InterruptedException {

@@ -38,6 +38,9 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
@@ -180,27 +183,26 @@ final class RehearsalWorld {
         };
     var worker = new RehearsalWorker(nodes, GuestUnlocker.none(), settings.room(), records);
     return new PipelineContext(
-            seen,
-            Observer.overAsRoot(seen),
+        new RunConnection(seen, Observer.overAsRoot(seen), "root@pam", null),
+        new RunSettings(
             new Actor.Timer("pivm-rehearse"),
-            "root@pam",
-            RailPolicy.defaults(),
-            records.store(),
             "test",
-            WaitLimits.defaults().withParallelism(1, 1),
+            RailPolicy.defaults(),
+            WaitLimits.defaults().withParallelism(1, 1)),
+        new RunServices(
             _ -> "",
-            new PreflightReader(seen, ContainerShell.none(), proxmox)::read,
-            ClusterLock.none(),
             GuestUnlocker.none(),
-            proxmox)
-        .with(
             new OperationWorkers(
                 Map.of(
                     RehearsalOperation.KIND,
                     worker,
                     PatchOperation.KIND,
-                    patching().worker(proxmox.now()))),
-            nodes);
+                    patching().worker(proxmox.now())))),
+        proxmox,
+        records.store(),
+        new PreflightReader(seen, ContainerShell.none(), proxmox)::read,
+        ClusterLock.none(),
+        nodes);
   }
 
   PreparedPlan plan(int share, Integer... vmids) throws InterruptedException {

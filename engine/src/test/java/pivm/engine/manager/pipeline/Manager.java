@@ -15,17 +15,22 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.PoolLock;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.state.SimulatedTime;
 
@@ -79,19 +84,22 @@ public final class Manager {
     Proxmox seen = way.apply(proxmox);
     this.context =
         new PipelineContext(
-            seen,
-            Observer.over(seen),
-            new Actor.Human("tester"),
-            token.substring(0, token.indexOf('=')),
-            policy,
+            new RunConnection(
+                seen, Observer.over(seen), token.substring(0, token.indexOf('=')), null),
+            new RunSettings(
+                new Actor.Human("tester"),
+                "test",
+                policy,
+                WaitLimits.defaults().withParallelism(1, 1)),
+            new RunServices(
+                reference -> "secret of " + reference,
+                GuestUnlocker.none(),
+                OperationWorkers.none()),
+            proxmox,
             store,
-            "test",
-            WaitLimits.defaults().withParallelism(1, 1),
-            reference -> "secret of " + reference,
             new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
             PoolLock.over(seen, proxmox, holder, store),
-            GuestUnlocker.none(),
-            proxmox);
+            NodeShell.none());
     this.pipeline = new Pipeline(context);
   }
 

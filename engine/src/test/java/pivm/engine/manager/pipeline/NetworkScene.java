@@ -121,7 +121,9 @@ abstract class NetworkScene {
               (node, seen) -> hosts.read(node, seen, cluster.now()));
       context =
           new Manager(cluster, state, _ -> proxmox)
-              .context.with(new OperationWorkers(Map.of(NetworkOperation.KIND, worker)), shell);
+              .context
+              .withWorkers(new OperationWorkers(Map.of(NetworkOperation.KIND, worker)))
+              .withShell(shell);
       pipeline = new Pipeline(context);
     }
 

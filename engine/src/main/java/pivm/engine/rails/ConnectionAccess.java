@@ -1,0 +1,22 @@
+package pivm.engine.rails;
+
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+
+/**
+ * The connected user and its access to the cluster, beyond the privileges in the inventory.
+ *
+ * @param identity the connected user or token, {@code USER@REALM} or {@code USER@REALM!TOKEN}; null
+ *     if unknown
+ * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
+ * @param shells nodes with a root shell
+ */
+public record ConnectionAccess(
+    @Nullable String identity, @Nullable AccessRights owner, SortedSet<String> shells) {
+  public ConnectionAccess {
+    shells = Collections.unmodifiableSortedSet(new TreeSet<>(shells));
+  }
+}

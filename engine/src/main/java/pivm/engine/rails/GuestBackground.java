@@ -1,0 +1,25 @@
+package pivm.engine.rails;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Facts about a plan's guests that aren't part of the inventory. All maps are keyed by VMID.
+ *
+ * @param preflights for the targets of destructive steps ({@link
+ *     pivm.engine.rails.review.Rails#targets}); if one is missing, the step needs a user's approval
+ * @param former the history of guests that the plan creates
+ * @param backupTimes the duration of a guest's last backup, if known
+ */
+public record GuestBackground(
+    SortedMap<Integer, Preflight> preflights,
+    SortedMap<Integer, FormerGuestRecord> former,
+    SortedMap<Integer, Duration> backupTimes) {
+  public GuestBackground {
+    preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
+    former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
+    backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));
+  }
+}
