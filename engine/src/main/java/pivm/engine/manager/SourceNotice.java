@@ -17,10 +17,6 @@ import pivm.proxmox.json.Json;
  */
 final class SourceNotice {
   private static final String POOL = "pivm-source";
-  private static final Pattern COMMENT =
-      Pattern.compile(
-          "PIVM: this cluster follows git, (\\S+), branch (\\S+), since (\\S+) by (\\S+)"
-              + "(?:; suspended since (\\S+) until (\\S+) by (\\S+))?");
 
   private final Proxmox proxmox;
 
@@ -31,15 +27,8 @@ final class SourceNotice {
   /** Reads the comment; null if there is none, or if pools can't be read. */
   @Nullable GitSource read() {
     for (Json.Obj pool : proxmox.call(ApiCall.get("/pools")).objects()) {
-      Matcher said = COMMENT.matcher(pool.text("comment", ""));
-      if (pool.text("poolid", "").equals(POOL) && said.matches()) {
-        Pause pause =
-            said.group(5) == null
-                ? null
-                : new Pause(
-                    said.group(7), Instant.parse(said.group(5)), Instant.parse(said.group(6)));
-        return new GitSource(
-            said.group(1), said.group(2), said.group(4), Instant.parse(said.group(3)), pause);
+      if (pool.text("poolid", "").equals(POOL)) {
+        return SourceComment.read(pool.text("comment", ""));
       }
     }
     return null;
@@ -51,7 +40,7 @@ final class SourceNotice {
    * @return false if the user lacks the permission to create pools
    */
   boolean write(GitSource source) {
-    String comment = comment(source);
+    String comment = SourceComment.write(source);
     try {
       proxmox.call(ApiCall.put("/pools").with("poolid", POOL).with("comment", comment));
       return true;
@@ -73,23 +62,48 @@ final class SourceNotice {
     }
   }
 
-  private static String comment(GitSource source) {
-    Pause pause = source.pause();
-    return "PIVM: this cluster follows git, "
-        + source.repository()
-        + ", branch "
-        + source.branch()
-        + ", since "
-        + source.since()
-        + " by "
-        + source.by()
-        + (pause == null
-            ? ""
-            : "; suspended since "
-                + pause.since()
-                + " until "
-                + pause.until()
-                + " by "
-                + pause.by());
+  /** The pool's comment. Its text is a stored format that other versions read: don't reword it. */
+  static final class SourceComment {
+    private static final Pattern COMMENT =
+        Pattern.compile(
+            "PIVM: this cluster follows git, (\\S+), branch (\\S+), since (\\S+) by (\\S+)"
+                + "(?:; suspended since (\\S+) until (\\S+) by (\\S+))?");
+
+    static String write(GitSource source) {
+      Pause pause = source.pause();
+      return "PIVM: this cluster follows git, "
+          + source.repository()
+          + ", branch "
+          + source.branch()
+          + ", since "
+          + source.since()
+          + " by "
+          + source.by()
+          + (pause == null
+              ? ""
+              : "; suspended since "
+                  + pause.since()
+                  + " until "
+                  + pause.until()
+                  + " by "
+                  + pause.by());
+    }
+
+    /** Returns null for any other text. */
+    static @Nullable GitSource read(String comment) {
+      Matcher said = COMMENT.matcher(comment);
+      if (!said.matches()) {
+        return null;
+      }
+      Pause pause =
+          said.group(5) == null
+              ? null
+              : new Pause(
+                  said.group(7), Instant.parse(said.group(5)), Instant.parse(said.group(6)));
+      return new GitSource(
+          said.group(1), said.group(2), said.group(4), Instant.parse(said.group(3)), pause);
+    }
+
+    private SourceComment() {}
   }
 }

@@ -3,13 +3,11 @@ package pivm.engine.run.lock;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
@@ -54,8 +52,6 @@ public final class PoolLock implements ClusterLock {
   private static final Duration SOON = Duration.ofSeconds(1);
   private static final int TRIES_TO_SEE = 10;
 
-  private static final Pattern HOLDER = Pattern.compile("Holder: ([\\w.@!+, -]{1,120}), mark ");
-  private static final Pattern UNTIL = Pattern.compile(", until ([\\d-]+T[\\d:]+Z)");
   private static final SecureRandom DICE = new SecureRandom();
 
   /** Renews a lock at intervals until it is closed. */
@@ -188,9 +184,8 @@ public final class PoolLock implements ClusterLock {
     }
     boolean expired =
         seen.at(seen.highest()).pools().values().stream()
-            .map(UNTIL::matcher)
-            .filter(Matcher::find)
-            .map(found -> Instant.parse(found.group(1)))
+            .map(LockComment::until)
+            .filter(Objects::nonNull)
             // Allows for clock differences between machines.
             .allMatch(until -> until.plus(LIFETIME).isBefore(time.now()));
     return expired ? null : holderOf(seen);
@@ -222,9 +217,8 @@ public final class PoolLock implements ClusterLock {
 
   private static String holderOf(LockPools.View seen) {
     return seen.at(seen.highest()).pools().values().stream()
-        .map(HOLDER::matcher)
-        .filter(Matcher::find)
-        .map(found -> found.group(1))
+        .map(LockComment::holder)
+        .filter(Objects::nonNull)
         .findFirst()
         .orElse("another manager");
   }
@@ -259,13 +253,7 @@ public final class PoolLock implements ClusterLock {
     }
 
     private String comment() {
-      return "PIVM is changing this cluster, and its other managers wait. Removed at the end."
-          + " Holder: "
-          + holder
-          + ", mark "
-          + mark
-          + ", until "
-          + time.now().plus(LIFETIME).truncatedTo(ChronoUnit.SECONDS);
+      return LockComment.write(holder, mark, time.now().plus(LIFETIME));
     }
 
     /** Returns null if another manager acquired the lock first. */

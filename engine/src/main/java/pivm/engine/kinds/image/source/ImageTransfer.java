@@ -53,7 +53,10 @@ public final class ImageTransfer {
   /** Thrown if a user stopped the run. */
   static final class Stopped extends RuntimeException {}
 
-  /** The file that was being uploaded when the run was interrupted. */
+  /**
+   * The file that was being uploaded when the run was interrupted. The text of its mark is a stored
+   * format: it is read back from journals, including those of other versions. Don't reword it.
+   */
   record Sending(long size, Checksum source) {
     private static final Pattern FORM = Pattern.compile("sending (\\d+) bytes of (\\S+)");
 
