@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,11 @@ class NewerKeysTest {
     imported();
     InProcess.Result plan = here().run("plan", "--detailed-exitcode");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(folder.resolve("state/schema")).isNotEmptyDirectory();
+    try (var files = Files.list(folder.resolve("state/schema"))) {
+      assertThat(files.map(Path::toFile).toList())
+          .singleElement(InstanceOfAssertFactories.FILE)
+          .hasContent("{\"qemu\":[\"quantum\"],\"lxc\":[\"quantum\"]}");
+    }
   }
 
   @Test

@@ -26,6 +26,7 @@ import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.JsonText;
 
 /** Approved plans that start by themselves at a set time. */
 class ScheduledPlansTest extends ScheduleScene {
@@ -180,7 +181,12 @@ class ScheduledPlansTest extends ScheduleScene {
   @Test
   void anUpdateDoesNotReachANodeThatJoinedSinceItsApproval() throws Exception {
     onNode();
-    typing("yes\n\n", "approve", updateNow("all_nodes"));
+    String id = updateNow("all_nodes");
+    typing("yes\n\n", "approve", id);
+    try (ClusterManager manager = manager()) {
+      assertThat(JsonText.write(manager.context().store().read("scheduled-guests")))
+          .startsWith("{\"%s\":{\"node pve-1\":\"pve-1\",".formatted(id));
+    }
     simulation.cluster().change(all -> all.addNode("pve-9", 8, 32L << 30));
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started", "node pve-9");
   }
@@ -194,6 +200,8 @@ class ScheduledPlansTest extends ScheduleScene {
       new PlanRecords(manager.context().store()).begin(find(manager, id), 0, now);
       var plans = new ScheduledPlans(manager.context().store());
       assertThat(plans.settle(manager, now)).isEmpty();
+      assertThat(JsonText.write(manager.context().store().read("scheduled-idle")))
+          .isEqualTo("{\"%s\":\"%s\"}".formatted(id, now));
       assertThat(plans.settle(manager, now.plus(Duration.ofMinutes(20))))
           .singleElement()
           .satisfies(ended ->

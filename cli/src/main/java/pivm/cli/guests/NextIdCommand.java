@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import pivm.cli.plan.FollowedCluster;
@@ -16,6 +17,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
@@ -73,20 +75,13 @@ public final class NextIdCommand implements Command {
     store.change(
         "given-ids",
         before -> {
-          var given = Json.object();
-          before
-              .asObject()
-              .members()
-              .forEach((one, at) -> {
-                if (Instant.parse(at.asText()).plus(KEPT).isAfter(now)) {
-                  given.put(one, at);
-                }
-              });
-          Json.Obj others = given.build();
-          while (taken.contains(id.get()) || others.has(id.toString())) {
+          SortedMap<String, Instant> given = RecordCodec.COMMON.map(Instant.class, before);
+          given.values().removeIf(at -> !at.plus(KEPT).isAfter(now));
+          while (taken.contains(id.get()) || given.containsKey(id.toString())) {
             id.incrementAndGet();
           }
-          return others.with(id.toString(), Json.of(noted.toString()));
+          given.put(id.toString(), noted);
+          return RecordCodec.COMMON.json(given);
         });
     return id.get();
   }

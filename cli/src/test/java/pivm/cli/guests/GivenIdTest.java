@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.store.FileStore;
+import pivm.proxmox.json.JsonText;
 
 /** Two guests never get the same VMID. */
 class GivenIdTest {
@@ -28,5 +29,16 @@ class GivenIdTest {
     Instant later = NOW.plus(Duration.ofDays(13));
     assertThat(take(later, NextIdCommand.KEPT)).isEqualTo(102);
     assertThat(take(later.plus(Duration.ofDays(2)), NextIdCommand.KEPT)).isEqualTo(100);
+  }
+
+  @Test
+  void reservationsKeepTheirStoredForm() {
+    var store = new FileStore(folder);
+    store.change(
+        "given-ids",
+        _ -> JsonText.read("{\"100\":\"2026-12-23T11:50:00Z\",\"103\":\"2026-12-23T11:45:00Z\"}"));
+    assertThat(take(NOW, NextIdCommand.KEPT)).isEqualTo(102);
+    assertThat(JsonText.write(store.read("given-ids")))
+        .isEqualTo("{\"100\":\"2026-12-23T11:50:00Z\",\"102\":\"2026-12-23T12:00:00Z\"}");
   }
 }

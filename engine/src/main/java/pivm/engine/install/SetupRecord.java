@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.store.FileLines;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Spelling;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -40,9 +39,13 @@ public final class SetupRecord {
    */
   public record Entry(String what, String name, Progress progress, String detail, boolean kept) {}
 
+  /** A line of the file. The time is only written for people who read the file. */
+  private record Line(Instant at, Entry entry) {}
+
   private static final RecordCodec CODEC =
-      RecordCodec.COMMON.with(
-          Spelling.word(Progress.class, one -> one.name().toLowerCase(Locale.ROOT)));
+      RecordCodec.COMMON
+          .withFlat(Entry.class)
+          .with(Spelling.word(Progress.class, one -> one.name().toLowerCase(Locale.ROOT)));
   private static final Entry EMPTY = new Entry("", "", Progress.MAKING, "", false);
 
   private final @Nullable Path file;
@@ -117,10 +120,9 @@ public final class SetupRecord {
   }
 
   private static void append(Path file, Entry entry) throws IOException {
-    Json.Builder form = Json.object().put("at", Instant.now().toString());
-    CODEC.write(entry).members().forEach(form::put);
+
     try (FileLines lines = FileLines.append(file)) {
-      lines.write(JsonText.write(form.build()), true);
+      lines.write(JsonText.write(CODEC.write(new Line(Instant.now(), entry))), true);
     }
   }
 }

@@ -19,15 +19,20 @@ public record MaintenanceSchedule(Store store) {
       RecordCodec.COMMON.with(
           Spelling.TEXT_OR_EMPTY,
           new Spelling<>(
+              Request.class, RequestForm::write, json -> RequestForm.read(json.asObject())),
+          new Spelling<>(
               Request.Maintenance.class,
               RequestForm::write,
               json -> (Request.Maintenance) RequestForm.read(json.asObject())));
+
+  /** The request of an entry, which is checked before the rest is read. */
+  private record StoredRequest(Request request) {}
 
   public List<ScheduledMaintenance> all() {
     List<ScheduledMaintenance> all = new ArrayList<>();
     for (Json one : store.read(DOCUMENT).asObject().members().values()) {
       Json.Obj form = one.asObject();
-      if (RequestForm.read(form.get("request").asObject()) instanceof Request.Maintenance) {
+      if (CODEC.read(StoredRequest.class, form).request() instanceof Request.Maintenance) {
         all.add(CODEC.read(ScheduledMaintenance.class, form));
       }
     }
@@ -56,7 +61,7 @@ public record MaintenanceSchedule(Store store) {
         DOCUMENT,
         all ->
             all.asObject().get(node).equals(waiting)
-                ? all.asObject().with(node, waiting.with("problem", Json.of(problem)))
+                ? all.asObject().with(node, CODEC.write(scheduled.withProblem(problem)))
                 : all);
   }
 

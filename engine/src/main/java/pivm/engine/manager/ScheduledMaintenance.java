@@ -20,6 +20,10 @@ public record ScheduledMaintenance(
     return problem.isEmpty() && !now.isBefore(opens);
   }
 
+  ScheduledMaintenance withProblem(String text) {
+    return new ScheduledMaintenance(request, by, opens, text);
+  }
+
   /** Describes the scheduled maintenance in a sentence without a full stop. */
   public String words(DateText dates) {
     String done = request.end() ? "brought back " : "emptied ";

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -234,14 +235,29 @@ public record RecordCodec(
 
   /**
    * Reads a JSON object as a map from names to values; returns an empty map if the object is
-   * missing.
+   * missing. Values that are read as null are left out.
    */
   public <T> SortedMap<String, T> map(Class<T> type, Json json) {
     var map = new TreeMap<String, T>();
     json.asObject()
         .members()
-        .forEach((name, one) -> map.put(name, type.cast(Objects.requireNonNull(value(type, one)))));
+        .forEach((name, one) -> map.computeIfAbsent(name, _ -> type.cast(value(type, one))));
     return map;
+  }
+
+  /**
+   * Reads a JSON array as a modifiable set; returns an empty set if the array is missing. Elements
+   * that are read as null are left out.
+   */
+  public <T extends Comparable<T>> SortedSet<T> set(Class<T> type, Json json) {
+    var set = new TreeSet<T>();
+    for (Json one : json.elements()) {
+      Object read = value(type, one);
+      if (read != null) {
+        set.add(type.cast(read));
+      }
+    }
+    return set;
   }
 
   /**

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -37,6 +38,8 @@ final class SharedRecords {
           "network",
           "network.json",
           "images");
+
+  private record FirstLine(@Nullable String cluster) {}
 
   static boolean exist(Path state) {
     return Stream.concat(Stream.of(RUNS), NAMES.stream())
@@ -85,7 +88,8 @@ final class SharedRecords {
    */
   private static @Nullable String cluster(String journal) {
     try {
-      return JsonText.read(journal.lines().findFirst().orElse("{}")).asObject().text("cluster");
+      Json first = JsonText.read(journal.lines().findFirst().orElse("{}"));
+      return RecordCodec.COMMON.read(FirstLine.class, first.asObject()).cluster();
     } catch (JsonText.Malformed torn) {
       return null;
     }

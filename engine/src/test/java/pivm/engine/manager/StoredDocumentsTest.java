@@ -11,15 +11,18 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.kinds.image.source.ImageRecords;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.live.StagedStore;
+import pivm.engine.manager.SourceNotice.SourceComment;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.secret.ClusterKey;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -138,5 +141,56 @@ class StoredDocumentsTest {
     store.change("health", all -> all.elements().getFirst());
     assertThat(HealthWatch.of(store)).as("the first form").containsExactly(watch);
     assertThat(store.read("health")).isInstanceOf(Json.Obj.class);
+  }
+
+  @Test
+  void guestsWhoseSetupIsDue() {
+    put("setups", "[210,1000]");
+    assertThat(new DueSetups(store).read()).containsExactly(210, 1000);
+  }
+
+  @Test
+  void scheduledMaintenance() {
+    String waiting =
+        "{\"pve-2\":{\"request\":{\"request\":\"maintenance\",\"node\":\"pve-2\",\"end\":false,"
+            + "\"reason\":\"new memory\",\"staying\":{\"shutDown\":[210],\"running\":[]},\"window\":true},"
+            + "\"by\":\"human:root\",\"opens\":\"2026-12-24T12:00:00Z\",\"problem\":\"\"}}";
+    put("maintenance", waiting);
+    var schedule = new MaintenanceSchedule(store);
+    ScheduledMaintenance scheduled = schedule.all().getFirst();
+    assertThat(scheduled.request().node()).isEqualTo("pve-2");
+    assertThat(scheduled.isDue(AT)).isTrue();
+    schedule.failed(scheduled, "no quorum");
+    assertThat(text("maintenance"))
+        .isEqualTo(waiting.replace("\"problem\":\"\"", "\"problem\":\"no quorum\""));
+
+    put("maintenance", "{\"pve-2\":{\"request\":{\"request\":\"start-cluster\"}}}");
+    assertThat(schedule.all()).isEmpty();
+  }
+
+  @Test
+  void theKeyForSecrets() {
+    put("secret-key", "{\"key\":\"damaged\",\"recipients\":[]}");
+    assertThat(ClusterKey.read(store)).isNull();
+    ClusterKey made = ClusterKey.make(store, "age1offline");
+    assertThat(text("secret-key"))
+        .isEqualTo(
+            "{\"key\":\"%s\",\"recipients\":[\"%s\",\"age1offline\"]}"
+                .formatted(made.key().secret(), made.key().recipient()));
+  }
+
+  @Test
+  void thePoolCommentThatNamesTheRepository() {
+    var source = new GitSource("infra/proxmox", "main", "human:root", AT, null);
+    String comment =
+        "PIVM: this cluster follows git, infra/proxmox, branch main,"
+            + " since 2026-12-24T12:00:00Z by human:root";
+    assertThat(SourceComment.write(source)).isEqualTo(comment);
+    assertThat(SourceComment.read(comment)).isEqualTo(source);
+
+    var paused = source.paused(new GitSource.Pause("human:ann", AT, AT.plusSeconds(3600)));
+    comment += "; suspended since 2026-12-24T12:00:00Z until 2026-12-24T13:00:00Z by human:ann";
+    assertThat(SourceComment.write(paused)).isEqualTo(comment);
+    assertThat(SourceComment.read(comment)).isEqualTo(paused);
   }
 }

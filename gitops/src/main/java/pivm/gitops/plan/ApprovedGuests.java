@@ -14,6 +14,7 @@ import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.report.NameList;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -26,19 +27,19 @@ record ApprovedGuests(Store store) {
   private static final int MOST_NAMED = 8;
 
   void keep(PlanRecord plan, PlanningResult approved) {
-    Json.Builder guests = Json.object();
-    updated(approved).forEach((name, identity) -> guests.put(name, identity));
-    store.change(DOCUMENT, all -> all.asObject().with(plan.id(), guests.build()));
+    Json guests = RecordCodec.COMMON.json(updated(approved));
+    store.change(DOCUMENT, all -> all.asObject().with(plan.id(), guests));
   }
 
   /**
    * Explains which guests and nodes would now be updated without approval; null if there are none.
    */
   @Nullable String exceeded(PlanRecord plan, PlanningResult now) {
-    Json.Obj approved = store.read(DOCUMENT).asObject().get(plan.id()).asObject();
+    Map<String, String> approved =
+        RecordCodec.COMMON.map(String.class, store.read(DOCUMENT).asObject().get(plan.id()));
     List<String> others =
         updated(now).entrySet().stream()
-            .filter(one -> !one.getValue().equals(approved.text(one.getKey())))
+            .filter(one -> !one.getValue().equals(approved.get(one.getKey())))
             .map(Map.Entry::getKey)
             .toList();
     return others.isEmpty()

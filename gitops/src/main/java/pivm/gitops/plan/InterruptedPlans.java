@@ -3,7 +3,9 @@ package pivm.gitops.plan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
@@ -17,8 +19,8 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
-import pivm.proxmox.json.Json;
 
 /** Determines the result of scheduled plans whose process ended before it could store one. */
 record InterruptedPlans(ClusterManager manager) {
@@ -56,11 +58,11 @@ record InterruptedPlans(ClusterManager manager) {
     }
     Store store = manager.context().store();
     var records = new PlanRecords(store);
-    Json.Obj before = store.read(IDLE).asObject();
-    Json.Builder idle = Json.object();
+    Map<String, Instant> before = RecordCodec.COMMON.map(Instant.class, store.read(IDLE));
+    var idle = new LinkedHashMap<String, Instant>();
     List<PlanRecord> ended = new ArrayList<>();
     for (PlanRecord plan : manager.changing() == null ? running : List.<PlanRecord>of()) {
-      Instant since = Instant.parse(before.text(plan.id(), now.toString()));
+      Instant since = before.getOrDefault(plan.id(), now);
       RunWords words = continued(plan, store);
       if (words == null && now.isAfter(since.plus(PATIENCE))) {
         words =
@@ -71,12 +73,12 @@ record InterruptedPlans(ClusterManager manager) {
                 false);
       }
       if (words == null) {
-        idle.put(plan.id(), since.toString());
+        idle.put(plan.id(), since);
       } else if (records.end(plan, words.state(), words.run(), words.told())) {
         ended.add(Objects.requireNonNullElse(records.find(plan.id()), plan));
       }
     }
-    store.change(IDLE, _ -> idle.build());
+    store.change(IDLE, _ -> RecordCodec.COMMON.json(idle));
     return ended;
   }
 

@@ -219,19 +219,16 @@ public final class ContainerPatching {
   public Json.Arr last(GuestType type, @Nullable Instant since, Instant now) {
     return Json.array(
         records.last(type).entrySet().stream()
-            .filter(entry -> since == null || !at(entry.getValue()).isBefore(since))
+            .filter(entry -> since == null || !PatchRecords.at(entry.getValue()).isBefore(since))
             .map(entry -> withAge(entry.getKey(), entry.getValue(), now))
             .toList());
-  }
-
-  private static Instant at(Json.Obj entry) {
-    return Instant.parse(entry.text("at", Instant.EPOCH.toString()));
   }
 
   private static Json.Obj withAge(int vmid, Json.Obj entry, Instant now) {
     var form = Json.object().put("vmid", vmid);
     entry.members().forEach(form::put);
-    return form.put("age", Math.max(0, Duration.between(at(entry), now).toSeconds())).build();
+    return form.put("age", Math.max(0, Duration.between(PatchRecords.at(entry), now).toSeconds()))
+        .build();
   }
 
   /**

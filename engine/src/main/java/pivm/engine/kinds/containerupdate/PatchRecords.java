@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -29,6 +30,9 @@ import pivm.proxmox.json.Json;
  */
 final class PatchRecords {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
+
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(new Spelling<>(Json.Obj.class, form -> form, Json::asObject));
 
   private final Store store;
   private final @Nullable Path logs;
@@ -55,9 +59,26 @@ final class PatchRecords {
     }
   }
 
-  /** The summary that is stored with each result. */
+  /**
+   * The stored form of an entry.
+   *
+   * @param result stays JSON, because it may contain an outcome that only a later version knows
+   */
   private record Stored(
-      Instant at, String subject, String node, long seconds, boolean good, String summary) {}
+      Instant at,
+      String subject,
+      String node,
+      long seconds,
+      boolean good,
+      String summary,
+      Json.Obj result) {
+    static final Stored DEFAULTS =
+        new Stored(Instant.EPOCH, "", "", 0, false, "", Json.object().build());
+
+    static Stored of(Json.Obj form) {
+      return CODEC.read(DEFAULTS, form);
+    }
+  }
 
   private static String document(GuestType type) {
     return type == GuestType.LXC ? "updates/containers" : "updates/vms";
@@ -72,6 +93,11 @@ final class PatchRecords {
         .members()
         .forEach((vmid, form) -> last.put(Integer.parseInt(vmid), form.asObject()));
     return last;
+  }
+
+  /** Returns the time of a result from {@link #last}. */
+  static Instant at(Json.Obj entry) {
+    return Stored.of(entry).at();
   }
 
   /**
@@ -94,7 +120,7 @@ final class PatchRecords {
   SortedMap<Integer, Long> took() {
     var took = new TreeMap<Integer, Long>();
     for (GuestType type : GuestType.values()) {
-      last(type).forEach((vmid, form) -> took.put(vmid, form.integer("seconds", 0)));
+      last(type).forEach((vmid, form) -> took.put(vmid, Stored.of(form).seconds()));
     }
     return took;
   }
@@ -102,16 +128,15 @@ final class PatchRecords {
   private void keep(Entry entry) {
     PatchResult result = entry.result();
     Json.Obj form =
-        RecordCodec.COMMON
-            .write(
-                new Stored(
-                    entry.at(),
-                    entry.subject(),
-                    entry.node(),
-                    entry.took().toSeconds(),
-                    result.good(),
-                    result.summary()))
-            .with("result", result.form());
+        CODEC.write(
+            new Stored(
+                entry.at(),
+                entry.subject(),
+                entry.node(),
+                entry.took().toSeconds(),
+                result.good(),
+                result.summary(),
+                result.form()));
     store.change(
         document(entry.type()), all -> all.asObject().with(Integer.toString(entry.vmid()), form));
   }

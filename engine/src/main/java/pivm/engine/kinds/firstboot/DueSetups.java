@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -58,15 +59,11 @@ public final class DueSetups {
         before -> {
           SortedSet<Integer> all = of(before);
           change.accept(all);
-          return all.equals(of(before))
-              ? before
-              : Json.array(all.stream().map(vmid -> Json.of(vmid)).toList());
+          return all.equals(of(before)) ? before : RecordCodec.COMMON.json(all);
         });
   }
 
   private static SortedSet<Integer> of(Json document) {
-    var all = new TreeSet<Integer>();
-    document.elements().forEach(one -> all.add(Integer.valueOf(String.valueOf(one.asText()))));
-    return all;
+    return RecordCodec.COMMON.set(Integer.class, document);
   }
 }

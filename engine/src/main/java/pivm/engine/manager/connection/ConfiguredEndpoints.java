@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;
@@ -26,8 +24,6 @@ import pivm.proxmox.https.ClusterEndpoints;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
 /**
  * The nodes that can be used to connect to a cluster: the nodes listed in the settings, plus any
@@ -74,7 +70,7 @@ public final class ConfiguredEndpoints {
   public Proxmox connect(HttpsSettings settings) {
     var proxmox = new HttpsProxmox(settings);
     proxmox.connect();
-    proxmox.fallBackTo(remembered());
+    proxmox.fallBackTo(StoredNodes.read(file));
     return new RecordingProxmox(proxmox, this);
   }
 
@@ -103,24 +99,6 @@ public final class ConfiguredEndpoints {
     }
   }
 
-  /** Returns the other nodes that the cluster last reported; empty if it has never reported any. */
-  private List<Endpoint> remembered() {
-    var nodes = new ArrayList<Endpoint>();
-    try {
-      if (Files.isRegularFile(file)) {
-        for (Json.Obj node :
-            JsonText.read(Files.readString(file)).asObject().get("nodes").objects()) {
-          CertificateFingerprint certificate =
-              CertificateFingerprint.parse(node.text("fingerprint", ""));
-          nodes.add(new Endpoint(URI.create(node.text("address", "")), Set.of(certificate)));
-        }
-      }
-    } catch (IOException | JsonText.Malformed | IllegalArgumentException unreadable) {
-      return List.of();
-    }
-    return nodes;
-  }
-
   /** Updates the list of nodes if it is out of date. Errors are ignored. */
   private void refresh(HttpsProxmox proxmox) {
     if (isFresh() || named.stream().anyMatch(ConfiguredEndpoints::isTunnel)) {
@@ -132,7 +110,7 @@ public final class ConfiguredEndpoints {
             .name("nodes")
             .start(() -> {
               try {
-                write(ClusterEndpoints.read(proxmox));
+                StoredNodes.write(file, ClusterEndpoints.read(proxmox));
               } catch (ProxmoxException | IOException notNow) {
                 return;
               }
@@ -160,18 +138,5 @@ public final class ConfiguredEndpoints {
     } catch (UnknownHostException unknown) {
       return true;
     }
-  }
-
-  private void write(List<Endpoint> nodes) throws IOException {
-    List<Json> forms =
-        nodes.stream()
-            .<Json>map(node ->
-                Json.object()
-                    .put("address", node.address().toString())
-                    .put("fingerprint", node.trusted().iterator().next().text())
-                    .build())
-            .toList();
-    SafeFile.write(
-        file, JsonText.write(Json.object().put("nodes", Json.array(forms)).build()) + "\n");
   }
 }

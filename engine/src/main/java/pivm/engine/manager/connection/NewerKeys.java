@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
@@ -33,6 +34,9 @@ import pivm.proxmox.schema.PublishedSchema;
  */
 public final class NewerKeys {
   private static final String FOLDER = "schema";
+
+  /** The content of the file for one version of Proxmox VE. */
+  private record StoredKeys(SortedSet<String> qemu, SortedSet<String> lxc) {}
 
   private final Workspace workspace;
 
@@ -58,7 +62,7 @@ public final class NewerKeys {
       String version = answer.text("version", "unknown").replaceAll("[^A-Za-z0-9._-]", "_");
       Path kept = folder().resolve(version + ".json");
       if (Files.isRegularFile(kept)) {
-        return form(JsonText.read(Files.readString(kept)).asObject());
+        return read(kept);
       }
       Map<GuestType, Set<String>> keys = PublishedSchema.newerKeys(script(connection));
       keep(kept, keys);
@@ -99,13 +103,12 @@ public final class NewerKeys {
 
   /** If the result can't be stored, the node is queried again next time. */
   private static void keep(Path file, Map<GuestType, Set<String>> keys) {
-    Json.Builder form = Json.object();
-    for (GuestType type : GuestType.values()) {
-      List<String> names = keys.getOrDefault(type, Set.of()).stream().sorted().toList();
-      form.put(type.apiName(), Json.array(names.stream().map(Json.Str::new).toList()));
-    }
+    var stored =
+        new StoredKeys(
+            new TreeSet<>(keys.getOrDefault(GuestType.QEMU, Set.of())),
+            new TreeSet<>(keys.getOrDefault(GuestType.LXC, Set.of())));
     try {
-      SafeFile.write(file, JsonText.write(form.build()) + "\n");
+      SafeFile.write(file, JsonText.write(RecordCodec.COMMON.write(stored)) + "\n");
     } catch (IOException readOnly) {
       return;
     }
@@ -119,7 +122,7 @@ public final class NewerKeys {
     }
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(one -> one.toString().endsWith(".json")).toList()) {
-        form(JsonText.read(Files.readString(file)).asObject())
+        read(file)
             .forEach(
                 (type, names) -> all.computeIfAbsent(type, _ -> new TreeSet<>()).addAll(names));
       }
@@ -129,19 +132,10 @@ public final class NewerKeys {
     return all;
   }
 
-  private static Map<GuestType, Set<String>> form(Json.Obj kept) {
-    var keys = new EnumMap<GuestType, Set<String>>(GuestType.class);
-    for (GuestType type : GuestType.values()) {
-      var names = new TreeSet<String>();
-      for (Json name : kept.get(type.apiName()).elements()) {
-        String text = name.asText();
-        if (text != null) {
-          names.add(text);
-        }
-      }
-      keys.put(type, names);
-    }
-    return keys;
+  private static Map<GuestType, Set<String>> read(Path file) throws IOException {
+    var stored =
+        RecordCodec.COMMON.read(StoredKeys.class, JsonText.read(Files.readString(file)).asObject());
+    return Map.of(GuestType.QEMU, stored.qemu(), GuestType.LXC, stored.lxc());
   }
 
   private Path folder() {

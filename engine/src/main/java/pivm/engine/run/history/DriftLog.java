@@ -147,12 +147,10 @@ public final class DriftLog {
         before -> {
           SortedMap<Integer, Instant> looks = looks(before);
           compared.forEach(vmid -> looks.put(vmid, now));
-          var together = new TreeMap<Instant, List<Json>>();
-          looks.forEach((vmid, at) ->
-              together.computeIfAbsent(at, _ -> new ArrayList<>()).add(Json.of((long) vmid)));
-          Json.Builder form = Json.object();
-          together.forEach((at, guests) -> form.put(at.toString(), Json.array(guests)));
-          return form.build();
+          var together = new TreeMap<Instant, List<Integer>>();
+          looks.forEach(
+              (vmid, at) -> together.computeIfAbsent(at, _ -> new ArrayList<>()).add(vmid));
+          return RecordCodec.COMMON.json(together);
         });
   }
 
@@ -167,9 +165,7 @@ public final class DriftLog {
         .members()
         .forEach((at, guests) -> {
           Instant time = Instant.parse(at);
-          guests
-              .elements()
-              .forEach(one -> looks.put(Integer.valueOf(String.valueOf(one.asText())), time));
+          RecordCodec.COMMON.set(Integer.class, guests).forEach(vmid -> looks.put(vmid, time));
         });
     return looks;
   }

@@ -2,8 +2,10 @@ package pivm.engine.run.lock;
 
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -25,28 +27,37 @@ final class OwnLocks {
   }
 
   List<String> left() {
-    return store == null
-        ? List.of()
-        : List.copyOf(store.read(DOCUMENT).asObject().members().keySet());
+    return store == null ? List.of() : List.copyOf(marks(store.read(DOCUMENT)).keySet());
   }
 
   void add(String mark) {
-    change(marks -> marks.with(mark, Json.of(true)));
+    change(marks -> marks.put(mark, true));
   }
 
   void remove(String mark) {
-    change(marks -> marks.without(mark));
+    change(marks -> marks.remove(mark));
   }
 
-  private void change(UnaryOperator<Json.Obj> change) {
+  private void change(Consumer<Map<String, Boolean>> change) {
     try {
       if (store != null) {
-        store.change(DOCUMENT, marks -> change.apply(marks.asObject()));
+        store.change(
+            DOCUMENT,
+            before -> {
+              Map<String, Boolean> marks = marks(before);
+              change.accept(marks);
+              return RecordCodec.COMMON.json(marks);
+            });
       }
     } catch (UncheckedIOException unwritable) {
       // If this record is missing, the next run waits for the lock to expire, as it would for
       // another manager's lock. A leftover record is harmless if the lock no longer exists.
       return;
     }
+  }
+
+  /** The marks are the names in the document; each value is {@code true}. */
+  private static Map<String, Boolean> marks(Json document) {
+    return RecordCodec.COMMON.map(Boolean.class, document);
   }
 }

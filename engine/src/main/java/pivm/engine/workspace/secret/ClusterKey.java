@@ -23,6 +23,9 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
               key -> Json.of(key.secret()),
               json -> AgeKey.read(String.valueOf(json.asText()))));
 
+  /** The document as it is read: the key is null if it is missing or invalid. */
+  private record Stored(@Nullable AgeKey key, List<String> recipients) {}
+
   public ClusterKey {
     recipients = List.copyOf(recipients);
   }
@@ -33,7 +36,8 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
   }
 
   private static @Nullable ClusterKey read(Json.Obj form) {
-    return AgeKey.read(form.text("key", "")) == null ? null : CODEC.read(ClusterKey.class, form);
+    Stored stored = CODEC.read(Stored.class, form);
+    return stored.key() == null ? null : new ClusterKey(stored.key(), stored.recipients());
   }
 
   /**

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -18,6 +21,12 @@ import pivm.proxmox.json.JsonText;
  * @param key the configuration key
  */
 public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
+  /** Only a JSON number counts as a VMID; any other element grants nothing. */
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          Spelling.TEXT_OR_EMPTY,
+          new Spelling<>(Integer.class, vmid -> Json.of(vmid), SealedSecret::vmid));
+
   public SealedSecret {
     vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
   }
@@ -28,13 +37,7 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
    * @throws IllegalArgumentException if a recipient is invalid
    */
   public SecretReference seal(List<String> recipients) {
-    Json form =
-        Json.object()
-            .put("vmids", Json.array(vmids.stream().map(Json::of).toList()))
-            .put("key", key)
-            .put("value", value)
-            .build();
-    byte[] content = JsonText.write(form).getBytes(StandardCharsets.UTF_8);
+    byte[] content = JsonText.write(CODEC.write(this)).getBytes(StandardCharsets.UTF_8);
     return new SecretReference(
         SecretReference.Source.AGE,
         Base64.getEncoder().encodeToString(AgeFile.encrypt(content, recipients)));
@@ -54,12 +57,10 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
       throw new IllegalArgumentException(
           "it doesn't specify the guests and the field that it was encrypted for");
     }
-    var vmids = new TreeSet<Integer>();
-    for (Json vmid : form.get("vmids").elements()) {
-      if (vmid instanceof Json.Num(String digits)) {
-        vmids.add(Integer.parseInt(digits));
-      }
-    }
-    return new SealedSecret(vmids, form.text("key", ""), form.text("value", ""));
+    return CODEC.read(SealedSecret.class, form);
+  }
+
+  private static @Nullable Integer vmid(Json json) {
+    return json instanceof Json.Num(String digits) ? Integer.valueOf(digits) : null;
   }
 }

@@ -19,6 +19,7 @@ import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.state.SimulatedTime;
 
@@ -60,10 +61,23 @@ class PoolLockTest {
       assertThat(pools())
           .allSatisfy(pool ->
               assertThat(pool.text("comment"))
-                  .startsWith("PIVM is changing this cluster")
-                  .contains("Holder: ann on desk,", "until 2026-11-24T12:02:00Z"));
+                  .matches(
+                      "PIVM is changing this cluster, and its other managers wait\\. Removed at the end\\."
+                          + " Holder: ann on desk, mark m[0-9a-f]{16}, until 2026-11-24T12:02:00Z"));
+      assertThat(lock("bob").holder()).isEqualTo("ann on desk");
     }
     assertThat(pools()).isEmpty();
+  }
+
+  @Test
+  void theMarksOfOwnLocksKeepTheirStoredForm() {
+    var store = new FileStore(folder);
+    store.change("cluster-locks", _ -> JsonText.read("{\"m1\":true,\"m2\":true}"));
+    var own = new OwnLocks(store);
+    assertThat(own.left()).containsExactly("m1", "m2");
+    own.add("m3");
+    own.remove("m1");
+    assertThat(JsonText.write(store.read("cluster-locks"))).isEqualTo("{\"m2\":true,\"m3\":true}");
   }
 
   @Test

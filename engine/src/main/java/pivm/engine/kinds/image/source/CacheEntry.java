@@ -5,11 +5,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Checksum;
-import pivm.proxmox.json.Json;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -24,6 +24,28 @@ final class CacheEntry {
 
   /** The machine's boot id (random(4)); null if not available. */
   private static final @Nullable String BOOT = boot();
+
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(Spelling.text(Checksum.class, Checksum::parse));
+
+  /**
+   * The content of the metadata file. The size and the checksums are null until the download is
+   * complete.
+   *
+   * @param boot the boot id at the time of writing
+   */
+  private record Facts(
+      @Nullable Long size,
+      @Nullable Checksum source,
+      @Nullable Checksum stored,
+      @Nullable String mark,
+      @Nullable String boot) {
+    static final Facts NONE = new Facts(null, null, null, null, null);
+
+    boolean ofThisBoot() {
+      return BOOT != null && BOOT.equals(boot);
+    }
+  }
 
   private final Path folder;
   private final String key;
@@ -58,12 +80,8 @@ final class CacheEntry {
 
   /** The ETag or date of the partial download; null if it can't be resumed. */
   @Nullable String partMark() {
-    Json.Obj facts = read();
-    return ofThisBoot(facts) ? facts.text("mark") : null;
-  }
-
-  private static boolean ofThisBoot(Json.Obj facts) {
-    return BOOT != null && BOOT.equals(facts.text("boot"));
+    Facts facts = read();
+    return facts.ofThisBoot() ? facts.mark() : null;
   }
 
   private static @Nullable String boot() {
@@ -76,23 +94,23 @@ final class CacheEntry {
 
   void startPart(@Nullable String mark) throws IOException {
     Files.deleteIfExists(whole());
-    Json.Builder facts = Json.object();
-    write(mark == null ? facts : facts.put("mark", mark));
+    write(new Facts(null, null, null, mark, BOOT));
   }
 
   /** Returns the complete file if it matches the request; null if it must be downloaded. */
   @Nullable FetchedFile known(@Nullable Checksum checksum, @Nullable String mark)
       throws InterruptedException {
-    Json.Obj facts = read();
-    Checksum source = Checksum.parse(facts.text("source", ""));
-    Checksum stored = Checksum.parse(facts.text("stored", ""));
-    if (source == null || stored == null || !sameSize(facts.integer("size", -1))) {
+    Facts facts = read();
+    Long size = facts.size();
+    Checksum source = facts.source();
+    Checksum stored = facts.stored();
+    if (size == null || source == null || stored == null || !sameSize(size)) {
       return null;
     }
-    String kept = facts.text("mark");
+    String kept = facts.mark();
     boolean wanted = checksum == null ? mark != null && mark.equals(kept) : checksum.equals(source);
-    long size = facts.integer("size", -1);
-    if (!wanted || !(ofThisBoot(facts) || isStill(stored))) {
+
+    if (!wanted || !(facts.ofThisBoot() || isStill(stored))) {
       return null;
     }
     return new FetchedFile(whole(), size, source, stored, checksum != null, kept);
@@ -117,15 +135,10 @@ final class CacheEntry {
   }
 
   /** Moves a finished file to its final name. */
-  void finish(Path finished, FetchedFile facts) throws IOException {
+  void finish(Path finished, FetchedFile file) throws IOException {
     Files.move(
         finished, whole(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    Json.Builder written =
-        Json.object()
-            .put("size", facts.size())
-            .put("source", facts.source().toString())
-            .put("stored", facts.stored().toString());
-    write(facts.mark() == null ? written : written.put("mark", facts.mark()));
+    write(new Facts(file.size(), file.source(), file.stored(), file.mark(), BOOT));
   }
 
   void discardPart() throws IOException {
@@ -134,23 +147,20 @@ final class CacheEntry {
     Files.deleteIfExists(facts());
   }
 
-  private Json.Obj read() {
+  private Facts read() {
     try {
       if (Files.size(facts()) > LARGEST_FACTS) {
-        return Json.object().build();
+        return Facts.NONE;
       }
-      return Objects.requireNonNull(JsonText.read(Files.readString(facts()))).asObject();
-    } catch (IOException | JsonText.Malformed absent) {
-      return Json.object().build();
+      return CODEC.read(Facts.class, JsonText.read(Files.readString(facts())).asObject());
+    } catch (IOException | JsonText.Malformed | IllegalArgumentException unusable) {
+      return Facts.NONE;
     }
   }
 
-  private void write(Json.Builder facts) throws IOException {
-    if (BOOT != null) {
-      facts.put("boot", BOOT);
-    }
+  private void write(Facts facts) throws IOException {
     Path fresh = folder.resolve(key + ".new");
-    Files.writeString(fresh, JsonText.write(facts.build()) + "\n");
+    Files.writeString(fresh, JsonText.write(CODEC.write(facts)) + "\n");
     Files.move(fresh, facts(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }
