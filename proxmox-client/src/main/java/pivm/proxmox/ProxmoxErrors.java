@@ -2,7 +2,6 @@ package pivm.proxmox;
 
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ProxmoxException.Remedy;
 
@@ -12,12 +11,6 @@ import pivm.proxmox.ProxmoxException.Remedy;
  * contains that message unchanged.
  */
 public final class ProxmoxErrors {
-
-  private static final Pattern MISSING_PARAMETER =
-      Pattern.compile("no such task|interface does not exist|No such storage\\.|No such job .*");
-  private static final Pattern EXISTING_PARAMETER =
-      Pattern.compile(
-          "Token already exists\\.|interface already exists|(?:VM|CT) \\d+ already exists.*");
 
   private ProxmoxErrors() {}
 
@@ -45,13 +38,16 @@ public final class ProxmoxErrors {
       case 595 -> new ProxmoxException.NodeUnreachable(call, unreachable(call, words), false);
       case 596, 597, 598, 599 ->
           new ProxmoxException.NodeUnreachable(call, unreachable(call, words), !call.isRead());
-      case 403 ->
-          words.contains("does not exist")
-              ? new ProxmoxException.NotFound(call, words)
-              : new ProxmoxException.Forbidden(
-                  call, words, ProxmoxMessages.of(words) == ProxmoxMessages.ROOT_ONLY);
+      case 403 -> forbidden(call, words);
       default -> byWords(call, status, withErrors(words, stripped(errors)));
     };
+  }
+
+  private static ProxmoxException forbidden(ApiCall call, String words) {
+    ProxmoxMessages refusal = ProxmoxMessages.ofForbidden(words);
+    return refusal == ProxmoxMessages.MISSING
+        ? new ProxmoxException.NotFound(call, words)
+        : new ProxmoxException.Forbidden(call, words, refusal == ProxmoxMessages.ROOT_ONLY);
   }
 
   private static String unreachable(ApiCall call, String words) {
@@ -64,14 +60,14 @@ public final class ProxmoxErrors {
       ApiCall call, String words, Map<String, String> errors) {
     String message = withErrors(words, errors);
     if (errors.size() == 1) {
-      String only = errors.values().iterator().next();
-      if (MISSING_PARAMETER.matcher(only).matches()) {
+      ProxmoxMessages only = ProxmoxMessages.ofParameter(errors.values().iterator().next());
+      if (only == ProxmoxMessages.MISSING) {
         return new ProxmoxException.NotFound(call, message);
       }
-      if (EXISTING_PARAMETER.matcher(only).matches()) {
+      if (only == ProxmoxMessages.EXISTS) {
         return new ProxmoxException.AlreadyExists(call, message);
       }
-      if (ProxmoxMessages.of(only) == ProxmoxMessages.ROOT_ONLY) {
+      if (only == ProxmoxMessages.ROOT_ONLY) {
         return new ProxmoxException.Forbidden(call, message, true);
       }
     }
@@ -92,7 +88,7 @@ public final class ProxmoxErrors {
           status < 501
               ? new ProxmoxException.NotFound(call, words)
               : new ProxmoxException.Refused(call, status, words, remedy(status, refusal));
-      case NOT_LIVE, OWN_MISTAKE, PASSING, OTHER ->
+      case NOT_LIVE, OWN_MISTAKE, TRANSIENT, OTHER ->
           new ProxmoxException.Refused(call, status, words, remedy(status, refusal));
     };
   }
@@ -101,7 +97,7 @@ public final class ProxmoxErrors {
     if (status == 501 || status == 506) {
       return Remedy.BUG;
     }
-    return refusal == ProxmoxMessages.PASSING ? Remedy.RETRY : Remedy.PERSON;
+    return refusal == ProxmoxMessages.TRANSIENT ? Remedy.RETRY : Remedy.PERSON;
   }
 
   /**
@@ -116,7 +112,7 @@ public final class ProxmoxErrors {
     Remedy remedy =
         switch (ProxmoxMessages.of(words)) {
           case NO_QUORUM, LOCKED -> Remedy.WAIT;
-          case CHANGED, PASSING -> Remedy.RETRY;
+          case CHANGED, TRANSIENT -> Remedy.RETRY;
           case ROOT_ONLY, NOT_LIVE, OWN_MISTAKE, EXISTS, MISSING, OTHER -> Remedy.PERSON;
         };
     return new ProxmoxException.TaskFailed(call, upid, words, remedy);

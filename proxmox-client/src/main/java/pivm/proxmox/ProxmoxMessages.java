@@ -31,10 +31,16 @@ public enum ProxmoxMessages {
       "does not exist|^no such |: no such |unable to find configuration file|not HA managed"
           + "|no rule at position|^hostname lookup '.*' failed"),
   /** A temporary failure: a retry may succeed. */
-  PASSING(
+  TRANSIENT(
       "(?i)got timeout|timed? ?out|Connection re(?:fused|set)|temporarily unavailable"
           + "|service unavailable"),
   OTHER("");
+
+  private static final Pattern MISSING_PARAMETER =
+      Pattern.compile("no such task|interface does not exist|No such storage\\.|No such job .*");
+  private static final Pattern EXISTING_PARAMETER =
+      Pattern.compile(
+          "Token already exists\\.|interface already exists|(?:VM|CT) \\d+ already exists.*");
 
   private final Pattern pattern;
 
@@ -51,6 +57,52 @@ public enum ProxmoxMessages {
       }
     }
     return OTHER;
+  }
+
+  /**
+   * Classifies the reason why a parameter was rejected (status 400). Most reasons describe a wrong
+   * value, so only a few exact messages count as a missing or existing object.
+   *
+   * @return {@link #MISSING}, {@link #EXISTS}, {@link #ROOT_ONLY} or {@link #OTHER}
+   */
+  static ProxmoxMessages ofParameter(String reason) {
+    if (MISSING_PARAMETER.matcher(reason).matches()) {
+      return MISSING;
+    }
+    if (EXISTING_PARAMETER.matcher(reason).matches()) {
+      return EXISTS;
+    }
+    return of(reason) == ROOT_ONLY ? ROOT_ONLY : OTHER;
+  }
+
+  /**
+   * Classifies the message of a failed permission check (status 403), which also fails if its
+   * object doesn't exist.
+   *
+   * @return {@link #MISSING}, {@link #ROOT_ONLY} or {@link #OTHER}
+   */
+  static ProxmoxMessages ofForbidden(String message) {
+    if (message.contains("does not exist")) {
+      return MISSING;
+    }
+    return of(message) == ROOT_ONLY ? ROOT_ONLY : OTHER;
+  }
+
+  /** True if {@code pvesh} reports that the API has no such call. */
+  public static boolean isUnknownCall(String message) {
+    return message.startsWith("No '") && message.contains("handler defined");
+  }
+
+  /** True if a line of a task's log reports that a storage is full. */
+  public static boolean isStorageFull(String line) {
+    return line.contains("No space left on device");
+  }
+
+  /**
+   * True if the first line of a task's log only says that the log is empty or doesn't exist yet.
+   */
+  static boolean isEmptyLog(String firstLine) {
+    return firstLine.equals("no content") || firstLine.startsWith("unable to open file");
   }
 
   /**

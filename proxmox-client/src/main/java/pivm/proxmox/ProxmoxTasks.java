@@ -144,10 +144,7 @@ public final class ProxmoxTasks {
     List<String> lines = new ArrayList<>();
     for (Json.Obj line : proxmox.call(call).objects()) {
       String text = line.text("t", "");
-      // Proxmox returns these lines if the log is empty or doesn't exist yet.
-      boolean placeholder =
-          start + lines.size() == 0
-              && (text.equals("no content") || text.startsWith("unable to open file"));
+      boolean placeholder = start + lines.size() == 0 && ProxmoxMessages.isEmptyLog(text);
       if (!placeholder && line.integer("n", 0) > start) {
         lines.add(text);
       }

@@ -25,7 +25,7 @@ class ProxmoxMessagesTest {
         "hotplug problem - error on hot-unplugging device 'scsi1'|NOT_LIVE|PERSON",
         "snapshot name 'pre_automation_backup' already used|EXISTS|PERSON",
         "Configuration file 'nodes/a/qemu-server/100.conf' does not exist|MISSING|PERSON",
-        "VM quit/powerdown failed - got timeout|PASSING|RETRY",
+        "VM quit/powerdown failed - got timeout|TRANSIENT|RETRY",
         "container did not stop|OTHER|PERSON",
         "command 'mount /dev/x' failed: Permission denied|OTHER|PERSON",
       })

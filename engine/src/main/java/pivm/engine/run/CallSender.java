@@ -266,7 +266,7 @@ final class CallSender {
           case EXISTS -> exists(sending, exitStatus);
           case NOT_LIVE -> waitsForRestart(sending, exitStatus, log);
           // A timeout may have occurred after the change was made, so the call isn't repeated.
-          case ROOT_ONLY, OWN_MISTAKE, PASSING, OTHER -> overtaken(sending, exitStatus, log);
+          case ROOT_ONLY, OWN_MISTAKE, TRANSIENT, OTHER -> overtaken(sending, exitStatus, log);
         };
     return attempt instanceof StepAttempt.End end && end.status() == StepStatus.FAILED
         ? StepAttempt.failed(String.join("; ", prepend(end.message(), cleared.remarks())), log)

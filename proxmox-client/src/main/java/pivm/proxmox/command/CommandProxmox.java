@@ -16,6 +16,7 @@ import pivm.proxmox.BackupErrors;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxErrors;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -215,8 +216,9 @@ public final class CommandProxmox implements Proxmox {
         lines.isEmpty()
             ? "the command failed without an error message"
             : BackupErrors.reason(lines.getLast(), lines);
-    boolean noHandler = words.startsWith("No '") && words.contains("handler defined");
-    return ProxmoxErrors.of(call, noHandler ? 501 : 500, words, Map.of());
+
+    return ProxmoxErrors.of(
+        call, ProxmoxMessages.isUnknownCall(words) ? 501 : 500, words, Map.of());
   }
 
   private static Map<String, String> parameters(List<String> lines, int statusLine) {

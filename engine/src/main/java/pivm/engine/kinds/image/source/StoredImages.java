@@ -13,6 +13,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.json.Json;
 
 /** Reads image files from storages and keeps PIVM's record of them. */
@@ -41,7 +42,7 @@ final class StoredImages {
    * status.
    */
   static String why(TaskEnd end, String storage, String node) {
-    return end.log().stream().anyMatch(line -> line.contains("No space left on device"))
+    return end.log().stream().anyMatch(ProxmoxMessages::isStorageFull)
         ? "storage "
             + storage
             + " of "
