@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.workspace.http.OutgoingHttp;
 import pivm.gitops.plan.ClientTokens;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.TlsConnector;
@@ -39,8 +40,9 @@ final class StdioRelay implements StdioServer.Answerer {
 
   private final URI address;
   private final String token;
-  private final HttpClient client;
+  private final @Nullable SSLContext trust;
   private final Consumer<String> notices;
+  private @Nullable HttpClient client;
 
   /**
    * @param environment holds the server's address, the token and, for a self-signed certificate,
@@ -63,14 +65,26 @@ final class StdioRelay implements StdioServer.Answerer {
     }
     this.token = environment.getOrDefault(TOKEN, "");
     String print = environment.getOrDefault(FINGERPRINT, "");
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10));
-    this.client = (print.isEmpty() ? builder : builder.sslContext(only(print))).build();
+    this.trust = print.isEmpty() ? null : only(print);
+  }
+
+  private OutgoingHttp http() {
+    OutgoingHttp direct = OutgoingHttp.direct(Duration.ofSeconds(10), PATIENCE);
+    return trust == null ? direct : direct.trusting(trust);
+  }
+
+  /** Creates the client for the first message, so that it doesn't slow down the start. */
+  private synchronized HttpClient client() {
+    if (client == null) {
+      client = http().client().build();
+    }
+    return client;
   }
 
   private HttpRequest request(ClientMessage message) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(address)
-            .timeout(PATIENCE)
+        http()
+            .request(address)
             .header("Authorization", "Bearer " + token)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json, text/event-stream")
@@ -90,7 +104,7 @@ final class StdioRelay implements StdioServer.Answerer {
   public @Nullable String answer(ClientMessage message) throws IOException, InterruptedException {
     try {
       HttpResponse<Stream<String>> reply =
-          client.send(request(message), HttpResponse.BodyHandlers.ofLines());
+          client().send(request(message), HttpResponse.BodyHandlers.ofLines());
       String answer = answer(reply);
       return answer != null || reply.statusCode() == ACCEPTED
           ? answer

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.workspace.http.OutgoingHttp;
 import pivm.gitops.git.GitException;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -52,13 +53,9 @@ final class ForgeApi {
    * authorities.
    */
   private static final class Shared {
-    static final HttpClient CLIENT =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(Duration.ofSeconds(10))
-            .sslContext(CertificateAuthorities.context())
-            .build();
+    static final OutgoingHttp HTTP =
+        OutgoingHttp.direct(Duration.ofSeconds(10), PATIENCE).trustingSystem();
+    static final HttpClient CLIENT = HTTP.client().version(HttpClient.Version.HTTP_1_1).build();
   }
 
   /**
@@ -142,8 +139,8 @@ final class ForgeApi {
       throw paused(until);
     }
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(base + path))
-            .timeout(PATIENCE)
+        Shared.HTTP
+            .request(URI.create(base + path))
             .header("Accept", "application/json")
             .header("User-Agent", "pivm");
     headers.forEach(request::header);

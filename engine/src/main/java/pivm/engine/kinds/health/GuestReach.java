@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
+import pivm.engine.workspace.http.OutgoingHttp;
 
 /** Connects to guests over the network, as their users would. */
 interface GuestReach {
@@ -37,12 +39,10 @@ interface GuestReach {
       public int get(String address, int port, String path) throws IOException {
         String host = guest(address).getHostAddress().replaceFirst("%.*", "");
         String place = host.contains(":") ? "[" + host + "]" : host;
-        var connection =
-            (HttpURLConnection)
-                URI.create("http://" + place + ":" + port + path).toURL().openConnection();
-        connection.setConnectTimeout(MILLIS);
-        connection.setReadTimeout(MILLIS);
-        connection.setInstanceFollowRedirects(false);
+        Duration timeout = Duration.ofMillis(MILLIS);
+        HttpURLConnection connection =
+            OutgoingHttp.direct(timeout, timeout)
+                .open(URI.create("http://" + place + ":" + port + path));
         try {
           return connection.getResponseCode();
         } finally {

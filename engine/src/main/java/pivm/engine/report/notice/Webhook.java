@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.workspace.http.OutgoingHttp;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -20,7 +22,7 @@ import pivm.proxmox.json.JsonText;
  */
 record Webhook(URI address, @Nullable String token, @Nullable String template)
     implements NoticeChannel {
-  private static final int MILLIS = 10_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String NTFY = "ntfy";
 
   /** ntfy turns longer messages into attachments or rejects them (server/config.go). */
@@ -36,10 +38,7 @@ record Webhook(URI address, @Nullable String token, @Nullable String template)
 
   @Override
   public void send(Notice notice, String cluster) throws IOException {
-    var call = (HttpURLConnection) address.toURL().openConnection();
-    call.setConnectTimeout(MILLIS);
-    call.setReadTimeout(MILLIS);
-    call.setInstanceFollowRedirects(false);
+    HttpURLConnection call = OutgoingHttp.direct(TIMEOUT, TIMEOUT).open(address);
     call.setRequestMethod("POST");
     call.setDoOutput(true);
     if (token != null) {

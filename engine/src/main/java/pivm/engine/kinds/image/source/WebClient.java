@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.WebAddresses;
+import pivm.engine.workspace.http.OutgoingHttp;
 
 /**
  * HTTP client for web pages and downloads, with limits on the time, the size and the number of
@@ -29,7 +30,7 @@ import pivm.engine.kinds.image.WebAddresses;
 public final class WebClient {
   private static final int REDIRECTS = 10;
   private static final int LARGEST_PAGE = 8 << 20;
-  private static final int CONNECT_MILLIS = 5_000;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * The time limit for loading a page or its headers, so that a slow source doesn't delay the other
@@ -40,10 +41,10 @@ public final class WebClient {
   /** Maximum pause during a download. */
   private static final int STALL_MILLIS = 30_000;
 
-  private final WebProxies proxies;
+  private final Map<String, String> environment;
   private final String agent;
   private final Duration patience;
-  private final int stall;
+  private final Duration stall;
 
   /**
    * @param environment contains the proxy variables
@@ -56,10 +57,10 @@ public final class WebClient {
   /** Sets other time limits. */
   public WebClient(
       Map<String, String> environment, String version, Duration patience, Duration stall) {
-    this.proxies = new WebProxies(environment);
+    this.environment = environment;
     this.agent = "pivm/" + version;
     this.patience = patience;
-    this.stall = Math.toIntExact(stall.toMillis());
+    this.stall = stall;
   }
 
   /** A web page with its final URL after redirects. */
@@ -232,13 +233,10 @@ public final class WebClient {
   }
 
   private HttpURLConnection connect(URI at, boolean ownHost, Ask ask) throws IOException {
-    URI bare = withoutUser(at);
-    var connection = (HttpURLConnection) bare.toURL().openConnection(proxies.of(bare));
-    connection.setInstanceFollowRedirects(false);
+    HttpURLConnection connection =
+        OutgoingHttp.proxied(environment, CONNECT_TIMEOUT, stall).open(withoutUser(at));
     connection.setUseCaches(false);
     connection.setRequestMethod(ask.method());
-    connection.setConnectTimeout(CONNECT_MILLIS);
-    connection.setReadTimeout(stall);
     connection.setRequestProperty("User-Agent", agent);
     connection.setRequestProperty("Accept", "*/*");
     connection.setRequestProperty("Accept-Encoding", "identity");

@@ -1,18 +1,32 @@
-package pivm.engine.kinds.image.source;
+package pivm.engine.workspace.http;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the proxy settings from the usual environment variables. */
-final class WebProxies {
+final class WebProxies extends ProxySelector {
   private final Map<String, String> environment;
 
   WebProxies(Map<String, String> environment) {
     this.environment = environment;
+  }
+
+  @Override
+  public List<Proxy> select(URI address) {
+    return List.of(of(address));
+  }
+
+  @Override
+  public void connectFailed(URI address, SocketAddress proxy, IOException failure) {
+    // There is no other proxy to try.
   }
 
   Proxy of(URI address) {

@@ -1,4 +1,4 @@
-package pivm.gitops.forge;
+package pivm.engine.workspace.http;
 
 import java.io.IOException;
 import java.io.InputStream;
