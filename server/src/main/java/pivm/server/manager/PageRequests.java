@@ -39,11 +39,12 @@ final class PageRequests {
    * @throws AccessRefused if a detail is wrong
    */
   static Request request(PageRequest request) {
-    if (request.verb() == PageRequest.Verb.APPLY) {
-      return request.isAll() ? ClusterCache.ALL : guests(new TreeSet<>(List.of(vmid(request))));
-    }
     if (request.verb() == PageRequest.Verb.UNDO) {
       return new Request.Undo(request.object(), new TreeSet<>());
+    }
+    RequestAction action = action(request.verb());
+    if (action == null) {
+      return request.isAll() ? ClusterCache.ALL : guests(new TreeSet<>(List.of(vmid(request))));
     }
     var guests = new TreeSet<Integer>();
     if (vmid(request) != 0) {
@@ -54,16 +55,15 @@ final class PageRequests {
             request.verb().detail() == PageRequest.Detail.CHOICES ? request.detail() : "");
     try {
       Request made =
-          RequestAction.of(request.verb().name())
-              .request(
-                  new RequestAction.Details(
-                      guests,
-                      request.object().isEmpty() ? List.of() : List.of(request.object()),
-                      request.detail(),
-                      chosen.reason(),
-                      NetworkOptions.DEFAULT,
-                      RestoreOptions.of(backup(request), null),
-                      new StayingGuests(chosen.shutDown(), chosen.stay())));
+          action.request(
+              new RequestAction.Details(
+                  guests,
+                  request.object().isEmpty() ? List.of() : List.of(request.object()),
+                  request.detail(),
+                  chosen.reason(),
+                  NetworkOptions.DEFAULT,
+                  RestoreOptions.of(backup(request), null),
+                  new StayingGuests(chosen.shutDown(), chosen.stay())));
       return chosen.window() && made instanceof Request.Maintenance one ? one.inWindow() : made;
     } catch (IllegalArgumentException wrong) {
       String reason = String.valueOf(wrong.getMessage());
@@ -73,6 +73,31 @@ final class PageRequests {
               + reason.substring(1)
               + ". Nothing was done.");
     }
+  }
+
+  /** Returns the engine's action for a verb; null for applying the manifests and for an undo. */
+  private static @Nullable RequestAction action(PageRequest.Verb verb) {
+    return switch (verb) {
+      case APPLY, UNDO -> null;
+      case START -> RequestAction.START;
+      case SHUTDOWN -> RequestAction.SHUTDOWN;
+      case RESTART -> RequestAction.RESTART;
+      case POWER_OFF -> RequestAction.POWER_OFF;
+      case SNAPSHOT -> RequestAction.SNAPSHOT;
+      case ROLL_BACK -> RequestAction.ROLL_BACK;
+      case BACK_UP -> RequestAction.BACK_UP;
+      case REHEARSE -> RequestAction.REHEARSE;
+      case TRY -> RequestAction.TRY;
+      case RESTORE -> RequestAction.RESTORE;
+      case RESTORE_COPY -> RequestAction.RESTORE_COPY;
+      case FETCH_IMAGES -> RequestAction.FETCH_IMAGES;
+      case APPLY_NETWORK -> RequestAction.APPLY_NETWORK;
+      case REVERT_NETWORK -> RequestAction.REVERT_NETWORK;
+      case EMPTY_NODE -> RequestAction.EMPTY_NODE;
+      case BRING_BACK_NODE -> RequestAction.BRING_BACK_NODE;
+      case UPDATE_NODES -> RequestAction.UPDATE_NODES;
+      case UPDATE_CONTAINERS -> RequestAction.UPDATE_CONTAINERS;
+    };
   }
 
   /**
@@ -182,9 +207,9 @@ final class PageRequests {
     return Arrays.stream(PageRequest.Verb.values())
         .filter(verb -> {
           String detail = verb.detail() == PageRequest.Detail.BACKUP ? "" : "any";
-          return verb != PageRequest.Verb.APPLY
-              && verb != PageRequest.Verb.UNDO
-              && RequestAction.of(verb.name()).isOnGuests()
+          RequestAction action = action(verb);
+          return action != null
+              && action.isOnGuests()
               && may(new PageRequest(verb, Integer.toString(vmid), detail), rights);
         })
         .toList();

@@ -29,8 +29,8 @@ public record PageRequest(Verb verb, String object, String detail) {
   }
 
   /**
-   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, they have the same names
-   * as the engine's actions.
+   * The actions of the page. The page has no access to the engine's actions, so {@code
+   * PageRequests} maps these to them.
    */
   public enum Verb {
     /** Applies the manifests, either to one guest or to all guests. */
