@@ -8,10 +8,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 
 /** A restart can be approved for now, for the maintenance window or for later, or declined. */
@@ -63,9 +66,10 @@ class RestartAnswersTest {
         });
   }
 
-  @Test
-  void nowRestartsIt() {
-    InProcess.Result apply = answer("now\n", "apply");
+  @ParameterizedTest
+  @ValueSource(strings = {"now", "yes"})
+  void nowOrYesRestartsIt(String typed) {
+    InProcess.Result apply = answer(typed + "\n", "apply");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
     assertThat(memory()).isEqualTo("4096 false");
   }
@@ -90,5 +94,12 @@ class RestartAnswersTest {
   void enterAloneLeavesItAsItIs() {
     assertThat(answer("\n", "apply").exit()).isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(memory()).isEqualTo("2048 false");
+  }
+
+  @Test
+  void aPlanIsDeclinedByItsId() {
+    String id = JsonText.read(answer("", "plan", "--json").out()).asObject().text("id", "");
+    assertThat(answer("", "approve", "--decline", id).out()).contains("Declined: ", "vm101");
+    assertThat(answer("", "approve").out()).contains("Declined by ", "vm101");
   }
 }

@@ -214,7 +214,10 @@ public final class Prompt {
         + " to approve, or press Enter to decline: ";
   }
 
-  /** Asks when to restart the guest. The other changes can be made without the restart. */
+  /**
+   * Asks when to restart the guest; "yes" means now. The other changes can be made without the
+   * restart.
+   */
   private Answer restart(Question question, @Nullable String window) {
     String typed =
         ask(
@@ -228,7 +231,7 @@ public final class Prompt {
           case "now" -> Answer.When.NOW;
           case "later" -> Answer.When.LATER;
           case "window" -> window == null ? Answer.When.NEVER : Answer.When.WINDOW;
-          default -> Answer.When.NEVER;
+          default -> question.isApprovedBy(typed) ? Answer.When.NOW : Answer.When.NEVER;
         });
   }
 
