@@ -103,7 +103,7 @@ final class ChangeHistory {
   /** Adds an applied plan that only changed manifests. */
   void add(PlanRecord plan) {
     String what = UntrustedText.change(PlanTopic.words(plan), context.seen());
-    add(plan.at(), who(plan.by(), plan.person()), "manifests, " + what);
+    add(plan.at(), who(plan.by(), plan.approver()), "manifests, " + what);
   }
 
   private void add(Instant at, String by, String what) {

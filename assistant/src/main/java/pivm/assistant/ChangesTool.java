@@ -56,7 +56,7 @@ record ChangesTool(ToolContext context) {
       }
     }
     new PlanRecords(context.store())
-        .all().stream()
+        .assistantPlans().stream()
             .filter(plan -> plan.state() == PlanRecord.State.DONE && plan.run().isEmpty())
             .filter(plan -> plan.resolved().has("changes") && !plan.at().isBefore(from))
             .forEach(history::add);

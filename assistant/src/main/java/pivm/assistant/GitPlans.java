@@ -78,8 +78,8 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
    * page.
    */
   private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
-    boolean page = needs == Needs.PERSON && kept.told().matches("https?://\\S+");
-    return PlanData.of(kept, state, needs, page ? kept.told() : "");
+    boolean page = needs == Needs.PERSON && kept.resultText().matches("https?://\\S+");
+    return PlanData.of(kept, state, needs, page ? kept.resultText() : "");
   }
 
   /** Reports whether the proposal was merged, and what the result was. */

@@ -29,7 +29,7 @@ record PlanExecution(
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   ToolAnswer apply(String id) throws InterruptedException {
-    PlanRecord kept = records().find(id);
+    PlanRecord kept = records().findAssistantPlan(id);
     if (kept == null) {
       return PlanStatus.unknown(id);
     }
@@ -121,7 +121,7 @@ record PlanExecution(
     String lost =
         UserRights.lost(kept, draft, context.manager().connection().proxmox(), time.now());
     if (lost != null) {
-      records().withdraw(kept.id());
+      records().withdrawApproval(kept.id());
       return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");
     }
     return status.judged(draft, kept);

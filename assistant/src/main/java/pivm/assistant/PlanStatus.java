@@ -61,13 +61,13 @@ final class PlanStatus {
 
   /** {@code show_plan}. */
   ToolAnswer show(String id, boolean wait) throws InterruptedException {
-    PlanRecord kept = records.find(id);
+    PlanRecord kept = records.findAssistantPlan(id);
     while (wait
         && kept != null
         && time.now().isBefore(end)
         && ((kept.state() == State.OPEN && !kept.approved()) || runs.done(kept.id()) != null)) {
       time.sleep(LOOK);
-      kept = records.find(id);
+      kept = records.findAssistantPlan(id);
     }
     if (kept == null) {
       return run(id);
@@ -80,7 +80,7 @@ final class PlanStatus {
           ToolAnswer.of(
                   head
                       + "done\n"
-                      + kept.told()
+                      + kept.resultText()
                       + new NextSteps(context)
                           .done(kept.resolved()).stream()
                               .map(line -> "\n" + line)
@@ -91,7 +91,7 @@ final class PlanStatus {
           ToolAnswer.error(
                   head
                       + "needs: retry, it was only partly applied\n"
-                      + UntrustedText.sentence(kept.told(), context.seen()).replace("↵", "\n")
+                      + UntrustedText.sentence(kept.resultText(), context.seen()).replace("↵", "\n")
                       + (kept.run().isEmpty()
                           ? ""
                           : "\nTask output: read_untrusted output " + kept.id()))
@@ -100,7 +100,7 @@ final class PlanStatus {
           ToolAnswer.error(
                   head
                       + "needs: retry\n"
-                      + kept.told()
+                      + kept.resultText()
                       + "\nThis plan can no longer be applied. If it is still wanted, plan"
                       + " again.")
               .with(data(kept, Needs.RETRY));
@@ -109,7 +109,7 @@ final class PlanStatus {
           ToolAnswer.of(
                   head
                       + "declined\n"
-                      + kept.told()
+                      + kept.resultText()
                       + " Nothing was done. Ask the user what they want instead.")
               .with(PlanData.of(kept, Needs.PERSON, ""));
     };
@@ -167,8 +167,8 @@ final class PlanStatus {
         && context.manager().changing() != null) {
       return ToolAnswer.of(head + "running as scheduled").with(data(kept, Needs.NOTHING));
     }
-    if (done == null && !kept.told().isEmpty()) {
-      return ToolAnswer.of(head + "running\n" + kept.told()).with(data(kept, Needs.NOTHING));
+    if (done == null && !kept.resultText().isEmpty()) {
+      return ToolAnswer.of(head + "running\n" + kept.resultText()).with(data(kept, Needs.NOTHING));
     }
     return done == null
         ? ToolAnswer.error(
@@ -266,7 +266,7 @@ final class PlanStatus {
    */
   ApprovalNeed judged(PlanDraft draft, PlanRecord kept) {
     if (ApprovalNeed.outgrown(draft, kept)) {
-      records.withdraw(kept.id());
+      records.withdrawApproval(kept.id());
     }
     return ApprovalNeed.of(draft, kept, records, time.now());
   }

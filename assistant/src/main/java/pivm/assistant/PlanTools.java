@@ -110,7 +110,7 @@ final class PlanTools {
    */
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();
-    for (PlanRecord one : records.all()) {
+    for (PlanRecord one : records.assistantPlans()) {
       one.resolved().get("changes").objects().stream()
           .filter(change -> change.text("action", "").equals("remove"))
           .flatMap(change -> Stream.of(change.text("id", "").split(",")))
@@ -138,7 +138,7 @@ final class PlanTools {
    * another client.
    */
   private @Nullable PlanRecord same(Json.Obj arguments) {
-    return records.all().stream()
+    return records.assistantPlans().stream()
         .filter(one ->
             one.state() == State.PROPOSED || (one.state() == State.OPEN && status.isOwn(one)))
         .filter(one -> one.asked().equals(arguments))
@@ -151,12 +151,12 @@ final class PlanTools {
     List<String> lines = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
       String id = String.valueOf(target.asText());
-      PlanRecord kept = records.find(id);
+      PlanRecord kept = records.findAssistantPlan(id);
       if (kept == null) {
         return PlanStatus.unknown(id);
       }
       if (kept.state() == State.STALE) {
-        lines.add("Plan " + kept.id() + " has already ended. " + kept.told());
+        lines.add("Plan " + kept.id() + " has already ended. " + kept.resultText());
         continue;
       }
       boolean done =
@@ -167,7 +167,8 @@ final class PlanTools {
               + (done
                   ? ": withdrawn"
                   : kept.state() == State.PROPOSED
-                      ? " is a proposal in git; a person has to close it there: " + kept.told()
+                      ? " is a proposal in git; a person has to close it there: "
+                          + kept.resultText()
                       : " can't be withdrawn: you can only withdraw your own plans that"
                           + " haven't started"));
     }
@@ -242,7 +243,7 @@ final class PlanTools {
         throw new PivmException(
             ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet.");
       }
-      PlanRecord kept = records.find(String.valueOf(target.asText()));
+      PlanRecord kept = records.findAssistantPlan(String.valueOf(target.asText()));
       runs.add(kept == null || kept.run().isEmpty() ? target : Json.of(kept.run()));
     }
     return runs;

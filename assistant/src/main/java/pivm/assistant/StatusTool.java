@@ -144,7 +144,7 @@ record StatusTool(ToolContext context) {
     }
     List<Json> plans =
         new PlanRecords(context.store())
-            .all().stream()
+            .assistantPlans().stream()
                 .filter(PlanRecord::waitsForPerson)
                 .map(one -> Json.of(one.id()))
                 .toList();
@@ -305,7 +305,7 @@ record StatusTool(ToolContext context) {
   }
 
   private List<String> waiting() {
-    List<PlanRecord> all = new PlanRecords(context.store()).all();
+    List<PlanRecord> all = new PlanRecords(context.store()).assistantPlans();
     List<String> lines = new ArrayList<>();
     plans(
         lines,

@@ -144,7 +144,7 @@ final class ToolPlanText {
 
   static String merging(PlanRecord proposed) {
     return "It is proposed in git. It will be applied when the user merges it: "
-        + proposed.told()
+        + proposed.resultText()
         + "\nThen show_plan shows the result.";
   }
 

@@ -131,7 +131,7 @@ record UntrustedTool(ToolContext context) {
 
   /** Returns the output of a run's tasks. */
   private String output(String id) {
-    PlanRecord kept = new PlanRecords(context.store()).find(id);
+    PlanRecord kept = new PlanRecords(context.store()).findAssistantPlan(id);
     String name = kept == null || kept.run().isEmpty() ? id : kept.run();
     Run run =
         new History(context.store())

@@ -259,10 +259,16 @@ class ApprovalPageTest {
         });
     String link = link(tool("plan_task", "{'task': 'start', 'targets': ['102']}"));
     String page = login(link, "mara@pve", "mara");
-    assertThat(page).contains("mara@pve may not", "disabled");
+    assertThat(page).contains("mara@pve may not", "\"approve\" disabled", "\"decline\" disabled");
     assertThat(answer(link, page, "do=approve")).contains("mara@pve may not");
+    assertThat(answer(link, page, "do=decline")).contains("may not", "Nothing was declined");
+    String later =
+        link(tool("plan_task", "{'task': 'snapshot', 'targets': ['104'], 'at': 'Sat 22:00'}"));
+    place.approve(later.replaceFirst(".*/", ""));
+    assertThat(answer(later, page, "do=decline")).contains("may not", "Nothing was declined");
 
     place.simulation.cluster().change(cluster -> cluster.access().grant(role));
+    assertThat(answer(later, page, "do=decline")).contains("mara@pve has cancelled it");
     assertThat(answer(link, page, "do=approve")).contains("mara@pve has approved it");
     place.simulation.cluster().change(cluster -> cluster.access().revoke(role));
     assertThat(tool("apply_plan", apply(link))).contains("needs: person", "mara@pve may not");
@@ -320,7 +326,8 @@ class ApprovalPageTest {
     // The manager was killed before it had noted that the loss is approved as well.
     place.person(store -> {
       var records = new PlanRecords(store);
-      records.approve(Objects.requireNonNull(records.find(id)), new Actor.Human("root@pam"));
+      records.approve(
+          Objects.requireNonNull(records.findAssistantPlan(id)), new Actor.Human("root@pam"));
     });
     assertThat(tool("apply_plan", apply(link))).contains("needs: person", link);
     String page = login(link, "root@pam", "simulated");

@@ -80,7 +80,7 @@ class AssistantsOfSeveralClustersTest {
       String token = server.token("hamburg", "root@pam", Duration.ofDays(1));
       start102(server.address(), token);
       hamburg.person(store -> {
-        String plan = new PlanRecords(store).all().getFirst().id();
+        String plan = new PlanRecords(store).assistantPlans().getFirst().id();
         Thread.startVirtualThread(() -> apply(server.address(), token, plan));
         while (Thread.getAllStackTraces().keySet().stream()
             .noneMatch(one -> one.getName().equals("run " + plan))) {

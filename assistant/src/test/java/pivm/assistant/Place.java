@@ -180,7 +180,7 @@ final class Place implements AutoCloseable {
 
   int plans() {
     var count = new AtomicInteger();
-    person(store -> count.set(new PlanRecords(store).all().size()));
+    person(store -> count.set(new PlanRecords(store).assistantPlans().size()));
     return count.get();
   }
 
@@ -226,7 +226,7 @@ final class Place implements AutoCloseable {
   boolean approve(String plan, boolean backup) throws InterruptedException {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
     var records = new PlanRecords(store());
-    PlanRecord kept = records.find(plan);
+    PlanRecord kept = records.findAssistantPlan(plan);
     if (kept == null || kept.state() != PlanRecord.State.OPEN) {
       return false;
     }

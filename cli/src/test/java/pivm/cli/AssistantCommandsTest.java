@@ -98,6 +98,18 @@ class AssistantCommandsTest {
   }
 
   @Test
+  void onlyAPersonDeclinesAPlanByItsId() throws Exception {
+    String id = plan();
+    assertThat(assistant().run("approve", "--decline", id).exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(person("").run("approve", "--withdraw", id).exit()).isEqualTo(ExitCode.FAILED);
+    InProcess.Result declined = person("").run("approve", "--decline", id.substring(0, 6));
+    assertThat(declined.exit()).as(declined.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(declined.out()).startsWith("Declined: ");
+    assertThat(person("").run("approve", "--decline", id).err()).contains("no longer be declined");
+    assertThat(person("yes").run("approve", id).exit()).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
   void whoSaysNoIsNotAskedAgain() throws Exception {
     String id = plan();
     assertThat(person("no").run("approve", id).err()).contains("the assistant will be notified");

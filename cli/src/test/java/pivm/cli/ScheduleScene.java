@@ -94,7 +94,7 @@ abstract class ScheduleScene {
   }
 
   static PlanRecord find(ClusterManager manager, String id) {
-    return Objects.requireNonNull(new PlanRecords(manager.context().store()).find(id));
+    return Objects.requireNonNull(new PlanRecords(manager.context().store()).findAssistantPlan(id));
   }
 
   String updateNow(String target) throws InterruptedException {

@@ -101,8 +101,8 @@ class ScheduledPlansTest extends ScheduleScene {
       PlanRecord ended =
           new ScheduledPlans(manager.context().store())
               .run(manager, find(manager, id), "test", TimeSource.system(), observer);
-      assertThat(started).as(ended.told()).hasSize(1);
-      assertThat(ended.told()).contains("done: " + started.getFirst(), "stopped the run");
+      assertThat(started).as(ended.resultText()).hasSize(1);
+      assertThat(ended.resultText()).contains("done: " + started.getFirst(), "stopped the run");
     }
   }
 
@@ -231,7 +231,7 @@ class ScheduledPlansTest extends ScheduleScene {
       PlanRecord left =
           new ScheduledPlans(manager.context().store())
               .run(manager, find(manager, id), "test", TimeSource.system(), new RunObserver(stop));
-      assertThat(left.told()).contains("continues after PIVM's node has restarted");
+      assertThat(left.resultText()).contains("continues after PIVM's node has restarted");
     }
     simulation.cluster().advance(Duration.ofMinutes(3));
     environment.put("PIVM_ACTOR", "timer:pivm-continue.service");

@@ -22,7 +22,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.engine.store.Store;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanTopic;
 import pivm.gitops.plan.ScheduledPlans;
@@ -74,11 +73,16 @@ public final class ApproveCommand implements Command {
                   + " in your own shell."),
           null);
     }
-    ExitCode assistants = declined == null ? AssistantApproval.approve(call, id) : null;
-    if (assistants != null) {
-      return assistants;
+    PlanRecord kept;
+    try (ClusterManager manager = call.manager()) {
+      var records = new PlanRecords(manager.context().store());
+      kept = find(records, id);
+      if (kept.ofAssistant()) {
+        return declined == null
+            ? AssistantApproval.approve(call, records, kept)
+            : AssistantApproval.decline(call, records, kept);
+      }
     }
-    PlanRecord kept = kept(call, id);
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
         ClusterManager.open(call.workspace().at(kept.directory(), kept.options()), call.caller())) {
@@ -135,7 +139,7 @@ public final class ApproveCommand implements Command {
       }
       for (PlanRecord one : scheduled) {
         Instant start = Objects.requireNonNull(LaterStart.of(one.resolved())).at();
-        table.row(one.id(), PlanTopic.words(one), one.person(), start.toString());
+        table.row(one.id(), PlanTopic.words(one), one.approver(), start.toString());
       }
       call.output().table(table.build());
       return ExitCode.DONE;
@@ -144,11 +148,11 @@ public final class ApproveCommand implements Command {
 
   private static ExitCode withdraw(CommandCall call, String id) {
     try (ClusterManager manager = call.manager()) {
-      Store store = manager.context().store();
-      PlanRecord plan = new PlanRecords(store).find(id);
-      if (plan != null && new ScheduledPlans(store).cancel(plan, call.caller().actor())) {
-        call.output().line("Cancelled: " + PlanTopic.words(plan));
-        return ExitCode.DONE;
+
+      var records = new PlanRecords(manager.context().store());
+      PlanRecord plan = records.findAssistantPlan(id);
+      if (plan != null && ScheduledPlans.includes(plan)) {
+        return AssistantApproval.decline(call, records, plan);
       }
       List<Question> found =
           manager.answers().answers().stream()
@@ -170,19 +174,17 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private static PlanRecord kept(CommandCall call, String id) {
-    try (ClusterManager manager = call.manager()) {
-      PlanRecord kept = new PlanRecords(manager.context().store()).kept(id);
-      if (kept == null) {
-        throw new PivmException(
-            ExitCode.FAILED,
-            List.of(
-                "There is no plan " + id + ": plans are kept for 7 days.",
-                "To see the current differences: pivm plan"),
-            null);
-      }
-      return kept;
+  private static PlanRecord find(PlanRecords records, String id) {
+    PlanRecord plan = records.find(id);
+    if (plan == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no plan " + id + ": plans are kept for 7 days.",
+              "To see the current differences: pivm plan"),
+          null);
     }
+    return plan;
   }
 
   private static ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared) {

@@ -2,13 +2,11 @@ package pivm.cli.plan;
 
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import pivm.cli.install.TimerSwitch;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
@@ -18,6 +16,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.ApprovedRun;
+import pivm.gitops.plan.AssistantPlanDecline;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
@@ -26,22 +25,30 @@ import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 
-/** Approves an assistant's plan at the terminal, and offers to enable the timers that it needs. */
+/**
+ * Approves or declines an assistant's plan at the terminal, and offers to enable the timers that an
+ * approved plan needs.
+ */
 final class AssistantApproval {
-  /**
-   * Approves an assistant's plan, including its manifest changes and their effects.
-   *
-   * @return null if no assistant has a plan with this id
-   */
-  static @Nullable ExitCode approve(CommandCall call, String id) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
-      var records = new PlanRecords(manager.context().store());
-      PlanRecord kept = records.find(id);
-      return kept == null ? null : approve(call, records, kept);
-    }
+  /** Declines a plan, or cancels it if it is scheduled. */
+  static ExitCode decline(CommandCall call, PlanRecords records, PlanRecord kept) {
+    String done =
+        switch (AssistantPlanDecline.decline(records.store(), kept, call.caller().actor())) {
+          case DECLINED -> "Declined: ";
+          case CANCELLED -> "Cancelled: ";
+          case TOO_LATE ->
+              throw new PivmException(
+                  ExitCode.FAILED,
+                  "Plan "
+                      + kept.id()
+                      + " can no longer be declined: it isn't waiting for approval or for its start time.");
+        };
+    call.output().line(done + PlanTopic.words(kept));
+    return ExitCode.DONE;
   }
 
-  private static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord kept)
+  /** Approves a plan, including its manifest changes and their effects. */
+  static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord kept)
       throws InterruptedException {
     if (kept.state() != State.OPEN) {
       throw new PivmException(
@@ -81,7 +88,10 @@ final class AssistantApproval {
       List<Answer> answers =
           prompt.approve(prepared == null ? null : prepared.planned(), !lasting.isEmpty());
       if (answers == null) {
-        boolean declined = prompt.declined() && records.decline(kept.id(), call.caller().actor());
+        boolean declined =
+            prompt.declined()
+                && AssistantPlanDecline.decline(records.store(), kept, call.caller().actor())
+                    == AssistantPlanDecline.Outcome.DECLINED;
         call.sayWhyNot(
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
@@ -128,18 +138,18 @@ final class AssistantApproval {
   private static ExitCode applyAndEnable(
       CommandCall call, PlanRecords records, String id, List<String> timers)
       throws InterruptedException {
-    PlanRecord plan = records.find(id);
+    PlanRecord plan = records.findAssistantPlan(id);
     if (plan != null && plan.state() == State.OPEN && plan.approved()) {
       new ApprovedRun(records, CommandCall.version(), TimeSource.system(), RunObserver.none())
           .run(call.workspace(), plan);
     }
     // The assistant may have started the plan while the question was open.
-    plan = records.find(id);
+    plan = records.findAssistantPlan(id);
     if (plan == null || plan.state() != State.DONE) {
       throw new PivmException(
           ExitCode.FAILED,
           ("No timer was enabled, because the plan isn't applied. "
-                  + (plan == null ? "" : plan.told()))
+                  + (plan == null ? "" : plan.resultText()))
               .strip());
     }
     enable(call, timers);

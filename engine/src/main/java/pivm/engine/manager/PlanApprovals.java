@@ -73,7 +73,7 @@ public final class PlanApprovals {
     }
     Instant now = context.time().now();
     new PlanRecords(context.store())
-        .keep(PlanRecord.of(prepared, workspace, context.actor().label(), now), now);
+        .keepRequestPlan(PlanRecord.of(prepared, workspace, context.actor().label(), now), now);
     List<Question> open = planned.reviewed().openConfirmations();
     if (!open.isEmpty()) {
       store.asked(open, now);

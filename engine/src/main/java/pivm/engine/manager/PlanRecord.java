@@ -26,9 +26,9 @@ import pivm.proxmox.json.Json;
  *     permissions apply
  * @param directory the folder in which PIVM was called
  * @param options that name manifests
- * @param person the user who approved it for an assistant; empty if it isn't approved
+ * @param approver the user who approved it for an assistant; empty if it isn't approved
  * @param run its run in the history, or the commit that proposes it; empty if there is none
- * @param told the result, or the URL at which the proposal can be merged
+ * @param resultText the result, or the URL at which the proposal can be merged
  * @param needs the approval that it needed at the last review
  */
 public record PlanRecord(
@@ -41,13 +41,13 @@ public record PlanRecord(
     Path directory,
     Map<String, String> options,
     State state,
-    String person,
+    String approver,
     String run,
-    String told,
+    String resultText,
     Needs needs) {
   private static final RecordCodec CODEC =
       RecordCodec.COMMON
-          .withNames(Map.of("resolved", "wish"))
+          .withNames(Map.of("resolved", "wish", "approver", "person", "resultText", "told"))
           .with(
               Spelling.TEXT_OR_EMPTY,
               new Spelling<>(Json.Obj.class, json -> json, Json::asObject),
@@ -130,7 +130,7 @@ public record PlanRecord(
   }
 
   /** True if an assistant requested this plan. */
-  boolean ofAssistant() {
+  public boolean ofAssistant() {
     return !asked.members().isEmpty();
   }
 
@@ -149,7 +149,7 @@ public record PlanRecord(
   }
 
   public boolean approved() {
-    return !person.isEmpty();
+    return !approver.isEmpty();
   }
 
   /** True if the plan needs an answer from a user. */
@@ -159,17 +159,30 @@ public record PlanRecord(
 
   PlanRecord approvedBy(String who) {
     return new PlanRecord(
-        id, asked, resolved, by, user, at, directory, options, state, who, run, told, needs);
+        id, asked, resolved, by, user, at, directory, options, state, who, run, resultText, needs);
   }
 
   PlanRecord with(State next, String itsRun, String words) {
     return new PlanRecord(
-        id, asked, resolved, by, user, at, directory, options, next, person, itsRun, words, needs);
+        id, asked, resolved, by, user, at, directory, options, next, approver, itsRun, words,
+        needs);
   }
 
   PlanRecord judged(Needs now) {
     return new PlanRecord(
-        id, asked, resolved, by, user, at, directory, options, state, person, run, told, now);
+        id,
+        asked,
+        resolved,
+        by,
+        user,
+        at,
+        directory,
+        options,
+        state,
+        approver,
+        run,
+        resultText,
+        now);
   }
 
   /** Returns the stored form. Only assistants' plans have a state. */

@@ -16,16 +16,19 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The plans for a cluster, newest last. Assistants' plans are stored separately, together with
- * their state.
+ * Stores a cluster's plans, newest last, in two documents. A request plan comes from the {@link
+ * Request} of a user, a timer or git; it has no state, and {@link PlanApprovals} handles the
+ * answers to its questions. An assistant's plan has a state, and is approved or declined as a
+ * whole. All methods that change a plan's state apply to assistants' plans.
  */
 public record PlanRecords(Store store) {
-  private static final String PLANS = "plans";
-  private static final String DOCUMENT = "assistant-plans";
+  private static final String REQUEST_PLANS = "plans";
+  private static final String ASSISTANT_PLANS = "assistant-plans";
   private static final Duration VALID = Duration.ofDays(7);
 
   /** Limits the number of stored plans. If there are too many, the oldest are dropped. */
@@ -54,10 +57,12 @@ public record PlanRecords(Store store) {
    * Stores a plan that was made by a user, a timer or git. An earlier plan with the same id is
    * replaced, and expired plans are deleted.
    */
-  void keep(PlanRecord plan, Instant now) {
+  void keepRequestPlan(PlanRecord plan, Instant now) {
     store.change(
-        PLANS,
+        REQUEST_PLANS,
         before -> {
+          // The other plans aren't decoded: every pivm plan comes here, and members that a later
+          // version wrote must be preserved.
           var plans = new ArrayList<Json>();
           for (Json.Obj one : before.objects()) {
             boolean expired = Instant.parse(one.text("at", "")).plus(VALID).isBefore(now);
@@ -70,33 +75,41 @@ public record PlanRecords(Store store) {
         });
   }
 
-  /**
-   * Looks up a plan by its id or an unambiguous prefix of the id. Only plans made by a user, a
-   * timer or git are searched. Returns null if the plan has expired.
-   */
-  public @Nullable PlanRecord kept(String id) {
+  /** Finds any plan by its id or an unambiguous prefix of the id; null if not found. */
+  public @Nullable PlanRecord find(String id) {
+    PlanRecord ofAssistant = findAssistantPlan(id);
+    return ofAssistant == null ? findRequestPlan(id) : ofAssistant;
+  }
+
+  /** Only the matching plan is decoded, so that a damaged plan doesn't hide the others. */
+  @Nullable PlanRecord findRequestPlan(String id) {
     List<Json.Obj> found =
-        store.read(PLANS).objects().stream()
+        store.read(REQUEST_PLANS).objects().stream()
             .filter(one -> one.text("id", "").startsWith(id))
             .toList();
     return found.size() == 1 ? PlanRecord.of(found.getFirst()) : null;
   }
 
-  /** Returns the plans of assistants. */
-  public List<PlanRecord> all() {
-    return store.read(DOCUMENT).objects().stream().map(PlanRecord::of).toList();
+  public List<PlanRecord> assistantPlans() {
+    return decode(store.read(ASSISTANT_PLANS));
+  }
+
+  private static List<PlanRecord> decode(Json document) {
+    return document.objects().stream().map(PlanRecord::of).toList();
   }
 
   /**
    * Finds an assistant's plan by its id, an unambiguous prefix of the id, or the id of its run;
    * null if not found.
    */
-  public @Nullable PlanRecord find(String id) {
+  public @Nullable PlanRecord findAssistantPlan(String id) {
     if (id.length() < SHORTEST) {
       return null;
     }
     List<PlanRecord> found =
-        all().stream().filter(one -> one.id().startsWith(id) || one.run().equals(id)).toList();
+        assistantPlans().stream()
+            .filter(one -> one.id().startsWith(id) || one.run().equals(id))
+            .toList();
     return found.size() == 1 ? found.getFirst() : null;
   }
 
@@ -115,13 +128,13 @@ public record PlanRecords(Store store) {
    *
    * @param replaced selects open plans that the new one includes completely
    */
-  public PlanRecord keep(PlanRecord plan, Predicate<PlanRecord> replaced, Instant now) {
+  public PlanRecord keepAssistantPlan(
+      PlanRecord plan, Predicate<PlanRecord> replaced, Instant now) {
     store.change(
-        DOCUMENT,
+        ASSISTANT_PLANS,
         before -> {
           var kept = new ArrayList<PlanRecord>();
-          for (Json.Obj form : before.objects()) {
-            PlanRecord one = PlanRecord.of(form);
+          for (PlanRecord one : decode(before)) {
             boolean over = one.at().plus(VALID).isBefore(now) && one.state() != State.RUNNING;
             boolean again = one.id().equals(plan.id()) && one.state() != State.OPEN;
             if (!over && !again) {
@@ -145,7 +158,7 @@ public record PlanRecords(Store store) {
           }
           return Json.array(kept.stream().map(PlanRecord::form).toList());
         });
-    PlanRecord known = find(plan.id());
+    PlanRecord known = findAssistantPlan(plan.id());
     return known == null ? plan : known;
   }
 
@@ -190,9 +203,9 @@ public record PlanRecords(Store store) {
   /** For each run of an assistant's plan, returns the person who approved the plan. */
   public Map<String, String> approvers() {
     var approvers = new TreeMap<String, String>();
-    all().stream()
+    assistantPlans().stream()
         .filter(one -> one.approved() && !one.run().isEmpty())
-        .forEach(one -> approvers.put(one.run(), one.person()));
+        .forEach(one -> approvers.put(one.run(), one.approver()));
     return approvers;
   }
 
@@ -218,7 +231,7 @@ public record PlanRecords(Store store) {
   }
 
   /** Withdraws an approval; the plan then needs a person's approval again. */
-  public void withdraw(String id) {
+  public void withdrawApproval(String id) {
     changeOpen(id, one -> true, one -> one.approvedBy(""));
   }
 
@@ -248,16 +261,17 @@ public record PlanRecords(Store store) {
           var lately = new ArrayList<>(lately(before, now));
           room.set(lately.size() < most);
           if (room.get()) {
-            lately.add(Json.of(now.toString()));
+            lately.add(now);
           }
-          return Json.array(lately);
+          return RecordCodec.COMMON.json(lately);
         });
     return room.get();
   }
 
-  private static List<Json> lately(Json begun, Instant now) {
-    return begun.elements().stream()
-        .filter(one -> Instant.parse(String.valueOf(one.asText())).isAfter(now.minus(LATELY)))
+  private static List<Instant> lately(Json times, Instant now) {
+    return times.elements().stream()
+        .map(one -> Instant.parse(String.valueOf(one.asText())))
+        .filter(time -> time.isAfter(now.minus(LATELY)))
         .toList();
   }
 
@@ -272,11 +286,11 @@ public record PlanRecords(Store store) {
    *
    * @return true if the plan was still running
    */
-  public boolean end(PlanRecord begun, State state, String run, String told) {
+  public boolean end(PlanRecord begun, State state, String run, String resultText) {
     return changeIf(
         begun.id(),
         one -> one.state() == State.RUNNING && one.at().equals(begun.at()),
-        one -> one.with(state, run, told));
+        one -> one.with(state, run, resultText));
   }
 
   /** Updates a plan if it is still open; otherwise returns false. */
@@ -299,11 +313,10 @@ public record PlanRecords(Store store) {
 
   private void change(String id, UnaryOperator<PlanRecord> change) {
     store.change(
-        DOCUMENT,
+        ASSISTANT_PLANS,
         before ->
             Json.array(
-                before.objects().stream()
-                    .map(PlanRecord::of)
+                decode(before).stream()
                     .map(one -> one.id().equals(id) ? change.apply(one) : one)
                     .map(PlanRecord::form)
                     .toList()));

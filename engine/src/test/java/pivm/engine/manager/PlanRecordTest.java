@@ -52,7 +52,8 @@ class PlanRecordTest {
   void thePlanOfAnAssistantHasItsState() {
     PlanRecord plan = read(OF_AN_ASSISTANT);
     assertThat(plan.state()).isEqualTo(State.DONE);
-    assertThat(plan.person()).isEqualTo("mara@pve");
+    assertThat(plan.approver()).isEqualTo("mara@pve");
+    assertThat(plan.resultText()).isEqualTo("It is done.");
     assertThat(plan.needs()).isEqualTo(Needs.PERSON);
   }
 }

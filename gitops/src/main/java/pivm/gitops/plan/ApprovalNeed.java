@@ -250,7 +250,7 @@ public record ApprovalNeed(Needs needs, String why) {
    */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")
-        && records.all().stream()
+        && records.assistantPlans().stream()
             .filter(one -> !one.approved() && !one.run().isEmpty())
             .noneMatch(one -> AssistantRequests.targets(resolved).equals(List.of(one.run())));
   }

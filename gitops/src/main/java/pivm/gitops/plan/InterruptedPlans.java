@@ -75,7 +75,7 @@ record InterruptedPlans(ClusterManager manager) {
       if (words == null) {
         idle.put(plan.id(), since);
       } else if (records.end(plan, words.state(), words.run(), words.told())) {
-        ended.add(Objects.requireNonNullElse(records.find(plan.id()), plan));
+        ended.add(Objects.requireNonNullElse(records.findAssistantPlan(plan.id()), plan));
       }
     }
     store.change(IDLE, _ -> RecordCodec.COMMON.json(idle));

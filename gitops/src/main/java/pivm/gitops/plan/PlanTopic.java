@@ -71,7 +71,7 @@ public final class PlanTopic {
 
   /** Stores an assistant's plan, replacing any open plans on the same topic. */
   public static PlanRecord keep(PlanRecords records, PlanRecord plan, Instant now) {
-    return records.keep(plan, older -> isReplaced(older, plan), now);
+    return records.keepAssistantPlan(plan, older -> isReplaced(older, plan), now);
   }
 
   /**

@@ -44,7 +44,7 @@ public record ScheduledPlans(Store store) {
   /** Returns the plans, the earliest first. */
   public List<PlanRecord> all() {
     return new PlanRecords(store)
-        .all().stream()
+        .assistantPlans().stream()
             .filter(ScheduledPlans::includes)
             .sorted(Comparator.comparing(ScheduledPlans::start))
             .toList();
@@ -66,7 +66,7 @@ public record ScheduledPlans(Store store) {
             "Scheduled: "
                 + PlanTopic.words(plan)
                 + ", approved by "
-                + PrintableText.line(plan.person())
+                + PrintableText.line(plan.approver())
                 + (starter(workspace, plan.resolved()).isEmpty()
                     ? ", but nothing on this machine will start it"
                     : "")
@@ -75,11 +75,10 @@ public record ScheduledPlans(Store store) {
         .toList();
   }
 
-  /** Cancels a plan; returns false if it isn't scheduled, or has started in the meantime. */
-  public boolean cancel(PlanRecord plan, Actor actor) {
+  /** Cancels a scheduled plan; returns false if it has started or ended in the meantime. */
+  boolean cancel(PlanRecord plan, Actor actor) {
     boolean cancelled =
-        includes(plan)
-            && new PlanRecords(store).expire(plan.id(), actor.displayName() + " has cancelled it.");
+        new PlanRecords(store).expire(plan.id(), actor.displayName() + " has cancelled it.");
     tidy();
     return cancelled;
   }
@@ -87,7 +86,7 @@ public record ScheduledPlans(Store store) {
   private void tidy() {
     List<String> needed =
         new PlanRecords(store)
-            .all().stream()
+            .assistantPlans().stream()
                 .filter(plan -> includes(plan) || plan.state() == PlanRecord.State.RUNNING)
                 .map(PlanRecord::id)
                 .toList();
@@ -211,7 +210,7 @@ public record ScheduledPlans(Store store) {
       handled = new ApprovedRun(records, version, time, observer).run(manager.workspace(), plan);
     }
     tidy();
-    PlanRecord ended = Objects.requireNonNullElse(records.find(plan.id()), plan);
+    PlanRecord ended = Objects.requireNonNullElse(records.findAssistantPlan(plan.id()), plan);
     if (handled && ended.state() != PlanRecord.State.RUNNING) {
       tell(manager, ended, time.now());
     }
@@ -221,7 +220,7 @@ public record ScheduledPlans(Store store) {
   /** Returns the plans that have been started, and have no result yet. */
   public List<PlanRecord> running() {
     return new PlanRecords(store)
-        .all().stream()
+        .assistantPlans().stream()
             .filter(plan ->
                 plan.state() == PlanRecord.State.RUNNING && LaterStart.isAutomatic(plan.resolved()))
             .toList();
@@ -257,7 +256,7 @@ public record ScheduledPlans(Store store) {
                     ? "Not started: "
                     : "Failed, and may be partly done: ")
             + PlanTopic.words(ended),
-        ended.told().lines().toList(),
+        ended.resultText().lines().toList(),
         ended.run().isEmpty() ? "" : "pivm history " + ended.run());
   }
 }

@@ -35,14 +35,14 @@ public record UserRights(String user, AccessRights rights) {
    */
   public static @Nullable String lost(
       PlanRecord kept, PlanDraft draft, Proxmox proxmox, Instant now) {
-    if (!kept.person().contains("@")) {
+    if (!kept.approver().contains("@")) {
       return null;
     }
-    AccessRights rights = UserPermissions.rights(proxmox, kept.person(), now);
+    AccessRights rights = UserPermissions.rights(proxmox, kept.approver(), now);
     if (rights == null) {
-      return kept.person() + " approved the plan, but can no longer log in.";
+      return kept.approver() + " approved the plan, but can no longer log in.";
     }
-    String against = new UserRights(kept.person(), rights).against(draft);
+    String against = new UserRights(kept.approver(), rights).against(draft);
     return against.isEmpty() ? null : against;
   }
 

@@ -91,7 +91,7 @@ class PlanRecordsTest {
     records.approve(approved, MARA);
     changed("a1b2c3d4e5f5", "assistant:gemini", "memory=768", "swap=0");
     assertThat(now(older).state()).isEqualTo(State.STALE);
-    assertThat(now(older).told()).contains("a1b2c3d4e5f5");
+    assertThat(now(older).resultText()).contains("a1b2c3d4e5f5");
     assertThat(List.of(now(other), now(ofAnother), now(approved)))
         .extracting(PlanRecord::state)
         .containsOnly(State.OPEN);
@@ -106,7 +106,7 @@ class PlanRecordsTest {
   }
 
   private PlanRecord now(PlanRecord kept) {
-    return Objects.requireNonNull(records.find(kept.id()));
+    return Objects.requireNonNull(records.findAssistantPlan(kept.id()));
   }
 
   @Test

@@ -25,6 +25,7 @@ import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.ApprovalNeed;
+import pivm.gitops.plan.AssistantPlanDecline;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
@@ -64,7 +65,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
   private <T> T use(Person person, String id, Use<T> use) {
     try (ClusterManager manager = managers.open(person.actor())) {
       var records = new PlanRecords(manager.context().store());
-      PlanRecord kept = records.find(id);
+      PlanRecord kept = records.findAssistantPlan(id);
       if (kept == null || !sees(person.rights(), kept)) {
         throw new AccessRefused(
             false,
@@ -126,7 +127,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (!draft.isStill(kept)) {
               String why = draft.whyChanged(kept);
               boolean waited = records.expire(kept.id(), why);
-              PlanRecord now = Objects.requireNonNullElse(records.find(kept.id()), kept);
+              PlanRecord now =
+                  Objects.requireNonNullElse(records.findAssistantPlan(kept.id()), kept);
               return view(
                   now, waited ? why + " Ask the assistant to plan again." : state(now), null);
             }
@@ -154,7 +156,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
   private static String state(PlanRecord kept) {
     return switch (kept.state()) {
       case OPEN ->
-          kept.person()
+          kept.approver()
               + " has approved it. "
               + (LaterStart.of(kept.resolved()) == null
                   ? "The assistant can now apply the plan, but only once."
@@ -164,9 +166,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED -> "Only part of the plan could be applied.";
-      case STALE -> kept.told();
-      case PROPOSED -> "It is waiting to be merged: " + kept.told();
-      case DECLINED -> kept.told() + " Nothing was done.";
+      case STALE -> kept.resultText();
+      case PROPOSED -> "It is waiting to be merged: " + kept.resultText();
+      case DECLINED -> kept.resultText() + " Nothing was done.";
     };
   }
 
@@ -335,16 +337,34 @@ record AssistantPlans(ManagerFactory managers, String version) {
         });
   }
 
-  /** Declining is harmless, so everyone who can see the plan may do it. */
+  /**
+   * Declines a plan, or cancels it if it is scheduled. As with all other changes, only a user who
+   * may approve the plan may decline it.
+   */
   RequestResult decline(LoggedInUser visitor, AccessRights rights, String id) {
     var person = new Person(visitor, rights);
     return use(
         person,
         id,
-        (_, records, kept) ->
-            records.decline(kept.id(), person.actor())
-                    || new ScheduledPlans(records.store()).cancel(kept, person.actor())
-                ? new RequestResult(true, "Nothing is done.")
-                : new RequestResult(false, "It can no longer be declined. " + state(kept)));
+        (manager, records, kept) -> {
+          // A user with all permissions can also decline a plan that can no longer be computed.
+          if (kept.state() == State.OPEN && !rights.everything()) {
+            try (PlanDraft draft = draft(manager, kept)) {
+              String against = against(draft, person);
+              if (!against.isEmpty()) {
+                return new RequestResult(false, against + " Nothing was declined.");
+              }
+            }
+          }
+          return switch (AssistantPlanDecline.decline(records.store(), kept, person.actor())) {
+            case DECLINED -> new RequestResult(true, "Declined.");
+            case CANCELLED -> new RequestResult(true, "Cancelled.");
+            case TOO_LATE -> {
+              PlanRecord now =
+                  Objects.requireNonNullElse(records.findAssistantPlan(kept.id()), kept);
+              yield new RequestResult(false, "It can no longer be declined. " + state(now));
+            }
+          };
+        });
   }
 }

@@ -22,7 +22,7 @@ final class Assistants {
   /** Returns null if no AI assistant has planned anything yet. */
   static Overview.@Nullable Assistants of(Store store, AccessRights rights) {
     AssistantPolicy policy = AssistantPolicy.of(store);
-    List<PlanRecord> plans = new PlanRecords(store).all();
+    List<PlanRecord> plans = new PlanRecords(store).assistantPlans();
     if (!policy.stopped() && plans.isEmpty()) {
       return null;
     }

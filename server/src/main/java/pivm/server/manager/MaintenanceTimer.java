@@ -100,7 +100,7 @@ final class MaintenanceTimer implements AutoCloseable {
               ScheduledPlans.isForPage(
                   cache.lasting("site", ClusterManager::workspace), due, time.now()))
           .findFirst()
-          .ifPresent(due -> starter.start(due.person(), manager -> run(plans, due, manager)));
+          .ifPresent(due -> starter.start(due.approver(), manager -> run(plans, due, manager)));
       if (!plans.running().isEmpty()) {
         cache.read(manager -> plans.settle(manager, time.now()));
       }
