@@ -30,8 +30,8 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Strain;
 
 /**
- * Verifies the commands and output in {@code docs/first-hour.md} and {@code docs/daily.md}; {@code
- * -Dpivm.docs.write=true} updates the pages.
+ * Verifies the commands and output in {@code docs/first-hour.md}, {@code docs/daily.md}, {@code
+ * docs/drift.md} and {@code docs/recovery.md}; {@code -Dpivm.docs.write=true} updates the pages.
  */
 @Tag("user")
 class FirstHourTest {
@@ -88,9 +88,12 @@ class FirstHourTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"first-hour.md", "daily.md"})
-  void thePageShowsWhatItsCommandsPrint(String page) throws IOException {
-    new ConsolePage(DOCS.resolve(page)).check(this::run);
+  @ValueSource(strings = {"first-hour.md", "daily.md drift.md recovery.md"})
+  void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
+    // Each page continues with the cluster that the previous one leaves.
+    for (String page : pages.split(" ", -1)) {
+      new ConsolePage(DOCS.resolve(page)).check(this::run);
+    }
   }
 
   private String run(String command) {
