@@ -2,7 +2,9 @@ package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,15 @@ class ApprovedSchedulesTest extends ScheduleScene {
     typing("yes\ny\n", "approve", shutDownIn(Duration.ofDays(1)));
     run("setup", "--yes", "--no-proxmox", "--dir", "/etc/pivm");
     assertThat(isOn("pivm-scheduled.timer")).isTrue();
+
+    // Root can read a file whatever its mode, but not a folder in its place.
+    Path service = units.resolve("pivm-drift.service");
+    Path aside = Files.move(service, root.resolve("aside"));
+    Files.createDirectory(service);
+    assertThat(run("status").out())
+        .contains("can't tell whether pivm-scheduled.timer will start it")
+        .doesNotContain("nothing on this machine");
+    Files.move(aside, service, StandardCopyOption.REPLACE_EXISTING);
 
     assertThat(run("uninstall", "--yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(isOn("pivm-scheduled.timer")).isFalse();

@@ -2,7 +2,11 @@ package pivm.engine.install;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.workspace.StateFolder;
@@ -16,20 +20,38 @@ public record InstalledTimers(Workspace workspace) {
   }
 
   public boolean isOn(SettingKey unit) {
-    return new TimerPart(at(InstallLayout.UNITS), name(unit), Systemd.none()).isOn();
+    return timer(unit).isOn();
   }
 
-  /** Returns the schedule that systemd uses; empty if the timer isn't installed. */
+  /** True if a timer may be enabled, but the files that say what it does can't be read. */
+  public boolean isUnknown(SettingKey unit) {
+    return !timer(unit).isOff()
+        && (!isOn(unit) || read(name(unit)) == null || read(service()) == null);
+  }
+
+  /** True if set-up has run on this machine. A unit that can't be read counts as installed. */
+  public boolean isSetUp() {
+    return read(service()) == null || !folder().isEmpty();
+  }
+
+  private TimerPart timer(SettingKey unit) {
+    return new TimerPart(at(InstallLayout.UNITS), name(unit), Systemd.none());
+  }
+
+  /** Returns the schedule that systemd uses; empty if the unit is missing or unreadable. */
   public String calendar(SettingKey unit) {
     return value(name(unit), "OnCalendar");
   }
 
-  /** Returns the manifest folder specified in the timers' units; empty if set-up has not run. */
+  /**
+   * Returns the manifest folder specified in the timers' units; empty if they are missing or
+   * unreadable.
+   */
   public String folder() {
     return value(service(), "WorkingDirectory");
   }
 
-  /** True if the timers use the given manifests and this workspace's approvals. */
+  /** True if the timers are known to use the given manifests and this workspace's approvals. */
   public boolean use(Path manifests) {
     String folder = folder();
     try {
@@ -48,14 +70,21 @@ public record InstalledTimers(Workspace workspace) {
   }
 
   private String value(String unit, String key) {
+    return Objects.requireNonNullElse(read(unit), List.<String>of()).stream()
+        .filter(line -> line.startsWith(key + "="))
+        .map(line -> line.substring(key.length() + 1))
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns a unit's lines; empty if it is missing, null if it can't be read. */
+  private @Nullable List<String> read(String unit) {
     try {
-      return Files.readAllLines(at(InstallLayout.UNITS).resolve(unit)).stream()
-          .filter(line -> line.startsWith(key + "="))
-          .map(line -> line.substring(key.length() + 1))
-          .findFirst()
-          .orElse("");
-    } catch (IOException missing) {
-      return "";
+      return Files.readAllLines(at(InstallLayout.UNITS).resolve(unit));
+    } catch (NoSuchFileException missing) {
+      return List.of();
+    } catch (IOException unreadable) {
+      return null;
     }
   }
 

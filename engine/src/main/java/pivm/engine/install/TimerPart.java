@@ -34,6 +34,11 @@ public record TimerPart(Path units, String name, Systemd systemd) implements Ins
     return Files.exists(link(), LinkOption.NOFOLLOW_LINKS);
   }
 
+  /** Returns true if the unit is known to be disabled; false if that can't be determined. */
+  boolean isOff() {
+    return Files.notExists(link(), LinkOption.NOFOLLOW_LINKS);
+  }
+
   @Override
   public Look look() {
     return Look.of(isOn() ? State.THERE : State.MISSING);

@@ -139,9 +139,15 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
     var timers = new InstalledTimers(workspace);
     List<String> on = new ArrayList<>();
     List<String> off = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     boolean outdated = false;
     for (var one : needed(kinds).entrySet()) {
-      if (timers.isOn(one.getKey())) {
+      if (timers.isUnknown(one.getKey())) {
+        lines.add(
+            "The state of "
+                + timer(one.getKey())
+                + " is unknown, because its unit files can't be read.");
+      } else if (timers.isOn(one.getKey())) {
         String calendar = timers.calendar(one.getKey());
         on.add(timer(one.getKey()) + " (" + PrintableText.line(calendar) + ")");
         outdated |= !calendar.equals(one.getValue().strip());
@@ -149,7 +155,6 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
         off.add(timer(one.getKey()));
       }
     }
-    List<String> lines = new ArrayList<>();
     if (!on.isEmpty()) {
       lines.add(
           "Enabled on this machine: "

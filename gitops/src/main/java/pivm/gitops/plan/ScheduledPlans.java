@@ -68,7 +68,7 @@ public record ScheduledPlans(Store store) {
                 + ", approved by "
                 + PrintableText.line(plan.approver())
                 + (starter(workspace, plan.resolved()).isEmpty()
-                    ? ", but nothing on this machine will start it"
+                    ? ", but " + noStarter(workspace)
                     : "")
                 + "; to cancel: "
                 + workspace.command("approve --withdraw " + plan.id()))
@@ -111,14 +111,14 @@ public record ScheduledPlans(Store store) {
   }
 
   private static boolean pageRuns(Workspace workspace, Json.Obj resolved) {
-    return !LaterStart.adapts(resolved) || new InstalledTimers(workspace).folder().isEmpty();
+    return !LaterStart.adapts(resolved) || !new InstalledTimers(workspace).isSetUp();
   }
 
   private static boolean isMissed(PlanRecord plan, Instant now) {
     return now.isAfter(start(plan).plus(LATEST));
   }
 
-  /** Returns the name of the timer or server that starts a request; empty if there is none. */
+  /** Returns the name of the timer or server that starts a request; empty if none is known. */
   private static String starter(Workspace workspace, Json.Obj resolved) {
     var timers = new InstalledTimers(workspace);
     if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(workspace)) {
@@ -127,6 +127,16 @@ public record ScheduledPlans(Store store) {
     return PageAddress.of(workspace).isEmpty() || !pageRuns(workspace, resolved)
         ? ""
         : "the web page's server";
+  }
+
+  /** Describes what is known about a plan for which no starter was found. */
+  private static String noStarter(Workspace workspace) {
+    var timers = new InstalledTimers(workspace);
+    return timers.isUnknown(UnitKeys.SCHEDULED)
+        ? "PIVM can't tell whether "
+            + PrintableText.line(timers.name(UnitKeys.SCHEDULED))
+            + " will start it, because its unit files can't be read"
+        : "nothing on this machine will start it";
   }
 
   /** Returns the timer that a person can enable if nothing starts a plan yet; otherwise null. */
@@ -146,12 +156,18 @@ public record ScheduledPlans(Store store) {
     return starter.isEmpty()
         ? "It is due on "
             + when
-            + ", but nothing on this machine will start it. "
+            + ", but "
+            + noStarter(workspace)
+            + ". "
             + remedy(workspace, plan.resolved(), plan.id())
         : "It starts automatically on " + when + " (within 5 minutes), through " + starter + ".";
   }
 
   private static String remedy(Workspace workspace, Json.Obj resolved, String id) {
+    var timers = new InstalledTimers(workspace);
+    if (timers.isUnknown(UnitKeys.SCHEDULED)) {
+      return "To check it: systemctl status " + PrintableText.line(timers.name(UnitKeys.SCHEDULED));
+    }
     return ScheduleNotes.timersUse(workspace)
         ? "To enable its timer, run this on the node: pivm approve " + id
         : (pageRuns(workspace, resolved) ? "Keep pivm serve running, or run" : "Run")
@@ -167,7 +183,9 @@ public record ScheduledPlans(Store store) {
     Workspace workspace = draft.workspace();
     String how = "Once approved, it starts automatically on " + start.calendar();
     String starter = starter(workspace, draft.resolved());
-    if (starter.isEmpty()) {
+    if (starter.isEmpty() && new InstalledTimers(workspace).isUnknown(UnitKeys.SCHEDULED)) {
+      how = "It is due on " + start.calendar() + ", but " + noStarter(workspace) + ".";
+    } else if (starter.isEmpty()) {
       how =
           ScheduleNotes.timersUse(workspace)
               ? how + " if the timer for this is enabled, which pivm approve offers to do."
