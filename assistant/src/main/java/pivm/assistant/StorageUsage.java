@@ -3,6 +3,7 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import pivm.engine.model.inventory.Inventory;
@@ -61,14 +62,15 @@ record StorageUsage(ToolContext context) {
         new GuestFinder(connection.proxmox(), connection.observer()).find(seen, List.of(), true);
     List<String> guests =
         found.guests().stream()
-            .filter(guest -> size(guest, id) > 0)
-            .sorted(Comparator.comparingLong(guest -> -size(guest, id)))
-            .map(guest ->
-                GuestListTool.named(guest)
+            .map(guest -> Map.entry(guest, size(guest, id)))
+            .filter(sized -> sized.getValue() > 0)
+            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+            .map(sized ->
+                GuestListTool.named(sized.getKey())
                     + " on "
-                    + guest.node()
+                    + sized.getKey().node()
                     + " "
-                    + SpelledNumbers.size(size(guest, id)))
+                    + SpelledNumbers.size(sized.getValue()))
             .toList();
     List<String> lines = new ArrayList<>(UntrustedText.unread(found.unread(), seen));
     if (!guests.isEmpty()) {

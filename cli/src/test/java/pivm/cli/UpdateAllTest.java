@@ -47,6 +47,10 @@ class UpdateAllTest {
       assertThat(first.exit()).as(first.toString()).isEqualTo(ExitCode.FAILED);
       assertThat(first.toString()).contains("node/pve-2/undrain");
 
+      InProcess.Result wider = pivm.run("update", "all", "--continue", "--all-vms", "--yes");
+      assertThat(wider.exit()).as(wider.toString()).isEqualTo(ExitCode.WRONG_USAGE);
+      assertThat(wider.err()).contains("The last update didn't include all VMs");
+
       simulation.cluster().change(state -> state.node("pve-3").system().trouble(Trouble.NONE));
       InProcess.Result rest = pivm.run("update", "all", "--continue", "--yes");
       assertThat(rest.out()).contains("lxc 100", "lxc 104", "vm 101", "pve-1", "pve-2", "pve-3");

@@ -24,6 +24,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.NamedGuest;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
@@ -83,7 +84,7 @@ public final class GuestShowCommand implements Command {
           planned != null
               ? planned.inventory()
               : connection.observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
-      ObservedGuest guest = found(seen, connection, vmid);
+      ObservedGuest guest = NamedGuest.in(seen, vmid, connection.place());
       Inventory detailed = connection.observer().details(seen, needs(guest, seen));
       List<String> addresses =
           new AddressReader(connection.proxmox())
@@ -264,23 +265,7 @@ public final class GuestShowCommand implements Command {
     var wanted = new TreeSet<Integer>();
     wanted.add(vmid);
     Inventory inventory = connection.observer().observe(ObservationRequest.of(wanted));
-    return found(inventory, connection, vmid);
-  }
-
-  /**
-   * @throws PivmException if the guest doesn't exist
-   */
-  public static ObservedGuest found(Inventory inventory, ClusterConnection connection, int vmid) {
-    ObservedGuest guest = inventory.guest(vmid);
-    if (guest == null) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "There is no guest " + vmid + " at " + connection.place() + ", or PIVM can't see it.",
-              "To list all guests: pivm guest list"),
-          null);
-    }
-    return guest;
+    return NamedGuest.in(inventory, vmid, connection.place());
   }
 
   private static Json.Obj form(ObservedGuest guest, boolean declared) {

@@ -28,6 +28,7 @@ import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.NamedGuest;
 import pivm.engine.manager.ObjectAdoption;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.NewerKeys;
@@ -272,16 +273,7 @@ public final class ImportCommand implements Command {
     }
     var chosen = new ArrayList<ObservedGuest>();
     for (int vmid : named) {
-      ObservedGuest guest = inventory.guest(vmid);
-      if (guest == null) {
-        throw new PivmException(
-            ExitCode.FAILED,
-            List.of(
-                "There is no guest " + vmid + ", or PIVM can't see it.",
-                "To list all guests: pivm guest list"),
-            null);
-      }
-      chosen.add(guest);
+      chosen.add(NamedGuest.in(inventory, vmid));
     }
     return chosen;
   }

@@ -9,6 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.NamedGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -38,7 +39,7 @@ public final class PreflightCommand implements Command {
       wanted.add(vmid);
       var observer = manager.connection().observer();
       Inventory inventory = observer.observe(ObservationRequest.of(wanted));
-      ObservedGuest guest = GuestShowCommand.found(inventory, manager.connection(), vmid);
+      ObservedGuest guest = NamedGuest.in(inventory, vmid, manager.connection().place());
       inventory = observer.details(inventory, PlanningNeeds.toJudge(wanted, inventory));
       inventory = observer.withUses(inventory);
       ObservedGuest detailed = inventory.guest(vmid);

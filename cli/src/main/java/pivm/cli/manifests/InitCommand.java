@@ -52,7 +52,7 @@ public final class InitCommand implements Command {
         .line(
             made.isEmpty()
                 ? folder + " is already complete."
-                : "Made in " + folder + ": " + String.join(", ", made));
+                : "Created in " + folder + ": " + String.join(", ", made));
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }

@@ -45,7 +45,7 @@ final class UpdateAllCommand implements Command {
     try (ClusterManager manager =
         ClusterManager.open(
             new FollowedRepository().working(call, UpdateAllCommand::asRoot), call.caller())) {
-      UpdateAllRun whole = manager.wholeUpdate();
+      UpdateAllRun whole = manager.updateAll();
       if (whole.began() == null && (goesOn || call.parsed().has("--last"))) {
         call.say("pivm update all has not been run from here yet.");
         return ExitCode.DONE;

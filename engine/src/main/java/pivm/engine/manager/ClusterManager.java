@@ -357,8 +357,8 @@ public final class ClusterManager implements AutoCloseable {
     return new MaintenanceRequests(parts(), declared);
   }
 
-  public UpdateAllRun wholeUpdate() {
-    return parts().wholeUpdate();
+  public UpdateAllRun updateAll() {
+    return parts().updateAll();
   }
 
   public ClusterPower power() {

@@ -325,7 +325,7 @@ final class ClusterParts {
     return power;
   }
 
-  UpdateAllRun wholeUpdate() {
+  UpdateAllRun updateAll() {
     return new UpdateAllRun(context.store(), patching, hostUpdate);
   }
 

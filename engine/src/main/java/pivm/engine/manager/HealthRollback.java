@@ -244,7 +244,8 @@ final class HealthRollback {
         .filter(Question::restart)
         .forEach(question ->
             approvals.add(
-                new Answer(question, Answer.When.NEXT_RUN, "who approved the change", now, false)));
+                new Answer(
+                    question, Answer.When.NEXT_RUN, "whoever approved the change", now, false)));
     return planner.answered(back, List.of(), approvals);
   }
 

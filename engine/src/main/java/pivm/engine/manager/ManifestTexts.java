@@ -242,9 +242,7 @@ public final class ManifestTexts {
       if (guest == null || guest.config() == null || guest.beingMade()) {
         throw refused(
             ExitCode.WRONG_USAGE,
-            guest == null
-                ? "There is no guest " + vmid + ", or PIVM can't see it."
-                : guest.subject() + " can't be read now.",
+            guest == null ? NamedGuest.missing(vmid) : guest.subject() + " can't be read now.",
             "");
       }
       Path declaring = places.get(vmid);

@@ -47,14 +47,12 @@ final class TemporaryEntry {
 
   private DesiredGuest make(Inventory inventory) {
     int vmid = request.vmid();
-    ObservedGuest guest = inventory.guest(vmid);
-    if (guest == null || guest.config() == null) {
+    ObservedGuest guest = NamedGuest.in(inventory, vmid);
+    if (guest.config() == null) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              guest == null
-                  ? "There is no guest " + vmid + ", or PIVM can't see it."
-                  : guest.subject() + ": its configuration could not be read.",
+              guest.subject() + ": its configuration could not be read.",
               "To list all guests: pivm guest list"),
           null);
     }

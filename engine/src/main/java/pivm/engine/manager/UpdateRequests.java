@@ -46,7 +46,7 @@ record UpdateRequests(
   }
 
   PreparedPlan all(Request.UpdateAll request) throws InterruptedException {
-    UpdateAllRun whole = parts.wholeUpdate();
+    UpdateAllRun whole = parts.updateAll();
     PatchScope scope = whole.scope(request, byTimer(), parts.context().time().now());
     boolean reached = scope.stage() == PatchScope.Stage.AFTER_NODES;
     HostUpdate.Prepared nodes =

@@ -68,9 +68,9 @@ public record Hold(
   /** Returns a sentence that tells the user about the hold on the guest. */
   public String sentence(String subject) {
     return subject
-        + " is held since "
+        + " has been on hold since "
         + since.truncatedTo(ChronoUnit.SECONDS)
-        + (until == null ? "" : " until " + until.truncatedTo(ChronoUnit.SECONDS))
+        + (until == null ? "" : ", until " + until.truncatedTo(ChronoUnit.SECONDS))
         + " ("
         + reason
         + ")";

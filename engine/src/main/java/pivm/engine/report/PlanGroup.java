@@ -20,7 +20,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     TOGETHER("Needs approval together"),
     BLOCKED("Blocked"),
     /** Destructive changes that a user or the manifest has already approved. */
-    APPROVED("Approved already"),
+    APPROVED("Already approved"),
     FREE("No approval needed"),
     /** Changes that need no approval and are applied in the next maintenance window. */
     SCHEDULED("Scheduled"),

@@ -170,7 +170,7 @@ record CommitRun(
     }
     return SyncStatus.of(
         SyncStatus.State.SCHEDULED,
-        told.typed(" At once: " + settings.command("gitops run --once --now")),
+        told.typed(" To apply it now: " + settings.command("gitops run --once --now")),
         asked,
         time.now());
   }

@@ -182,7 +182,9 @@ public final class GitAgent {
                             + " waits for "
                             + passage.waits().replaceFirst("\\.$", "")
                             + ".")
-                    .typed(" At once: " + settings.command("gitops resume " + head.shortId()))));
+                    .typed(
+                        " To apply it now: "
+                            + settings.command("gitops resume " + head.shortId()))));
   }
 
   private AgentState follow(

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.NamedGuest;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
@@ -104,16 +105,7 @@ public final class ReasonFinder {
   private static ReasonFinder read(ClusterManager manager, int vmid) throws InterruptedException {
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
-    ObservedGuest guest = seen.guest(vmid);
-    if (guest == null) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "There is no guest " + vmid + ", or PIVM can't see it.",
-              "To list all guests: pivm guest list"),
-          null);
-    }
-    return new ReasonFinder(manager, seen, guest);
+    return new ReasonFinder(manager, seen, NamedGuest.in(seen, vmid));
   }
 
   /**

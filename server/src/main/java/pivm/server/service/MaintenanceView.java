@@ -39,7 +39,7 @@ public record MaintenanceView(
     List<String> off) {
 
   /**
-   * What happens to a guest.
+   * The effect of the maintenance on one guest.
    *
    * @param route {@code To pve-1}; empty if it doesn't move
    * @param target empty if the guest doesn't move, or if HA chooses the node

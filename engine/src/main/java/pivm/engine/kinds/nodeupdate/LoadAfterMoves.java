@@ -77,7 +77,7 @@ record LoadAfterMoves(Evacuation guests, Inventory inventory) {
             .toList();
     return there.size() < 2
         ? null
-        : "Warning: guests of one group will share "
+        : "warning: guests of one group will share "
             + fate.target()
             + ", and fail together if it does: "
             + StoppedGuests.names(there);

@@ -32,7 +32,7 @@ public record HostUpdates(
     healthChecks = List.copyOf(healthChecks);
   }
 
-  /** When to restart a node. */
+  /** The policy for restarting a node after its update. */
   public enum Reboot {
     IF_REQUIRED("if-required"),
     NEVER("never"),

@@ -344,6 +344,6 @@ class NodeMaintenanceTest extends MaintenanceScene {
     assertThat(world.emptying(NODE, NONE).afterwards())
         .containsExactly(
             "Memory allocated: pve-1 25 → 50 %",
-            "Warning: guests of one group will share pve-1, and fail together if it does: vm 201 web-1, vm 202 web-2");
+            "warning: guests of one group will share pve-1, and fail together if it does: vm 201 web-1, vm 202 web-2");
   }
 }

@@ -254,7 +254,8 @@ class BackupBeforeDestroyTest {
           }
         });
 
-    assertThat(result.steps().getLast().message()).contains("is held since", "still needed");
+    assertThat(result.steps().getLast().message())
+        .contains("has been on hold since", "still needed");
     assertThat(isThere()).isTrue();
     Run run = new History(manager.context.store()).runs().getFirst();
     assertThat(CompletedWork.of(run, requireNonNull(run.started()).changes()))
