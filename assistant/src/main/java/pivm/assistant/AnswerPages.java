@@ -18,7 +18,7 @@ final class AnswerPages {
   /**
    * Returns a page of lines, with instructions for requesting the next page.
    *
-   * @param cursor from the last answer; empty for the first page
+   * @param cursor the cursor from the last answer; empty for the first page
    */
   static List<String> of(List<String> lines, String cursor) {
     int first = start(lines, cursor);

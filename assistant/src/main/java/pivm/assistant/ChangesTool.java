@@ -108,7 +108,7 @@ record ChangesTool(ToolContext context) {
   /**
    * Returns who set a guest's value, and which commit declares that value.
    *
-   * @param guest its VMID or name
+   * @param guest the guest's VMID or name
    */
   ToolAnswer reason(String guest, String field) throws InterruptedException {
     if (guest.isEmpty()) {

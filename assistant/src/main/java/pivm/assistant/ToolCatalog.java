@@ -82,7 +82,7 @@ public final class ToolCatalog {
   /**
    * The tool call that reads the resource at an address.
    *
-   * @param tool its name
+   * @param tool the tool's name
    */
   public record Reading(String tool, Json.Obj arguments) {}
 

@@ -15,7 +15,7 @@ final class Installed {
    * Creates links to the build's files.
    *
    * @param launcher the file {@code pivm} in the source tree
-   * @param folder to create
+   * @param folder the folder to create
    * @return the package's launcher
    */
   static Path launcher(Path launcher, Path folder) throws IOException {

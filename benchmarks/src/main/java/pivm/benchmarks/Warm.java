@@ -17,7 +17,7 @@ final class Warm {
   private final Workspace workspace;
 
   /**
-   * @param folder with manifests
+   * @param folder the folder that contains the manifests
    * @param environment the environment variables with which to connect to the cluster
    */
   Warm(Path folder, Map<String, String> environment) throws InterruptedException {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * Measures the time from the arrival of a webhook until the new commit is applied. Also measures
  * the lower bound, which is the time to fetch the commit and compute one plan.
  *
- * @param seconds from the webhook until the first change to a guest
+ * @param seconds the time from the webhook until the first change to a guest
  * @param fetch duration of git fetch
  * @param plan duration of a plan in a running process
  */

@@ -10,8 +10,8 @@ import pivm.engine.report.TextTable;
 /**
  * The result of a command on one of several clusters.
  *
- * @param text its standard output, without the tables
- * @param remarks its standard error
+ * @param text the command's standard output, without the tables
+ * @param remarks the command's standard error
  * @param error null if the command ran to completion
  */
 record ClusterAnswer(

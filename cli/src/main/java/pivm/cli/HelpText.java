@@ -94,7 +94,7 @@ final class HelpText {
   /**
    * Returns the list of commands.
    *
-   * @param group to list only that group's commands; null for all
+   * @param group the group whose commands are listed; null for all
    */
   String overview(CommandCatalogue catalogue, @Nullable String group) {
     var text = new StringBuilder();

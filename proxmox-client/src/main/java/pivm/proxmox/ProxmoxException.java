@@ -110,7 +110,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
   /**
    * A certificate that isn't trusted.
    *
-   * @param shown its SHA-256 fingerprint
+   * @param shown the certificate's SHA-256 fingerprint
    * @param expected the trusted fingerprints; empty if none are configured
    */
   public record Certificate(String shown, List<String> expected) implements Serializable {

@@ -45,7 +45,7 @@ public final class Simulation implements AutoCloseable {
    * @param port 0 for any free port
    * @param nodes number of nodes, named {@code pve-1}, {@code pve-2}, …
    * @param guests initial number of guests, alternating between VMs and containers
-   * @param seed for all random values
+   * @param seed the seed for all random values
    * @param speed simulated seconds per second
    * @param refusalDelay delay of a 401 answer; three seconds on a real Proxmox VE
    */

@@ -21,7 +21,7 @@ final class ServerGreeting {
   }
 
   /**
-   * @param version of PIVM
+   * @param version PIVM's version
    */
   static String answer(ClientMessage message, String version) {
     String wanted = message.params().text("protocolVersion", "");

@@ -26,7 +26,7 @@ public final class ManifestTree {
   /**
    * A file of the folder.
    *
-   * @param name its path in the folder, with slashes
+   * @param name the item's path in the folder, with slashes
    */
   public record Item(String name, String text, boolean executable) {}
 

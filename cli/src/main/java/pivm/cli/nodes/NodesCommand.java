@@ -41,7 +41,7 @@ public final class NodesCommand implements Command {
    * A node, and how much memory it has left for new guests.
    *
    * @param memory null if unknown
-   * @param room in bytes; negative if more is allocated than the rail allows
+   * @param room the room left, in bytes; negative if more is allocated than the rail allows
    */
   private record Room(Node node, NodeMemory.@Nullable Known memory, long allocated, long room) {
 

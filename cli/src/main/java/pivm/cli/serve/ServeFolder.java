@@ -119,7 +119,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
    * Returns a class path that the web process can read. The original class path may be unreadable
    * to that process, for example if it is in root's home folder.
    *
-   * @param path in Java's format, with {@code FOLDER/*} for all jars in a folder
+   * @param path a class path in Java's format, with {@code FOLDER/*} for all jars in a folder
    */
   String readable(String path) throws IOException {
     if (!lowered) {

@@ -8,7 +8,7 @@ import pivm.engine.workspace.Workspace;
  * Adds the cluster's name to the commands suggested in a text, so that those commands don't act on
  * a different cluster.
  *
- * @param cluster as named with {@code --cluster}; null to leave texts unchanged
+ * @param cluster the name given with {@code --cluster}; null to leave texts unchanged
  */
 public record ClusterHints(@Nullable String cluster) {
   /** The commands and command groups that operate on a cluster. */

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
  * The entry of a command in the catalogue. The command itself is only created when it is called, so
  * that PIVM starts fast.
  *
- * @param name as typed, with the group's name if there is one: {@code guest add}
+ * @param name the command's name as typed, with the group's name if there is one: {@code guest add}
  * @param summary one line, in lower case
- * @param description for the help text; may be empty
+ * @param description the description in the help text; may be empty
  * @param examples command lines with their purpose
  */
 public record CommandEntry(

@@ -8,7 +8,7 @@ import java.util.Map;
  * The capabilities of the terminal.
  *
  * @param in true if standard input is a terminal
- * @param width in columns
+ * @param width the width in columns
  * @param colour true if escape sequences are allowed
  * @param unicode true if it supports non-ASCII characters
  * @param moves true if the cursor can be moved to overwrite text

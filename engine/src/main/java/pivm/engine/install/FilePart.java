@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
 /**
  * A file to install.
  *
- * @param place its actual location; {@code path} is the one shown to users
+ * @param place the file's actual location; {@code path} is the one shown to users
  * @param written checksum of the text that set-up last wrote; empty if none. A file that was edited
  *     since is not changed
  * @param kept true if it belongs to the operator once it has been created; such a file is never

@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 /**
  * A folder to install.
  *
- * @param place its actual location; {@code path} is the one shown to users
+ * @param place the folder's actual location; {@code path} is the one shown to users
  */
 public record FolderPart(Path place, String path, String mode, boolean kept)
     implements InstallPart {

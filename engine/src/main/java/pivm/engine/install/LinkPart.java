@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /**
  * A symbolic link to install.
  *
- * @param place its actual location; {@code path} is the one shown to users
+ * @param place the link's actual location; {@code path} is the one shown to users
  * @param target the path that it points to
  */
 public record LinkPart(Path place, String path, String target, boolean kept)

@@ -13,7 +13,7 @@ import java.util.Map;
  * changes nothing when there is no terminal. The script belongs to the operator, so only lines that
  * still have their original text are changed.
  *
- * @param place its actual location; {@code path} is the one shown to users
+ * @param place the script's actual location; {@code path} is the one shown to users
  * @param text the current version of the script
  */
 public record ScriptPart(Path place, String path, String text) implements InstallPart {

@@ -34,8 +34,8 @@ public final class SetupRecord {
   /**
    * The latest entry for an object.
    *
-   * @param detail from {@link InstallPart#detail}
-   * @param kept from {@link InstallPart#kept}
+   * @param detail the value of {@link InstallPart#detail}
+   * @param kept the value of {@link InstallPart#kept}
    */
   public record Entry(String what, String name, Progress progress, String detail, boolean kept) {}
 

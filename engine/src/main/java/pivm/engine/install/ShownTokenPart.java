@@ -22,7 +22,7 @@ public final class ShownTokenPart implements InstallPart {
   private @Nullable String secret;
 
   /**
-   * @param token its name
+   * @param token the token's name
    * @param other a second role for it
    * @param renew true to replace an existing token
    */

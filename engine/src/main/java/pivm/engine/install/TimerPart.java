@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * unit starts at the next boot, or when it is started explicitly.
  *
  * @param units the folder of unit files
- * @param name of the unit, {@code pivm-drift.timer}
+ * @param name the unit's name: {@code pivm-drift.timer}
  */
 public record TimerPart(Path units, String name, Systemd systemd) implements InstallPart {
 

@@ -22,7 +22,7 @@ public final class TokenPart implements InstallPart {
   private final boolean renew;
 
   /**
-   * @param token its name
+   * @param token the token's name
    * @param place the file's actual location; {@code path} is the one shown to users
    * @param renew true to replace a token whose secret is lost
    */

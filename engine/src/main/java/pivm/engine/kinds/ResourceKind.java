@@ -11,7 +11,7 @@ import pivm.engine.model.plan.RequiredPrivileges;
  * @param object the corresponding kind of object in plans; the kind's names are taken from it
  * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore to
  *     see them in a plan
- * @param docs its page in the documentation: {@code docs/images.md}
+ * @param docs the kind's page in the documentation: {@code docs/images.md}
  */
 public record ResourceKind<T>(
     ObjectKind object,

@@ -12,7 +12,7 @@ import pivm.proxmox.json.Json;
  * The repository that a cluster follows. While a cluster follows a repository, manifests from
  * elsewhere can be planned but not applied, because the next commit would revert their changes.
  *
- * @param repository its display name: {@code infra/proxmox}
+ * @param repository the repository's display name: {@code infra/proxmox}
  * @param by the user who enabled it
  * @param pause null if commits are not paused
  */

@@ -30,7 +30,7 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
   /**
    * A guest to check.
    *
-   * @param subject its name in messages
+   * @param subject the guest's name in messages
    * @param entry hash of its entry, to detect a later change; empty if it has none
    */
   public record Guest(int vmid, String subject, String entry, GuestHealth health) {}

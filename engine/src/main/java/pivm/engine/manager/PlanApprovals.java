@@ -43,7 +43,7 @@ public final class PlanApprovals {
 
   /**
    * @param workspace the workspace that the plans are made in
-   * @param ids of questions that are answered by this call
+   * @param ids the IDs of the questions that are answered by this call
    * @param backup true to back up everything that is destroyed, even if it was approved without a
    *     backup
    */

@@ -25,9 +25,9 @@ import pivm.proxmox.json.Json;
  * @param user the user whose Proxmox permissions apply to an assistant; empty if PIVM's own
  *     permissions apply
  * @param directory the folder in which PIVM was called
- * @param options that name manifests
+ * @param options the options that name manifests
  * @param approver the user who approved it for an assistant; empty if it isn't approved
- * @param run its run in the history, or the commit that proposes it; empty if there is none
+ * @param run the plan's run in the history, or the commit that proposes it; empty if there is none
  * @param resultText the result, or the URL at which the proposal can be merged
  * @param needs the approval that it needed at the last review
  */

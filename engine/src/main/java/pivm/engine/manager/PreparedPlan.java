@@ -25,7 +25,7 @@ import pivm.engine.run.progress.StepResult;
  * A reviewed plan with its request.
  *
  * @param settled notes about guests that match already, or that an earlier run left unfinished
- * @param leftOut by VMID, the reason why a container is left out
+ * @param leftOut the reason why each container is left out, by VMID
  * @param packages the packages that nodes would get; null if that wasn't requested
  * @param remains the parts that an undo leaves as they are
  * @param edits the entries of guests after the run

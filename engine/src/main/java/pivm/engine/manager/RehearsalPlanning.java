@@ -52,7 +52,7 @@ public record RehearsalPlanning(
   private static final Duration LATELY = Duration.ofHours(12);
 
   /**
-   * @param storage for the copies; null for the one in the settings
+   * @param storage the storage for the copies; null for the one in the settings
    */
   static RehearsalPlanning of(
       ClusterParts parts,

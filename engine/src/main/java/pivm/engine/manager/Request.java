@@ -185,7 +185,7 @@ public sealed interface Request {
   /**
    * Changes a guest that isn't in any manifest.
    *
-   * @param fields as in a manifest entry: {@code memory=2048}
+   * @param fields the fields, written as in a manifest entry: {@code memory=2048}
    */
   record ChangeOnce(int vmid, List<String> fields) implements Request {
     public ChangeOnce {
@@ -217,7 +217,7 @@ public sealed interface Request {
    * @param vmids selected guests; empty for all
    * @param share the percentage of these guests to test, starting with those that have waited
    *     longest
-   * @param storage for the copies; null for the usual one
+   * @param storage the storage for the copies; null for the usual one
    */
   record Rehearse(SortedSet<Integer> vmids, int share, @Nullable String storage)
       implements Request {
@@ -246,7 +246,7 @@ public sealed interface Request {
   /**
    * Undoes the changes that a run made, including its edits to manifests.
    *
-   * @param run its full name
+   * @param run the run's full name
    * @param guests selected guests; empty for all that it changed
    */
   record Undo(String run, SortedSet<Integer> guests) implements Request {
@@ -325,7 +325,7 @@ public sealed interface Request {
    * Takes a node out of service, or returns it to service.
    *
    * @param end true to bring it back
-   * @param reason for other users; may be empty
+   * @param reason an explanation for other users; may be empty
    * @param staying guests that aren't moved; when maintenance ends, guests that aren't moved back
    * @param window true if it may only start in the maintenance window
    * @param stopped true to move stopped guests too; otherwise null, so that the field isn't stored

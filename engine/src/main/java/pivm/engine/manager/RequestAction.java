@@ -40,13 +40,14 @@ public enum RequestAction {
   /**
    * The details of a request.
    *
-   * @param guests at least one for actions on guests; for container updates, empty means all
-   * @param nodes for updates, empty means all
+   * @param guests the guests to act on: at least one for actions on guests; for container updates,
+   *     empty means all
+   * @param nodes the nodes to act on; for updates, empty means all
    * @param name the name of a snapshot, or of the node to move to
-   * @param description of a new snapshot, or the reason for emptying a node
+   * @param description the description of a new snapshot, or the reason for emptying a node
    * @param network how a change of a network is confirmed
    * @param restore the choices for a restore; a backup only uses the storage
-   * @param staying for a node that is emptied, updated or brought back: guests that don't move
+   * @param staying the guests that don't move when a node is emptied, updated or brought back
    */
   public record Details(
       SortedSet<Integer> guests,

@@ -21,7 +21,7 @@ import pivm.engine.run.progress.StepResult;
 /**
  * The answer to {@link Request.TryOut}.
  *
- * @param names of the guests, by VMID
+ * @param names the guests' names, by VMID
  * @param untried sentences about everything that wasn't tried
  */
 public record TrialReport(

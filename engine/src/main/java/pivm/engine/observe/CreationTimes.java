@@ -28,7 +28,7 @@ public final class CreationTimes {
   /**
    * Reads the creation times of guests, with one call for each node that hosts any of them.
    *
-   * @param since by VMID, the earliest creation time that is of interest
+   * @param since the earliest creation time of interest, by VMID
    * @return the creation times by VMID; unknown times are left out
    */
   public static Map<Integer, Instant> read(

@@ -57,7 +57,7 @@ public final class LoadReader {
    * Reads a guest's load for the last 24 hours in one call; for a VM, a second call reads the file
    * systems. Also reads the load of the guest's node, but only if the guest is short of a resource.
    *
-   * @param guest with its configuration, which tells if the guest agent is enabled
+   * @param guest the guest with its configuration, which tells if the guest agent is enabled
    */
   public GuestLoad guest(ObservedGuest guest) {
     String path = "/nodes/" + guest.node() + "/" + guest.type().apiName() + "/" + guest.vmid();

@@ -48,7 +48,7 @@ final class UsesReading {
   private record Found(List<VolumeUses.Use> uses, @Nullable UnreadPart unread) {}
 
   /**
-   * @param known by VMID, the volumes of guests that need not be read
+   * @param known the volumes of guests that need not be read, by VMID
    */
   VolumeUses read(Map<Integer, List<VolumeUses.Use>> known) {
     List<VolumeUses.Use> uses = new ArrayList<>();

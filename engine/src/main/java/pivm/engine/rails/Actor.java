@@ -31,7 +31,7 @@ public sealed interface Actor {
   /**
    * An AI assistant, which can't approve anything.
    *
-   * @param client its name, such as {@code gemini-cli}
+   * @param client the client's name, such as {@code gemini-cli}
    */
   record Assistant(String client) implements Actor {}
 

@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param at the time of the reading minus the uptime. It is later than the true start by the age of
  *     the reading, which is ten seconds or more if it comes from pvestatd
- * @param uptime as read, in whole seconds
+ * @param uptime the uptime that was read, in whole seconds
  */
 public record BootTime(Instant at, Duration uptime) {
 

@@ -11,8 +11,8 @@ import pivm.engine.model.inventory.Inventory;
 /**
  * The readings taken right before a step.
  *
- * @param inventory with the config and snapshots of the step's guest; the content of storages isn't
- *     needed
+ * @param inventory an inventory with the config and snapshots of the step's guest; the content of
+ *     storages isn't needed
  * @param begun the time before the readings were requested
  * @param done ids of the plan's completed steps
  */

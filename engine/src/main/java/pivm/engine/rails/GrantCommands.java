@@ -99,7 +99,7 @@ public record GrantCommands(
   /**
    * A role for several paths.
    *
-   * @param paths by the command option for the user or token that gets the role
+   * @param paths the paths, grouped by the command option for the user or token that gets the role
    */
   private record Role(SortedSet<String> privileges, SequencedMap<String, List<String>> paths) {
     private static final int FEW = 3;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * Facts about a plan's guests that aren't part of the inventory. All maps are keyed by VMID.
  *
- * @param preflights for the targets of destructive steps ({@link
+ * @param preflights the pre-flight checks for the targets of destructive steps ({@link
  *     pivm.engine.rails.review.Rails#targets}); if one is missing, the step needs a user's approval
  * @param former the history of guests that the plan creates
  * @param backupTimes the duration of a guest's last backup, if known

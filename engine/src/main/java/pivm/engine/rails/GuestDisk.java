@@ -14,7 +14,7 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * A disk, CD-ROM drive or mount point in a guest's config.
  *
- * @param value its text
+ * @param value the disk's value in the config
  * @param setting the parsed value; null if it can't be parsed, which safety rails treat as the
  *     worst case
  */

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * The guests that a review treats differently at a user's request.
  *
- * @param holds by VMID
+ * @param holds the holds, by VMID
  * @param named undeclared guests that the command names itself
  * @param reset guests that a user wants to reset to their entries, including manual starts and
  *     stops

@@ -15,7 +15,7 @@ import pivm.proxmox.GuestType;
  * @param bytes additional memory; negative if it is released; null if unknown
  * @param whole the memory allocated to the guest there afterwards; 0 if it didn't exist there
  *     before
- * @param leaves for a migration, the node on which {@code bytes} are released; otherwise null
+ * @param leaves the node on which a migration releases {@code bytes}; null for other steps
  */
 public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nullable String leaves) {
 

@@ -26,7 +26,7 @@ import pivm.proxmox.schema.SubKey;
  * next start (pve-container, src/PVE/LXC.pm {@code vm_start}). A live migration leaves the change
  * pending.
  *
- * @param key of the guest's config
+ * @param key the guest's config key
  * @param from null if it isn't set now
  * @param to null if it will be removed
  * @param losing the type of loss for the guest; null if there is none

@@ -17,16 +17,16 @@ import pivm.proxmox.config.GuestConfig;
  * @param at the time of the reading
  * @param uptime zero if it isn't running
  * @param cpu share of its cores in use, 0 to 1; null if unknown
- * @param memoryUsed in bytes; null if unknown
+ * @param memoryUsed the used memory in bytes; null if unknown
  * @param memory the memory allocated to it, in bytes; null if unknown
  * @param services names of the running services
  * @param ports open ports, such as {@code tcp/443}
  * @param backup the latest one; unreadable with a reason if it wasn't searched for
- * @param ha its state as an HA resource; empty if it isn't one
+ * @param ha the guest's state as an HA resource; empty if it isn't one
  * @param dependents objects that need it: linked clones, guests that mount its volumes
  * @param goesToo jobs, access rules and firewall rules that are deleted with it
- * @param lastDown its downtime when PIVM last restarted it; null if it never did
- * @param duty its role for PIVM and its cluster
+ * @param lastDown the guest's downtime when PIVM last restarted it; null if it never did
+ * @param duty the guest's role for PIVM and its cluster
  * @param rehearsal the last rehearsal of its backups; null if none is recorded
  * @param jobPlaces the entries of {@code goesToo} that are backup job memberships
  */

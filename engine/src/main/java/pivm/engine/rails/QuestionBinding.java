@@ -26,7 +26,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param disks volumes by key
  * @param snapshots the snapshot names, excluding PIVM's own snapshots, which are replaced in each
  *     run
- * @param ha its requested HA state; empty if it isn't an HA resource
+ * @param ha the guest's requested HA state; empty if it isn't an HA resource
  * @param ports open ports as far as known, without ephemeral ones
  */
 public record QuestionBinding(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The state of the maintenance window at a given time.
  *
  * @param left the remaining time; zero if it is closed
- * @param opens its next start; null if there is no window, or if unknown
+ * @param opens the window's next start; null if there is no window, or if unknown
  */
 public record WindowState(Duration left, @Nullable Instant opens) {
 

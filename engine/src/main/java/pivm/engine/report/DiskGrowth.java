@@ -26,7 +26,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   /**
    * Finds the disk that holds a full file system.
    *
-   * @param guest with its configuration
+   * @param guest the guest, including its configuration
    */
   public static DiskGrowth of(ObservedGuest guest, FileSystemUse full) {
     boolean container = guest.type() == GuestType.LXC;

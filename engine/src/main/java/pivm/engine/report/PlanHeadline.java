@@ -14,7 +14,7 @@ import pivm.engine.report.PlanGroup.Category;
 final class PlanHeadline {
 
   /**
-   * @param lines with similar changes combined
+   * @param lines the plan's lines, with similar changes combined
    */
   static String of(PlanReport report, List<PlanLine> lines) {
     return of(report, lines, "your approval");

@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
  *
  * @param type {@code lxc}, {@code vm}, {@code image}; may be empty
  * @param vmid 0 if it isn't a guest
- * @param name without type and number; the number for a guest without a name
+ * @param name the name without type and number; the number for a guest without a name
  * @param node empty if it isn't on a single node
  */
 record PlanSubject(String type, int vmid, String name, String node) {

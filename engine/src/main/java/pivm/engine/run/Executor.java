@@ -45,7 +45,8 @@ public final class Executor {
   }
 
   /**
-   * @param commit whose manifests the plans apply, for the journal; null if there is none
+   * @param commit the commit whose manifests the plans apply, for the journal; null if there is
+   *     none
    */
   public Executor(@Nullable String commit) {
     this.commit = commit;

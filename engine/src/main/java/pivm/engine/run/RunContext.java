@@ -14,7 +14,7 @@ import pivm.proxmox.TimeSource;
 /**
  * The context of a single run.
  *
- * @param run its name, from {@link pivm.engine.run.history.History#runName}
+ * @param run the run's name, from {@link pivm.engine.run.history.History#runName}
  */
 public record RunContext(
     String run,

@@ -116,7 +116,7 @@ public final class RunResumer {
    * Settles an unfinished run.
    *
    * @param journal the run's own journal, to which the results are added
-   * @param holds by VMID
+   * @param holds the holds, by VMID
    */
   public Report settle(Run run, Journal journal, Map<Integer, Hold> holds) {
     JournalRecord.RunStarted start = run.started();

@@ -14,7 +14,7 @@ public interface StepGuard {
    * memory on a node) stay reserved until {@link #ended}.
    *
    * @param node the node on which the step will run
-   * @param guest its current state; null if it doesn't exist
+   * @param guest the guest's current state; null if it doesn't exist
    * @return verdicts; the step isn't sent if one of them is blocking
    */
   List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest);

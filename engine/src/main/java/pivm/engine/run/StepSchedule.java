@@ -36,8 +36,8 @@ final class StepSchedule {
   private int running;
 
   /**
-   * @param steps in an order in which each follows its dependencies; dependencies outside this list
-   *     are ignored
+   * @param steps the steps, in an order in which each follows its dependencies; dependencies
+   *     outside this list are ignored
    */
   StepSchedule(List<Step> steps, int perNode, int total) {
     this.perNode = perNode;

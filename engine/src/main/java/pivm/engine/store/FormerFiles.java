@@ -18,7 +18,7 @@ final class FormerFiles {
   private static final String ENDING = ".json";
 
   /**
-   * @param document without its suffix
+   * @param document the document's path without its suffix
    */
   static Json read(Path document) throws IOException {
     Path lines = document.resolveSibling(document.getFileName() + ".jsonl");

@@ -32,11 +32,11 @@ import pivm.proxmox.json.Json;
  * record or any type with a {@link Spelling}. It can also be a list, sorted set or map of these
  * types.
  *
- * @param names of members that differ from their component: by {@code component}, or by {@code
- *     Record.component}
+ * @param names the names of members that differ from their component: by {@code component}, or by
+ *     {@code Record.component}
  * @param flat records whose members are written among those of the record that contains them
- * @param spellings for types that have their own text representation; if several match, the first
- *     one is used
+ * @param spellings the spellings of types that have their own text representation; if several
+ *     match, the first one is used
  */
 public record RecordCodec(
     Map<String, String> names, Set<Class<?>> flat, List<Spelling<?>> spellings) {

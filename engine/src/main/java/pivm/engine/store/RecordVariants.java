@@ -17,8 +17,9 @@ public final class RecordVariants<T> {
   private final Map<Class<?>, String> words = new HashMap<>();
 
   /**
-   * @param member that holds the word
-   * @param types by their words, which must never change since stored data contains them
+   * @param member the member that holds the word
+   * @param types the record types by their words, which must never change since stored data
+   *     contains them
    */
   public RecordVariants(
       Class<T> type, RecordCodec codec, String member, Map<String, Class<? extends Record>> types) {

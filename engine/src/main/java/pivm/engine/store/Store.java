@@ -18,7 +18,7 @@ public interface Store {
   /**
    * Reads the latest version of a document.
    *
-   * @param document its name in lower-case words: {@code updates/hosts}
+   * @param document the document's name in lower-case words: {@code updates/hosts}
    * @return {@link Json.Null#NULL} if it was never written
    */
   Json read(String document);

@@ -14,7 +14,7 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
   /**
    * A comment.
    *
-   * @param start its position in the whole text
+   * @param start the comment's position in the whole text
    * @param text including its delimiters, without the line break after a line comment
    * @param newlines number of line breaks before it
    * @param trailing true if it belongs to the previous value: it starts on the same line, and no

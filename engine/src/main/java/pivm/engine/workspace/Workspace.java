@@ -35,7 +35,7 @@ public final class Workspace {
    * @param home PIVM's own folder, with launcher, shipped manifests and {@code variables.json}; the
    *     manifest folder if PIVM is installed
    * @param shipped the folder with the shipped manifest tree
-   * @param options by their names, such as {@code --manifest}
+   * @param options the options by name, such as {@code --manifest}
    * @param remarks receives warnings
    */
   public Workspace(

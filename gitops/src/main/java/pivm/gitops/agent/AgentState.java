@@ -23,7 +23,7 @@ import pivm.proxmox.json.Json;
  * @param tries the number of attempts to apply that part
  * @param tried the time of the last attempt
  * @param compared the time at which the cluster was last compared with the applied commit
- * @param outcome of the applied commit
+ * @param outcome the outcome of the applied commit
  * @param status the outcome, unless something prevents the newest commit from being applied
  * @param reached the commits that were applied completely, the newest last
  */

@@ -33,7 +33,7 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param before those clusters
  * @param rest the waiting time after a commit
- * @param version of PIVM, for the record
+ * @param version PIVM's version, for the record
  */
 record ClusterRings(List<ManagedCluster> before, Duration rest, String version) {
 

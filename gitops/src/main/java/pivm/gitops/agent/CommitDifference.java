@@ -14,7 +14,7 @@ import pivm.engine.model.manifest.DesiredState;
  * The difference between two commits. Only this difference is applied. Manual changes on the
  * cluster are drift and don't belong to any commit.
  *
- * @param guests with new or changed entries
+ * @param guests the guests with new or changed entries
  * @param dropped the number of removed entries; their guests are left unchanged
  */
 record CommitDifference(

@@ -35,8 +35,8 @@ import pivm.proxmox.TimeSource;
 /**
  * Applies commits, or parts of them, within the maintenance window.
  *
- * @param settings of the agent
- * @param version of PIVM, for the record
+ * @param settings the agent's settings
+ * @param version PIVM's version, for the record
  * @param events receives the events of runs
  * @param atOnce true if a person asked not to wait for the window
  */

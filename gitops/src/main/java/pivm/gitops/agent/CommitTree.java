@@ -99,7 +99,7 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
    * Finds errors that only show up when the manifests are compared with existing guests.
    *
    * @param before the manifests in force until now; null for none
-   * @param inventory with the configuration of the guests concerned
+   * @param inventory an inventory with the configuration of the guests concerned
    * @throws CommitRefusal if there is an error
    * @throws PivmException if the guests can't be read now
    */

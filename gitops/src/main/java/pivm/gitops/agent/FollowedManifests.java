@@ -31,7 +31,7 @@ public final class FollowedManifests {
   /**
    * Returns a workspace with the manifests of the applied commit.
    *
-   * @param settings of the agent
+   * @param settings the agent's settings
    * @throws PivmException if none was applied yet
    */
   public static Workspace workspace(Workspace settings, Store store) throws InterruptedException {
@@ -78,7 +78,7 @@ public final class FollowedManifests {
   /**
    * A commit with its manifests.
    *
-   * @param folder of the manifests
+   * @param folder the manifest folder
    * @param workspace reads them, with the agent's settings
    */
   public record Manifested(Commit commit, Path folder, Workspace workspace) {}

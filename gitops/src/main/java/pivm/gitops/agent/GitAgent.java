@@ -42,9 +42,10 @@ public final class GitAgent {
   private boolean unread;
 
   /**
-   * @param settings with the repository, cluster and rails, stored outside the repository
-   * @param store of the cluster
-   * @param version of PIVM, for the record
+   * @param settings the settings with the repository, cluster and rails, stored outside the
+   *     repository
+   * @param store the cluster's store
+   * @param version PIVM's version, for the record
    * @param events receives the events of runs
    * @param atOnce true if a person asked not to wait for the maintenance window
    */

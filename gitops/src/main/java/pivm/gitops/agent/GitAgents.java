@@ -50,7 +50,7 @@ public final class GitAgents {
   /**
    * @param clusters read repeatedly
    * @param beside a task that runs after each check, such as posting comments on a forge
-   * @param version of PIVM, for the record
+   * @param version PIVM's version, for the record
    * @param atOnce true if a person asked not to wait for the maintenance window
    */
   public GitAgents(

@@ -20,7 +20,7 @@ final class GuestCountLimit {
   private static final int MOST = 20_000;
 
   /**
-   * @param folder of a commit
+   * @param folder the folder with a commit's files
    * @throws PivmException if the commit declares more guests than any cluster can have
    */
   static void check(Path folder) {

@@ -40,9 +40,9 @@ import pivm.gitops.git.RepositoryMirror;
 /**
  * Predicts the effect of a commit before it is merged.
  *
- * @param settings of the agent
+ * @param settings the agent's settings
  * @param mirror the copy with the commits
- * @param version of PIVM
+ * @param version PIVM's version
  */
 public record MergePreview(
     Workspace settings, RepositorySettings repository, RepositoryMirror mirror, String version) {

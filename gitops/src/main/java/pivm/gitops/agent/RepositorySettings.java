@@ -29,7 +29,7 @@ import pivm.gitops.git.RepositoryMirror;
  * The settings for the repository that a cluster follows.
  *
  * @param below the folder in the repository that contains the manifests; empty for the top level
- * @param interval between two checks
+ * @param interval the time between two checks
  * @param state the folder for the local copy of the repository
  */
 public record RepositorySettings(

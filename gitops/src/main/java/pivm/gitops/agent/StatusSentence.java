@@ -3,8 +3,8 @@ package pivm.gitops.agent;
 /**
  * The agent's status message in two versions: with and without commands.
  *
- * @param sentence with commands, for a terminal or a message
- * @param plain without commands, for a page with buttons
+ * @param sentence the text with commands, for a terminal or a message
+ * @param plain the text without commands, for a page with buttons
  */
 record StatusSentence(String sentence, String plain) {
 

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * The status of a cluster that follows a repository. Each status is reported once.
  *
- * @param sentence with the next command if a person has to act
- * @param plain without commands, for a page with buttons
+ * @param sentence the status text, with the next command if a person has to act
+ * @param plain the text without commands, for a page with buttons
  * @param details such as changes or errors
  * @param since the start of this status
  */

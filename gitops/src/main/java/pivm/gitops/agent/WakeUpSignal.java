@@ -20,7 +20,7 @@ public final class WakeUpSignal {
   }
 
   /**
-   * @param settings of the agent
+   * @param settings the agent's settings
    */
   public static WakeUpSignal of(Workspace settings) {
     return new WakeUpSignal(RepositorySettings.of(settings));

@@ -18,7 +18,7 @@ import pivm.engine.workspace.Workspace;
  *
  * @param name used in commands
  * @param alone true if it is the only one, so that the name can be omitted
- * @param settings of the cluster, which no repository can change
+ * @param settings the cluster's settings, which no repository can change
  */
 public record ManagedCluster(String name, boolean alone, Workspace settings) {
 

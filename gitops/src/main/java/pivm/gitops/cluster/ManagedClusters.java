@@ -98,7 +98,7 @@ public final class ManagedClusters {
   /**
    * Returns a cluster that isn't set up yet.
    *
-   * @param file its temporary settings file
+   * @param file the cluster's temporary settings file
    * @throws PivmException if the name is invalid
    */
   public ManagedCluster draft(String name, Path file) {

@@ -11,9 +11,9 @@ public interface Forge {
   /**
    * A pull request.
    *
-   * @param page its web page
+   * @param page the pull request's web page
    * @param title untrusted text
-   * @param head its newest commit
+   * @param head the pull request's newest commit
    * @param ref the ref of that commit
    * @param own true if it comes from a branch of this repository, so that its author has write
    *     access

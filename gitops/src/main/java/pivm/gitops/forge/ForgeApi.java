@@ -62,7 +62,7 @@ final class ForgeApi {
    * The response of a forge.
    *
    * @param body {@link Json.Null#NULL} if it is not JSON
-   * @param link to further pages, from the header; empty if there are none
+   * @param link the link to further pages, from the header; empty if there are none
    */
   record Response(int status, Json body, String link) {
     boolean done() {
@@ -77,7 +77,7 @@ final class ForgeApi {
   }
 
   /**
-   * @param base without a trailing slash
+   * @param base the base URL, without a trailing slash
    * @param headers including the token
    */
   ForgeApi(URI base, Map<String, String> headers) {
@@ -107,7 +107,7 @@ final class ForgeApi {
   /**
    * Reads all objects from every page of a paginated list.
    *
-   * @param path with or without a query: {@code /pulls?state=open}
+   * @param path a path with or without a query: {@code /pulls?state=open}
    */
   List<Json.Obj> list(String path, String otherwise) throws GitException, InterruptedException {
     var all = new ArrayList<Json.Obj>();

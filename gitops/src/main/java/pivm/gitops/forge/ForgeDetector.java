@@ -12,7 +12,7 @@ public final class ForgeDetector {
    * Returns a client for the forge that hosts the repository; null if the forge is unknown.
    *
    * @param web the forge's web address; null if it is that of the git server
-   * @param token that can open pull requests
+   * @param token a token that can open pull requests
    * @throws GitException if the forge can't be reached
    */
   public static @Nullable Forge find(

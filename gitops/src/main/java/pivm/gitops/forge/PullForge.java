@@ -18,7 +18,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
 
   /**
    * @param web the forge's address, without a trailing slash
-   * @param name of the repository: {@code OWNER/NAME}
+   * @param name the repository's name: {@code OWNER/NAME}
    */
   PullForge(ForgeApi api, String web, String name) {
     this.api = api;

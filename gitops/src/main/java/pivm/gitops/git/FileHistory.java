@@ -93,7 +93,7 @@ public final class FileHistory {
   /**
    * Finds the commit that introduced a value that is currently in the file.
    *
-   * @param value its current value
+   * @param value the field's current value
    * @param reader finds it in a version of the file; null if it isn't there
    * @return null if the value isn't committed
    * @throws GitException if the history can't be read, or is too long

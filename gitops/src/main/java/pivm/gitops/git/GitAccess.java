@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key PIVM's own private key, for ssh
  * @param knownHosts the server's host keys that a person has accepted
- * @param token for https: {@code TOKEN} or {@code USER:TOKEN}; null for a public repository
+ * @param token the login for https: {@code TOKEN} or {@code USER:TOKEN}; null for a public
+ *     repository
  */
 public record GitAccess(Path key, Path knownHosts, @Nullable String token) {
 

@@ -95,7 +95,7 @@ final class GitCommand {
 
   /**
    * @param patience time limit for the command
-   * @param input for its standard input; may be empty
+   * @param input the data for git's standard input; may be empty
    * @throws GitException if git is missing or the time limit is exceeded
    */
   Result run(Duration patience, byte[] input, List<String> words)

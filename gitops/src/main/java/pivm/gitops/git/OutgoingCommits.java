@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Creates commits in a copy of a repository, and pushes them to separate branches. Pushes and
  * fetches use different credentials.
  *
- * @param address to push to
+ * @param address the address to push to
  * @param access the credentials
  */
 public record OutgoingCommits(

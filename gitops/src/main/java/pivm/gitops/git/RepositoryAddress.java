@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The address of a repository: {@code git@HOST:PATH}, {@code ssh://}, {@code https://}, or a local
  * folder. It contains no password, and nothing that git could read as an option or command.
  *
- * @param protocol as in git's {@code GIT_ALLOW_PROTOCOL}
+ * @param protocol the protocol's name as in git's {@code GIT_ALLOW_PROTOCOL}
  * @param host empty for a folder
- * @param port of the host; 0 for the default
- * @param path of the repository on the host
+ * @param port the host's port; 0 for the default
+ * @param path the repository's path on the host
  */
 public record RepositoryAddress(String text, String protocol, String host, int port, String path) {
   private static final Pattern URL =

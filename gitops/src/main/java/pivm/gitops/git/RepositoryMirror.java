@@ -116,7 +116,7 @@ public final class RepositoryMirror {
   /**
    * Fetches the commit of a pull request.
    *
-   * @param ref on the server: {@code refs/pull/7/head}
+   * @param ref the ref on the server: {@code refs/pull/7/head}
    */
   public Commit fetchOther(String ref) throws GitException, InterruptedException {
     return fetched(ref, "refs/others/" + ref.replaceFirst("^refs/", ""), ref, MOST_OF_OTHERS);

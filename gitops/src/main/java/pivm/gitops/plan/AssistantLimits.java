@@ -27,8 +27,8 @@ import pivm.proxmox.json.Json;
  * Limits the objects that assistants may change, regardless of any approval. An empty set means no
  * limit. If the limits name pools or tags but no kinds, assistants may only change guests.
  *
- * @param kinds as in the tools: {@code guest}, {@code image}, {@code network}, {@code
- *     container_updates}, {@code host_updates}
+ * @param kinds the kinds, named as in the tools: {@code guest}, {@code image}, {@code network},
+ *     {@code container_updates}, {@code host_updates}
  * @param perHour the number of plans that may be applied in an hour without a person
  */
 public record AssistantLimits(

@@ -23,7 +23,7 @@ public record ClientTokens(Store store) {
   /**
    * A token.
    *
-   * @param digest of the token
+   * @param digest the token's digest
    * @param client the client that uses it: {@code gemini}
    * @param user the Proxmox user whose rights it has: {@code ops@pve}
    * @param by the person who created it

@@ -26,7 +26,7 @@ import pivm.proxmox.json.JsonText;
  * Turns assistants' requests into proposals when the cluster follows a git repository. People then
  * merge the proposals in git.
  *
- * @param settings of the git agent
+ * @param settings the git agent's settings
  */
 public record GitPlanRecords(
     Workspace settings, PlanRecords records, ManagerCaller caller, TimeSource time) {

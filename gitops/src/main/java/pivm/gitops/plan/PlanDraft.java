@@ -65,7 +65,7 @@ public final class PlanDraft implements AutoCloseable {
 
   /**
    * @param workspace the workspace with the manifests
-   * @param resolved as in {@link PlanRecord#resolved}
+   * @param resolved the request, as in {@link PlanRecord#resolved}
    * @throws PivmException if it can't be declared or planned
    */
   public static PlanDraft of(Workspace workspace, Json.Obj resolved, ManagerCaller caller)
@@ -219,7 +219,7 @@ public final class PlanDraft implements AutoCloseable {
    * Approves the plan as it was shown, under the same rules as any other plan.
    *
    * @param kept the record that the draft was made from
-   * @param answers as {@link PlanApprovals#approve} takes them
+   * @param answers the answers, as {@link PlanApprovals#approve} takes them
    * @return false if the plan is no longer open; nothing is stored then
    * @throws IllegalArgumentException if the actor is not a person, or an answer is missing
    */

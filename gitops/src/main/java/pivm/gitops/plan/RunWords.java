@@ -28,7 +28,7 @@ import pivm.engine.store.Store;
 /**
  * The result of a run. Task output is left out because it is untrusted text.
  *
- * @param run its name in the history; empty if there is none
+ * @param run the run's name in the history; empty if there is none
  * @param untouched true if nothing was done
  */
 record RunWords(State state, String run, String told, boolean untouched) {

@@ -64,7 +64,7 @@ public record UserRights(String user, AccessRights rights) {
    * is allowed to. This check is needed because PIVM later applies those values with its own
    * rights. The web page performs the same check for proposals.
    *
-   * @param resolved with guests by their VMIDs
+   * @param resolved the request, with its guests resolved to VMIDs
    */
   public String declaring(Json.Obj resolved) {
     for (Json.Obj change : resolved.get("changes").objects()) {

@@ -49,8 +49,8 @@ public final class GitProposals implements Proposals {
   }
 
   /**
-   * @param settings of the git agent
-   * @param version of PIVM
+   * @param settings the git agent's settings
+   * @param version PIVM's version
    */
   public GitProposals(Workspace settings, String version, TimeSource time) {
     this.settings = settings;
@@ -220,7 +220,7 @@ public final class GitProposals implements Proposals {
    * Returns true if the watched branch contains a proposal's change, regardless of the merge
    * method.
    *
-   * @param id of the proposal's commit
+   * @param id the ID of the proposal's commit
    */
   public boolean merged(String id) throws InterruptedException {
     return use(foresight -> holds(foresight.mirror(), foresight.newest(), id));

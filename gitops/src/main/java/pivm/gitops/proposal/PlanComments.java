@@ -85,14 +85,14 @@ public final class PlanComments {
   private Instant looked = Instant.EPOCH;
 
   /**
-   * @param state of the request and of the watched branch
+   * @param state the state of the request and of the watched branch
    */
   private record Settled(String state, Instant at) {}
 
   /**
    * @param clusters supplies the git-following clusters that this machine manages; called again on
    *     each pass
-   * @param version of PIVM
+   * @param version PIVM's version
    */
   public PlanComments(Supplier<List<ManagedCluster>> clusters, String version, TimeSource time) {
     this.clusters = clusters;

@@ -23,7 +23,7 @@ import pivm.gitops.git.RepositoryAddress;
  * Sends proposals using a token or an ssh key. The token or key must not be able to change the
  * watched branch.
  *
- * @param forge that shows them; null if the forge is unknown
+ * @param forge the forge that shows the proposals; null if the forge is unknown
  */
 public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable Forge forge) {
 
@@ -71,7 +71,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
   /**
    * Verifies that this login can't change the watched branch without a person's approval.
    *
-   * @param head its newest commit
+   * @param head the watched branch's newest commit
    * @throws PivmException if it could
    * @throws GitException if it has no write access at all
    */

@@ -21,7 +21,7 @@ public interface Proposals {
    * A change that was checked and planned, but not sent yet.
    *
    * @param base the newest commit of the watched branch
-   * @param commit with the change
+   * @param commit the commit that contains the change
    * @param by the user who requested it
    * @param lines the removed and added lines: {@code -…}, {@code +…}
    * @param planned the plan after a merge; null if the cluster wouldn't change, for example because
@@ -38,7 +38,7 @@ public interface Proposals {
    * A proposal that was sent.
    *
    * @param into the branch to merge it into
-   * @param page of its pull request; null if PIVM could not open one
+   * @param page the web page of the pull request; null if PIVM could not open one
    * @param merging how to merge it: a page on which a pull request can be opened, or a command
    */
   record Sent(String branch, String into, @Nullable String page, String merging) {}
@@ -50,8 +50,8 @@ public interface Proposals {
    * @param by the user who requested it from PIVM; empty for proposals of others
    * @param at null if unknown
    * @param plan the effect of a merge in one sentence; empty if it wasn't planned yet
-   * @param page of its pull request; null if unknown
-   * @param merging as {@link Sent#merging}
+   * @param page the web page of the pull request; null if unknown
+   * @param merging the same as {@link Sent#merging}
    */
   record Open(
       String title,

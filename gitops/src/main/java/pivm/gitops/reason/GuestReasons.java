@@ -12,7 +12,7 @@ import pivm.proxmox.json.Json;
 /**
  * Explains why a guest's fields have their current values.
  *
- * @param guest its name
+ * @param guest the guest's name
  * @param unknown what could not be looked up, with the reason
  * @param manifestUnreadable true if it is unknown what the manifest declares; not part of the JSON
  */
@@ -28,7 +28,7 @@ public record GuestReasons(
    *
    * @param field {@code memory}; empty for the guest as a whole
    * @param read false if the value could not be read
-   * @param value in Proxmox; null if it isn't set or could not be read
+   * @param value the value in Proxmox; null if it isn't set or could not be read
    * @param pending null if the value is already in effect
    * @param declared null if no manifest declares it
    * @param run the last run that set it; null if there is none
@@ -54,7 +54,7 @@ public record GuestReasons(
    * The part of a manifest that declares a value.
    *
    * @param part {@code its entry}, {@code profile web} or {@code defaults}
-   * @param value as it is written there
+   * @param value the value as written in the manifest
    * @param commit the commit that introduced the value; null if there is none, or it is unknown
    */
   public record Declared(

@@ -87,7 +87,7 @@ public final class ReasonFinder {
   /**
    * Finds the commits that declare the given fields of an entry, without querying the cluster.
    *
-   * @param fields as a plan names them; the empty name stands for the whole entry
+   * @param fields the fields, as a plan names them; the empty name stands for the whole entry
    */
   public static List<GuestReasons.Origin> commits(
       Workspace workspace, DesiredGuest entry, List<String> fields) throws InterruptedException {

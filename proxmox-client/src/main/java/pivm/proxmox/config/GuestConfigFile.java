@@ -20,7 +20,7 @@ import pivm.proxmox.GuestType;
  * @param current the current settings
  * @param pending changes that wait for the guest to stop; null if the file has no such section
  * @param special Proxmox's internal sections by name, such as {@code cloudinit}; VMs only
- * @param snapshots by name
+ * @param snapshots the snapshots, by name
  * @param digest SHA-1 of the file in hexadecimal, equal to the API's {@code digest}
  */
 public record GuestConfigFile(

@@ -15,7 +15,7 @@ public final class HotplugFeatures {
   /**
    * Returns the enabled features.
    *
-   * @param value of the key; null if not set
+   * @param value the key's value; null if not set
    */
   public static SortedSet<String> parse(@Nullable String value) {
     String text = value == null || value.equals("1") ? DEFAULT : value;

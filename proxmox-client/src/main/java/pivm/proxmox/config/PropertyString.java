@@ -18,7 +18,8 @@ import pivm.proxmox.schema.ValueKind;
  * (pve-common, src/PVE/JSONSchema.pm, {@code parse_property_string} and {@code
  * print_property_string}).
  *
- * @param values by part name, with aliases resolved, in the original order; booleans are 0 and 1
+ * @param values the values by part name, with aliases resolved, in the original order; booleans are
+ *     0 and 1
  */
 public record PropertyString(
     SequencedMap<String, SubKey> parts, SequencedMap<String, String> values) {

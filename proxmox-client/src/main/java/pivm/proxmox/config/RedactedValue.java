@@ -26,7 +26,7 @@ public final class RedactedValue {
   /**
    * Returns the value with possible secrets masked.
    *
-   * @param key of a guest's config
+   * @param key a guest's config key
    */
   public static String of(String key, String value) {
     if (!HANDED_ON.contains(key)) {

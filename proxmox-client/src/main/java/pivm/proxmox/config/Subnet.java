@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An IP address with prefix length: {@code 10.20.0.11/24}. Names are never looked up.
  *
- * @param address in normalised form
+ * @param address the address in normalised form
  * @param prefix length in bits
  */
 public record Subnet(String address, int prefix) {

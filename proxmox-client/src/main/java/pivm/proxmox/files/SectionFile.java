@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * indented lines {@code KEY VALUE} (pve-common, src/PVE/SectionConfig.pm).
  *
  * @param type the word before the colon
- * @param values by key; a key without a value is an enabled flag
+ * @param values the values, by key; a key without a value is an enabled flag
  */
 public record SectionFile(String type, String id, SortedMap<String, String> values) {
 

@@ -15,12 +15,12 @@ public final class StatusFile {
   /**
    * The status of a node; unknown values are null.
    *
-   * @param uptime in seconds
+   * @param uptime the uptime in seconds
    * @param load average over a minute
    * @param cores number of CPU threads
    * @param cpu utilisation of all cores, 0 to 1
-   * @param memoryTotal in bytes
-   * @param memoryUsed in bytes, including the ZFS cache
+   * @param memoryTotal the total memory in bytes
+   * @param memoryUsed the used memory in bytes, including the ZFS cache
    * @param arc size of the ZFS cache in bytes
    */
   public record NodeStatus(

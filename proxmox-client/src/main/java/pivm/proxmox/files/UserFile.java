@@ -14,7 +14,7 @@ import pivm.proxmox.config.WordList;
  * The file {@code user.cfg} (pve-access-control, src/PVE/AccessControl.pm, {@code
  * parse_user_config}).
  *
- * @param pools by name
+ * @param pools the pools, by name
  * @param roles privileges by role name; without the built-in roles, which are not in the file
  */
 public record UserFile(

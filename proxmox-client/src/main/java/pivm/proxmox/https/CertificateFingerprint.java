@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SHA-256 fingerprint of a certificate, in Proxmox's format: {@code AA:BB:…}.
  *
- * @param text in upper case with colons
+ * @param text the fingerprint in upper case with colons
  */
 public record CertificateFingerprint(String text) {
   private static final HexFormat FORM = HexFormat.ofDelimiter(":").withUpperCase();

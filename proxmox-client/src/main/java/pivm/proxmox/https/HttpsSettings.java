@@ -11,9 +11,9 @@ import pivm.proxmox.TimeSource;
  * Connection settings of the HTTPS client.
  *
  * @param endpoints nodes of one cluster; the first reachable one is used until it fails
- * @param connectTimeout for connection and TLS handshake
+ * @param connectTimeout the time limit for connecting and the TLS handshake
  * @param readTimeout maximum time without data on a connection
- * @param callTimeout for a whole call, including retries
+ * @param callTimeout the time limit for a whole call, including retries
  * @param largestAnswer maximum size of an answer in bytes
  * @param concurrency maximum number of concurrent calls; further calls wait
  */
@@ -58,7 +58,8 @@ public record HttpsSettings(
   /**
    * Settings for a single endpoint.
    *
-   * @param fingerprint of its certificate; null to use this machine's trusted authorities
+   * @param fingerprint the fingerprint of the server's certificate; null to use this machine's
+   *     trusted authorities
    */
   public static HttpsSettings of(
       URI endpoint, Credentials credentials, @Nullable CertificateFingerprint fingerprint) {

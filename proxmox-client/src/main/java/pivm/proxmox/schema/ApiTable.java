@@ -28,7 +28,7 @@ public final class ApiTable {
   /**
    * A method of an API path.
    *
-   * @param path with {@code {name}} for variable segments
+   * @param path the path, with {@code {name}} for variable segments
    * @param guestKeys the guest type whose config keys are accepted as parameters; null if none are
    */
   public record Call(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param format Proxmox's name of a further check, such as {@code dns-name}
  * @param minimum smallest number, in the schema's spelling
  * @param maximum largest number, in the schema's spelling
- * @param maxLength in characters
+ * @param maxLength the maximum length in characters
  * @param pattern a regular expression for the whole value, in Java's syntax
  * @param defaultText the default value
  * @param words the accepted words of an enumeration

@@ -49,7 +49,7 @@ public final class CommandServer implements AutoCloseable {
    * Starts the server, and writes scripts for Proxmox's commands. The folder with the scripts can
    * be put first in the {@code PATH}.
    *
-   * @param folder for the scripts; created if necessary
+   * @param folder the folder for the scripts; created if necessary
    * @throws IOException if the folder or socket can't be created
    */
   public static CommandServer start(Path folder, NodeShell shell) throws IOException {

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 /**
  * A command that corresponds to a single API call.
  *
- * @param method of the call
- * @param path with {@code {node}} and the names of positional arguments in braces
+ * @param method the call's HTTP method
+ * @param path the path, with {@code {node}} and the names of positional arguments in braces
  * @param names names of the positional arguments in order; those with a question mark are optional
  */
 record Verb(String method, String path, List<String> names) {

@@ -79,7 +79,7 @@ public final class Faults {
   /**
    * Injects faults at random.
    *
-   * @param probability of a fault at each call, from 0 to 1
+   * @param probability the probability of a fault at each call, from 0 to 1
    * @param atMost maximum number of faults
    */
   public Faults byChance(long newSeed, double probability, int atMost) {

@@ -89,7 +89,7 @@ public final class Rehearsal {
   /**
    * Processes a request to the fault API, which requires an API token with {@code Sys.Modify}.
    *
-   * @param request its path starts with {@link #PATH}
+   * @param request a request whose path starts with {@link #PATH}
    */
   public synchronized SimResponse control(SimRequest request) {
     try {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parameter of a call, or a part of a property string.
  *
- * @param name with {@code [n]} for numbered parameters
+ * @param name the name, with {@code [n]} for numbered parameters
  * @param index first and last number, as {@code 0-31}
  * @param variants the values of {@code type} for which this parameter exists; empty for all
  * @param defaultKey true if the part can be written without its name

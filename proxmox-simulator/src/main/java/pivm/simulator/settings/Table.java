@@ -71,7 +71,7 @@ public final class Table {
    * A request to the table.
    *
    * @param method the API call
-   * @param values its parameters, including those in the path
+   * @param values the call's parameters, including those in the path
    */
   public record Asked(Settings settings, Method method, Map<String, Object> values) {
     String text(String name) {

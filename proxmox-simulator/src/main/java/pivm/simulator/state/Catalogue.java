@@ -11,7 +11,7 @@ public final class Catalogue {
   /**
    * A container template in Proxmox's list.
    *
-   * @param location its URL
+   * @param location the appliance's URL
    * @param sha512 checksum of the file
    */
   public record Appliance(

@@ -16,7 +16,7 @@ import pivm.simulator.json.Doc;
  * The content of the interfaces file, as Proxmox parses it (pve-common,
  * src/PVE/Network/Interfaces.pm).
  *
- * @param interfaces by name
+ * @param interfaces the interfaces, by name
  * @param lines unknown lines that Proxmox preserves; the number determines which interface each
  *     line follows
  */

@@ -16,7 +16,7 @@ public final class UnifiedDiff {
   /**
    * Returns the diff.
    *
-   * @param head its first two lines
+   * @param head the diff's first two lines
    * @return null if the texts differ only in white space
    */
   public static @Nullable String of(String head, String before, String after) {

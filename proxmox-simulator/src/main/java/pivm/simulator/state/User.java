@@ -80,7 +80,7 @@ public final class User {
    * An API token.
    *
    * @param separated true if it needs its own permissions
-   * @param expire in seconds since 1970; 0 for never
+   * @param expire the expiry time in seconds since 1970; 0 for never
    */
   public record Token(String secret, boolean separated, long expire, @Nullable String comment) {}
 }

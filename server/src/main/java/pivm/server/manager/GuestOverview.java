@@ -39,7 +39,7 @@ import pivm.server.service.Overview.Pile;
  * @param by users who changed the guests, if known
  * @param outages the time at which each node went offline, if known
  * @param last the last reading of each guest that is now unreachable, by VMID
- * @param memory of each node
+ * @param memory the memory of each node
  */
 record GuestOverview(
     ClusterCache.View view,

@@ -95,7 +95,7 @@ final class LoadCharts {
   /**
    * Returns the load of a node.
    *
-   * @param memory its size in bytes
+   * @param memory the memory size in bytes
    */
   static LoadView of(NodeLoad load, @Nullable LoadSeries week, long memory, DateText dates) {
     LoadSeries series = load.series();

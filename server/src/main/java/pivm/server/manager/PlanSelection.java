@@ -21,7 +21,7 @@ import pivm.server.service.PlanService.Submission;
  *
  * @param done the changes to each guest, by VMID
  * @param steps selected steps that don't concern a guest
- * @param answers by the question's key
+ * @param answers the answers, by the question's key
  */
 record PlanSelection(
     SortedMap<Integer, String> done,

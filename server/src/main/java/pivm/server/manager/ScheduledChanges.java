@@ -12,7 +12,7 @@ import pivm.gitops.agent.AgentState;
 /**
  * The changes in the latest commit that are waiting for the maintenance window.
  *
- * @param guests by VMID
+ * @param guests the guests' VMIDs
  * @param opens the start of the window, in words
  */
 record ScheduledChanges(SortedSet<Integer> guests, String opens) {

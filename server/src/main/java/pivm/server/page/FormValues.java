@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * Keeps the values from a rejected form, so that the user doesn't have to enter them again.
  *
- * @param fields by name
+ * @param fields the values, by field name
  * @param refusal the reason; empty if there is none
  */
 public record FormValues(Map<String, List<String>> fields, String refusal) {

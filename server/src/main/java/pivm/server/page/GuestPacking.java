@@ -14,16 +14,16 @@ final class GuestPacking {
   /**
    * The position of a guest.
    *
-   * @param x from the left, in GiB
+   * @param x the distance from the left, in GiB
    * @param row the lowest row
-   * @param width in GiB
+   * @param width the width in GiB
    * @param rows number of rows, all of the same width
    */
   record Place(double x, int row, double width, int rows) {}
 
   /**
    * @param gib the guests' memory, in drawing order
-   * @param length of a row, in GiB
+   * @param length the length of a row, in GiB
    */
   static List<Place> of(List<Double> gib, double length) {
     List<Double> ends = new ArrayList<>();

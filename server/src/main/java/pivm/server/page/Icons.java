@@ -30,7 +30,7 @@ final class Icons {
           """);
 
   /**
-   * @param name of an icon in {@link #SPRITE}
+   * @param name the name of an icon in {@link #SPRITE}
    * @param tone {@code calm}, {@code stir}, {@code loss}; empty for the colour of the text
    */
   static Html icon(String name, String tone) {

@@ -41,7 +41,7 @@ public record PageFrame(
   /**
    * A complete page.
    *
-   * @param path of its tab
+   * @param path the path of the page's tab
    */
   public String page(String path, String title, Html body) {
     return Html.of(

@@ -23,7 +23,7 @@ public interface AssistantService {
   /**
    * Calls a tool.
    *
-   * @param arguments as JSON
+   * @param arguments the arguments as JSON
    * @param server the address that the client used, {@code https://pve-1:8007}; the answer links to
    *     its pages
    * @throws AccessRefused if the token is invalid or has expired

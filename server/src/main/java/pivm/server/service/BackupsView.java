@@ -29,7 +29,7 @@ public record BackupsView(
   /**
    * A guest with a gap.
    *
-   * @param detail its type and node, and facts about the gap
+   * @param detail the guest's type and node, and facts about the gap
    * @param mayClose true if the person may use the button that closes the gap
    */
   public record Row(int vmid, String name, String detail, boolean mayClose) {}

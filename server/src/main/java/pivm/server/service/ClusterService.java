@@ -33,8 +33,8 @@ public interface ClusterService {
   /**
    * Completes a login with an OpenID provider.
    *
-   * @param state as returned by the browser
-   * @param code as returned by the browser
+   * @param state the state that the browser returned
+   * @param code the code that the browser returned
    */
   LoginResult signedOn(String state, String code, String redirect);
 

@@ -12,7 +12,7 @@ public record ClusterWelcome(String cluster, String version, List<Realm> realms)
   /**
    * A Proxmox realm.
    *
-   * @param title its description in Proxmox
+   * @param title the realm's description in Proxmox
    * @param elsewhere true if users log in on the page of an OpenID provider
    */
   public record Realm(String name, String title, boolean elsewhere) {}

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id abbreviated
  * @param title empty if the commit can't be read
- * @param by its authors, or the users on whose behalf PIVM proposed it
+ * @param by the commit's authors, or the users on whose behalf PIVM proposed it
  * @param mergedBy empty if it wasn't merged, or git doesn't show it
  * @param at null if the commit can't be read
- * @param page its address on the forge; empty if none is known
+ * @param page the commit's address on the forge; empty if none is known
  */
 public record CommitLine(
     String id, String title, String by, String mergedBy, @Nullable Instant at, String page) {}

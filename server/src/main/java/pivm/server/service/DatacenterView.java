@@ -39,7 +39,7 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
    * An object that exists or is declared.
    *
    * @param declared the fields of its entry, without secrets
-   * @param observed its fields in Proxmox
+   * @param observed the object's fields in Proxmox
    */
   public record ObjectLine(
       String id,

@@ -6,10 +6,10 @@ import java.util.List;
  * A change to a manifest entry. The change is submitted as a proposal, and takes effect once the
  * proposal is merged.
  *
- * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
- *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}
+ * @param fields the fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only
+ *     for {@link Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}
  * @param title the title of the proposal; empty for a generated one
- * @param object for {@link Kind#OBJECT}, its collection and id: {@code storages/nas}; otherwise
+ * @param object the collection and ID for {@link Kind#OBJECT}: {@code storages/nas}; otherwise
  *     empty
  */
 public record EntryEditRequest(

@@ -15,7 +15,7 @@ public interface GuestService {
   /**
    * Temporarily stops PIVM from applying commits.
    *
-   * @param until as for {@link #hold}; {@code release} ends the pause
+   * @param until the end of the pause, as for {@link #hold}; {@code release} ends the pause
    */
   RequestResult holdAll(LoggedInUser visitor, String until);
 

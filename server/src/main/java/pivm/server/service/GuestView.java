@@ -9,7 +9,7 @@ import pivm.server.service.Overview.NodeView;
 /**
  * A guest with its configuration and its manifest entry.
  *
- * @param uptime in seconds; 0 if it is stopped
+ * @param uptime the uptime in seconds; 0 if the guest is stopped
  * @param addresses the addresses that the guest reports; may be empty
  * @param fields the configuration, differing fields first
  * @param left the keys that aren't compared because git doesn't declare them

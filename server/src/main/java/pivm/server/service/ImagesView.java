@@ -21,7 +21,7 @@ public record ImagesView(
    * @param name the name of its manifest entry
    * @param version the stored or planned version; may be empty
    * @param newest the latest version at the source; empty if not known
-   * @param size in bytes; 0 if the file doesn't exist yet
+   * @param size the size in bytes; 0 if the file doesn't exist yet
    * @param note additional information for the user; may be empty
    */
   public record Image(

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The load statistics of a guest or node, limited to those that the user may see.
  *
- * @param shortage its worst shortage now: {@code waits for disks 45 % of the time since 09:10};
+ * @param shortage the worst current shortage: {@code waits for disks 45 % of the time since 09:10};
  *     null if there is none
  * @param summary if the guest is slow, the reason why
  * @param growths the ways to grow full disks

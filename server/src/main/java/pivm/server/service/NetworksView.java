@@ -34,7 +34,7 @@ public record NetworksView(boolean declared, int all, List<Node> nodes) {
   /**
    * An interface.
    *
-   * @param address with its prefix; may be empty
+   * @param address the address with its prefix; may be empty
    */
   public record Card(String name, String type, String address) {}
 }

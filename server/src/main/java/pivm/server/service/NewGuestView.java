@@ -24,7 +24,7 @@ public record NewGuestView(
   /**
    * A storage with its free space, or a node with its free memory.
    *
-   * @param free in bytes; 0 if not known
+   * @param free the free space or memory in bytes; 0 if not known
    */
   public record Place(String name, long free) {}
 }

@@ -61,10 +61,10 @@ public record Overview(
   /**
    * A node.
    *
-   * @param total its memory in bytes; 0 if unknown
+   * @param total the node's memory in bytes; 0 if unknown
    * @param allocated the memory that the safety rails count as taken
    * @param reserve the share of its memory that must stay free, in percent
-   * @param piles its running guests, largest first; only used for large clusters
+   * @param piles the node's running guests, largest first; only used for large clusters
    */
   public record NodeView(
       String name,
@@ -117,7 +117,7 @@ public record Overview(
    *
    * @param guests number of existing guests, none of them declared
    * @param repository the repository that the cluster follows; empty if there is none
-   * @param branch its branch
+   * @param branch the repository's branch
    * @param proposals number of open proposals, if known
    */
   public record First(int guests, String repository, String branch, int proposals) {}

@@ -97,7 +97,7 @@ public record PageRequest(Verb verb, String object, String detail) {
   /**
    * Returns the heading of the request's plan: {@code Shut down web-01}.
    *
-   * @param name of the guest or node
+   * @param name the name of the guest or node
    */
   public String heading(String name) {
     return object.isEmpty() || verb.one.isEmpty()

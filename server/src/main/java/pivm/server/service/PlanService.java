@@ -36,7 +36,7 @@ public interface PlanService {
    * Declines changes in the full plan. PIVM only asks for approval again if a different change is
    * planned.
    *
-   * @param questions their ids; empty for all that the user may answer
+   * @param questions the questions' IDs; empty for all that the user may answer
    */
   RequestResult decline(LoggedInUser visitor, List<String> questions);
 
@@ -46,7 +46,7 @@ public interface PlanService {
   /**
    * An answer to a question, as submitted by the page. Questions without an answer are left out.
    *
-   * @param question its id on the page
+   * @param question the question's ID on the page
    * @param when when to apply the change: normally now; a restart can also wait for the next
    *     maintenance window or be left for later
    * @param typed the name that the user typed to approve a loss of data

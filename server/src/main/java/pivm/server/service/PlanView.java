@@ -102,7 +102,7 @@ public record PlanView(
   /**
    * An answer that can be withdrawn.
    *
-   * @param id of its question
+   * @param id the question's ID
    * @param inWindow true if it is only valid in the maintenance window
    */
   public record Said(String id, String by, Instant at, boolean inWindow) {}

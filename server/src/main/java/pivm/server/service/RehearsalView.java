@@ -26,7 +26,7 @@ public record RehearsalView(
   /**
    * A disk or mount point that isn't in the backup.
    *
-   * @param size with its unit; empty if unknown
+   * @param size the size with its unit; empty if unknown
    * @param state how the guest's present configuration treats it
    * @param mayInclude true if the user may propose including it in backups
    */

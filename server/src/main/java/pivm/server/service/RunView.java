@@ -88,8 +88,9 @@ public record RunView(
    * @param status null while it runs
    * @param omission why the step was skipped, if that was due to an approval or another step
    * @param detail the progress, the duration, or the reason for a failure
-   * @param begin in milliseconds after the start of the run
-   * @param end in milliseconds after the start of the run; the current time while the step runs
+   * @param begin the step's start, in milliseconds after the start of the run
+   * @param end the step's end, in milliseconds after the start of the run; the current time while
+   *     the step runs
    */
   public record StepView(
       int vmid,

@@ -8,7 +8,7 @@ import pivm.engine.report.GuestState;
  *
  * @param words search terms, all of which must match: parts of a name, the start of a VMID or an
  *     address, a tag, a node, or {@code node:NAME} and {@code tag:NAME}; empty for everything
- * @param state of the guests; null for all
+ * @param state the state that the guests must have; null for all
  * @param page starts at 1
  */
 public record SearchQuery(String words, @Nullable GuestState state, int page) {}

@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * The results of a search.
  *
- * @param states for each state, the number of guests that match the search terms
- * @param number of guests that match the words and the state
- * @param page of {@code pages}
+ * @param states the number of guests in each state that match the search terms
+ * @param number the number of guests that match the words and the state
+ * @param page the current page, out of {@code pages}
  * @param guests the guests on that page, starting with those that need attention
  * @param addresses the addresses in the configurations of those guests
  * @param nodes names of matching nodes
@@ -35,7 +35,7 @@ public record SearchResult(
    * A search result that isn't a guest and links to its own page.
    *
    * @param kind {@code Image}, {@code PreparedPlan}
-   * @param path of the page
+   * @param path the page's path
    */
   public record Other(String kind, String name, String path) {}
 

@@ -53,7 +53,7 @@ public final class ServiceSocket implements AutoCloseable {
   /**
    * Starts serving.
    *
-   * @param path of the socket; a leftover socket of a killed process is replaced
+   * @param path the socket's path; a leftover socket of a killed process is replaced
    * @param permissions the socket's permissions, which determine who can call it: {@code rw-rw----}
    */
   public static <T> ServiceSocket serve(Path path, String permissions, Class<T> api, T service)
@@ -64,7 +64,7 @@ public final class ServiceSocket implements AutoCloseable {
   /**
    * Serves several services, which may change over time.
    *
-   * @param services by the names that callers use
+   * @param services the services, by the names that callers use
    */
   public static <T> ServiceSocket serveAll(
       Path path, String permissions, Class<T> api, Supplier<Map<String, T>> services)

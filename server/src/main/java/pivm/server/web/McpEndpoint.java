@@ -15,7 +15,7 @@ public interface McpEndpoint {
    * A request of a client.
    *
    * @param token empty if there was none
-   * @param headers by their names in lower case
+   * @param headers the headers, by lower-case name
    * @param server the address that the client used: {@code https://pve-1:8007}
    * @param structured true if the client also wants structured answers
    */

@@ -70,8 +70,8 @@ public final class ClusterCollection {
   final Set<String> onlyRoot = new TreeSet<>();
 
   /**
-   * @param noun in the singular: {@code backup job}
-   * @param path of the collection in the API
+   * @param noun the name of one object: {@code backup job}
+   * @param path the collection's path in the API
    * @param idParameter the name of an object's id in the API; manifests always call it {@code id}
    */
   ClusterCollection(String noun, String path, String idParameter) {

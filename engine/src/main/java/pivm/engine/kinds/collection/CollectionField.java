@@ -27,7 +27,7 @@ import pivm.proxmox.schema.ValueKind;
  * A field of a collection's objects. Values are compared in a normalized form that Proxmox also
  * accepts. The normalized form of an unset field is empty.
  *
- * @param firstPart for a property string, the part that may be written without its name
+ * @param firstPart the part of a property string that may be written without its name
  * @param fixed true if it can't change after the object's creation
  * @param needed true if a new object must have it
  * @param description empty if the row has none

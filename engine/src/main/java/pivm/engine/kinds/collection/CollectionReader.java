@@ -36,7 +36,7 @@ public final class CollectionReader {
   /**
    * Reads a file.
    *
-   * @param file its name in findings
+   * @param file the file's name in findings
    */
   public static ReadManifest<DesiredObjects> read(ClusterCollection row, String file, String text) {
     return ReadManifest.of(

@@ -8,7 +8,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 /**
  * The manifest of a collection.
  *
- * @param objects by id
+ * @param objects the objects, by id
  * @param others what to do with objects that the manifest doesn't declare
  */
 public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGuest.Others others) {

@@ -16,7 +16,7 @@ import pivm.proxmox.schema.ValueKind;
  * The difference between an object and its entry.
  *
  * @param action {@code CREATE}, {@code CHANGE} or {@code DESTROY}
- * @param before its fields now; empty if it doesn't exist
+ * @param before the object's current fields; empty if it doesn't exist
  * @param written the fields to write
  */
 public record ObjectDifference(

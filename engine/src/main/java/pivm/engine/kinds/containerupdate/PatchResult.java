@@ -13,7 +13,7 @@ import pivm.proxmox.json.Json;
  * The result of a container's upgrade.
  *
  * @param system name of the operating system: {@code Debian GNU/Linux 13 (trixie)}
- * @param manager its package manager
+ * @param manager the guest's package manager
  * @param before number of packages before the upgrade; null if not known
  * @param after number of packages after the upgrade; null if not known
  * @param kept packages that were held back despite a newer version

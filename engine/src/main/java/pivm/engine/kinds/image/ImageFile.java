@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The file in which an image is stored. Only names that pve-storage accepts are allowed
  * (src/PVE/Storage.pm).
  *
- * @param name as shown in the storage's listing
+ * @param name the file name as shown in the storage's listing
  * @param content {@code iso}, {@code vztmpl} or {@code import}
  * @param packed the compression format of the source file, which must be decompressed; container
  *     templates stay compressed

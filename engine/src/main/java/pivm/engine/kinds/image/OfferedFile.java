@@ -10,7 +10,7 @@ import pivm.engine.model.manifest.Checksum;
  * @param address a URL, a template's name or a registry reference
  * @param version empty if the name doesn't contain one
  * @param checksum null if not known
- * @param size in bytes; null if not known
+ * @param size the size in bytes; null if not known
  * @param mark a value that changes with the content, such as an ETag or a date; null if not known
  */
 public record OfferedFile(

@@ -15,8 +15,8 @@ import pivm.proxmox.json.Json;
 /**
  * The current or planned configuration of a node's network interface.
  *
- * @param type as reported by Proxmox: {@code bridge}, {@code bond}, {@code eth}, {@code vlan},
- *     {@code OVSBridge} and others
+ * @param type the type as reported by Proxmox: {@code bridge}, {@code bond}, {@code eth}, {@code
+ *     vlan}, {@code OVSBridge} and others
  * @param settings normalized values by their API names; default values are omitted
  * @param method IPv4 addressing: {@code static}, {@code manual}, {@code dhcp}
  * @param method6 IPv6 addressing, which can also be {@code auto}

@@ -13,8 +13,8 @@ import java.util.TreeSet;
  * @param needed addresses that must be kept, each with the reason, such as {@code PIVM connects to
  *     it}
  * @param links addresses used by corosync
- * @param guests by bridge, the node's guests connected to it: {@code vm 101 web}
- * @param tagged by bridge, the guests that use a VLAN tag
+ * @param guests the node's guests that are connected to each bridge: {@code vm 101 web}
+ * @param tagged the guests that use a VLAN tag, by bridge
  * @param unseen guests whose network devices can't be read
  */
 public record NodeFacts(

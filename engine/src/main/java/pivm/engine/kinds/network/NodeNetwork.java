@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
  * A node's network configuration in Proxmox. If {@link #pending} is set, this record holds the
  * pending interfaces rather than the active ones, because Proxmox's API never returns both.
  *
- * @param interfaces by name
+ * @param interfaces the interfaces, by name
  * @param listed the interfaces as returned by Proxmox
  * @param pending Proxmox's diff of the pending changes; null if nothing is pending
  */

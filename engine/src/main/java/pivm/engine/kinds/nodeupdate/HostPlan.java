@@ -52,7 +52,7 @@ final class HostPlan {
    * @param inventory includes the configuration of running guests if those guests are going to be
    *     migrated
    * @param told the nodes' system information, by node
-   * @param evacuations by node; empty if guests are not migrated
+   * @param evacuations the evacuation of each node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
    */
   record Seen(
@@ -67,7 +67,7 @@ final class HostPlan {
   /**
    * Creates the plan.
    *
-   * @param nodes in the order of their updates
+   * @param nodes the nodes, in the order of their updates
    */
   static Plan of(HostUpdates manifest, List<String> nodes, Seen seen) {
     var plan = new HostPlan(manifest, nodes, seen);

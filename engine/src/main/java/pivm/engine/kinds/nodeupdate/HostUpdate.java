@@ -115,7 +115,7 @@ public final class HostUpdate {
   /**
    * The facts collected about the nodes.
    *
-   * @param nodes in the order of their updates
+   * @param nodes the nodes, in the order of their updates
    */
   public record Prepared(
       HostUpdates manifest,

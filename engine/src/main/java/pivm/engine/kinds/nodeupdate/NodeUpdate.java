@@ -128,7 +128,7 @@ final class NodeUpdate {
    * @param active false if it is known to be stopped
    * @param lock the guest's lock; null if not locked
    * @param ha true if HA manages it
-   * @param memory in bytes
+   * @param memory the guest's memory in bytes
    */
   record Guest(
       int vmid,

@@ -16,7 +16,7 @@ public final class CountedProxmox implements Proxmox {
   private final LongAdder made;
 
   /**
-   * @param place as {@link ClusterConnection#place} names the cluster
+   * @param place the cluster's name, as returned by {@link ClusterConnection#place}
    */
   CountedProxmox(Proxmox proxmox, String place) {
     this.proxmox = proxmox;

@@ -28,8 +28,8 @@ public record OpenIdLogin(String user, String ticket) {
   /**
    * Completes a login.
    *
-   * @param state as returned by the browser
-   * @param code as returned by the browser
+   * @param state the state that the browser returned
+   * @param code the code that the browser returned
    * @throws pivm.proxmox.ProxmoxException.Unauthenticated if the login is refused
    */
   public static OpenIdLogin of(Proxmox door, String state, String code, String redirect) {

@@ -23,9 +23,9 @@ import pivm.proxmox.command.NodeShell;
 /**
  * The environment of the pipeline. Each run receives its connection, settings, services and time.
  *
- * @param store of the cluster
+ * @param store the cluster's store
  * @param preflights reads the facts that users must see before something is destroyed
- * @param shell on the nodes, as root
+ * @param shell a root shell on the nodes
  */
 public record PipelineContext(
     RunConnection connection,

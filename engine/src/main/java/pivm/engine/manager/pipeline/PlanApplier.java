@@ -106,7 +106,7 @@ public final class PlanApplier implements AutoCloseable {
    * Runs a plan.
    *
    * @param renewal updates the plan once the cluster's lock is held
-   * @param commit whose manifests the plan applies; null if there is none
+   * @param commit the commit whose manifests the plan applies; null if there is none
    */
   public RunResult run(
       PlanningResult planned,

@@ -27,7 +27,7 @@ public record GuestBackup(
    * A backup.
    *
    * @param volume {@code nas:backup/vzdump-lxc-104-2026_12_17-02_00_04.tar.zst}
-   * @param size in bytes
+   * @param size the size in bytes
    */
   public record Backup(String volume, int vmid, Instant at, long size) {
     public String storage() {

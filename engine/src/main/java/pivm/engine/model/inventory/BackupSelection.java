@@ -11,8 +11,7 @@ import pivm.proxmox.config.BooleanText;
 /**
  * The guests that a backup job selects (pve-manager, {@code get_included_guests} in PVE/VZDump.pm).
  *
- * @param listed with {@code all}, the VMIDs that the job leaves out; otherwise the VMIDs that it
- *     backs up
+ * @param listed the VMIDs that the job backs up or, with {@code all}, those that it leaves out
  * @param node null for all nodes
  */
 public record BackupSelection(

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Cluster-wide facts.
  *
  * @param name null for a standalone node
- * @param version of Proxmox VE, such as {@code 9.2.11}; empty if unknown
+ * @param version the Proxmox VE version, such as {@code 9.2.11}; empty if unknown
  * @param quorate null if unknown
  * @param claims unused VMIDs that replication, HA or backup jobs still refer to, each with a
  *     description of the reference
- * @param haRules by name
+ * @param haRules the HA rules, by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
  * @param backupJobs the guests that each job selects; empty if the jobs can't be read

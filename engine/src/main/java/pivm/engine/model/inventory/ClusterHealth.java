@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The health of a cluster.
  *
- * @param cluster its name; null for a standalone node
+ * @param cluster the cluster's name; null for a standalone node
  * @param quorate null if unknown
  * @param guestsTotal the number of guests, excluding templates
  * @param risks sorted by node and cause

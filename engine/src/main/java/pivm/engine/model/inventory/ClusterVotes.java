@@ -32,7 +32,7 @@ public record ClusterVotes(
    * Adds a QDevice that is only known from the node's own configuration. The API doesn't report a
    * QDevice whose service isn't running on the node.
    *
-   * @param algorithm from {@code corosync.conf}; null without a QDevice
+   * @param algorithm the algorithm from {@code corosync.conf}; null without a QDevice
    */
   public ClusterVotes configured(@Nullable String algorithm) {
     return algorithm == null || device > 0 || !known ? this : with(algorithm, false);

@@ -7,10 +7,11 @@ import java.util.regex.Pattern;
  * The usage of a file system in a guest.
  *
  * @param path where it is mounted
- * @param total in bytes, greater than 0
- * @param used in bytes
+ * @param total the size in bytes, greater than 0
+ * @param used the used space in bytes
  * @param type {@code ext4}; empty if not known
- * @param device in the guest, such as {@code /dev/sda1}; empty if it isn't on a single partition
+ * @param device the device in the guest, such as {@code /dev/sda1}; empty if it isn't on a single
+ *     partition
  * @param disk the config key of its disk, such as {@code scsi0}; empty if not known
  */
 public record FileSystemUse(

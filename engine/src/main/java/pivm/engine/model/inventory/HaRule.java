@@ -10,8 +10,8 @@ import java.util.TreeSet;
  * An HA affinity rule.
  *
  * @param type {@code node-affinity} or {@code resource-affinity}
- * @param services its service IDs ({@code vm:100})
- * @param nodes for node affinity, the priority of each node
+ * @param services the rule's service IDs ({@code vm:100})
+ * @param nodes the priority of each node, for node affinity
  * @param strict true if the services may run only on these nodes
  * @param apart true if the services must run on different nodes; false if on the same one
  * @param enabled false if HA ignores the rule

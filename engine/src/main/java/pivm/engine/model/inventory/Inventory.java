@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The observed state of a cluster.
  *
- * @param guests by VMID, from all nodes, of both types, managed or not
+ * @param guests the guests of all nodes by VMID, of both types, managed or not
  * @param unknown parts that could not be read; anything that depends on them is reported as
  *     unknown, not as missing
  * @param uses volumes used by each guest; null if they weren't read; they are only needed when

@@ -9,14 +9,14 @@ import pivm.engine.model.load.Shortage;
 /**
  * The observed state of a node.
  *
- * @param memoryTotal in bytes; null if unknown
- * @param memoryUsed in bytes, including the ZFS ARC; null if unknown
+ * @param memoryTotal the total memory in bytes; null if unknown
+ * @param memoryUsed the used memory in bytes, including the ZFS ARC; null if unknown
  * @param arc size of the ZFS ARC in bytes; null if unknown
  * @param arcMinimum minimum size of the ZFS ARC in bytes; null if unknown (only the node itself
  *     knows it)
  * @param cpu utilisation of all cores, 0 to 1; null if unknown
  * @param cores number of logical processors; null if unknown
- * @param uptime in seconds; 0 if unknown
+ * @param uptime the uptime in seconds; 0 if unknown
  * @param bridges names of the bridges available to guests; null if not read
  * @param shortage the resource that the node is currently short of; null if there is none, or it
  *     wasn't read

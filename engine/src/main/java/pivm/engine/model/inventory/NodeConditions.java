@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Node health data that isn't included in the cluster's resource list.
  *
  * @param failedServices failed systemd services by node
- * @param waitingKernels by node, the newest installed kernel if an older one is running
+ * @param waitingKernels the newest installed kernel of each node that is running an older one
  * @param tasks running tasks
  * @param unknown parts that could not be read
  */

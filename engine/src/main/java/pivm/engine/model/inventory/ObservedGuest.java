@@ -14,7 +14,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param name empty if Proxmox doesn't know it yet
  * @param lock the operation that locks the guest ({@code backup}, {@code migrate}, …), or null
  * @param maxMemory configured memory in bytes; 0 if unknown
- * @param uptime in seconds; 0 if stopped or unknown
+ * @param uptime the uptime in seconds; 0 if stopped or unknown
  * @param config null if not read, which is the case for guests that aren't in any manifest
  * @param snapshots null if not read; without the entry {@code current} that Proxmox adds
  * @param root the root file system of a running container; null if not known, as for VMs

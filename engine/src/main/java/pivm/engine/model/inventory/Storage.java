@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param content allowed content types: {@code images}, {@code rootdir}, {@code iso}, {@code
  *     vztmpl}, {@code import}, {@code backup}, {@code snippets}
  * @param nodes nodes to which it is restricted; empty for all
- * @param use by node
+ * @param use the storage's usage, by node
  * @param volumes volumes by node (a shared storage's volumes are listed under just one of its
  *     nodes); nodes that were not read have no entry
  * @param server host name or address of its server; null if it has none or it is unknown
@@ -50,8 +50,8 @@ public record Storage(
   /**
    * The state of a storage on a node.
    *
-   * @param total in bytes; null if unknown
-   * @param available in bytes; null if unknown
+   * @param total the capacity in bytes; null if unknown
+   * @param available the available space in bytes; null if unknown
    */
   public record Use(boolean active, @Nullable Long total, @Nullable Long available) {}
 
@@ -60,7 +60,7 @@ public record Storage(
    *
    * @param id {@code STORAGE:NAME}
    * @param owner the VMID in its name; null for none
-   * @param size in bytes
+   * @param size the size in bytes
    * @param format {@code raw}, {@code qcow2}, {@code subvol}, {@code iso}, {@code tzst}, …
    * @param created seconds since 1970; 0 if unknown
    * @param parent the base volume of a linked clone, as the storage names it; null for none

@@ -33,7 +33,7 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
    * @param node the guest's node
    * @param key the configuration key: {@code mp0}
    * @param section name of the snapshot; empty for the current configuration
-   * @param volume as written in the configuration: {@code
+   * @param volume the volume as written in the configuration: {@code
    *     local:100/base-100-disk-0.qcow2/300/vm-300-disk-0.qcow2}
    */
   public record Use(

@@ -8,8 +8,8 @@ import pivm.engine.model.inventory.UnreadPart;
 /**
  * The load of a guest.
  *
- * @param series of the last 24 hours; null if it could not be read
- * @param maxMemory in bytes
+ * @param series the statistics for the last 24 hours; null if it could not be read
+ * @param maxMemory the guest's maximum memory in bytes
  * @param fileSystems a container's root file system, or the file systems that a VM's guest agent
  *     reports; empty if they are not known
  * @param node the load of its node, read only if the guest is short of a resource

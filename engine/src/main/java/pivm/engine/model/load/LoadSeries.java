@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recorded statistics of a guest or node.
  *
- * @param points in chronological order, usually one for each minute; the last point always carries
- *     the time of the API response, even if it has no values
+ * @param points the points in chronological order, usually one for each minute; the last point
+ *     always carries the time of the API response, even if it has no values
  */
 public record LoadSeries(List<Point> points) {
 
@@ -26,7 +26,7 @@ public record LoadSeries(List<Point> points) {
   private static final long OLD = 600;
 
   /**
-   * @param time in seconds since 1970
+   * @param time the time in seconds since 1970
    * @param values omits figures that were not recorded, for example while the guest was stopped
    */
   public record Point(long time, Map<LoadFigure, Double> values) {

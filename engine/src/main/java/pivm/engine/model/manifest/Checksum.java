@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checksum of a file.
  *
- * @param algorithm as Proxmox names it: {@code sha256}, {@code sha512}, … (pve-storage,
- *     src/PVE/API2/Storage/Status.pm)
- * @param hex in lower case
+ * @param algorithm the algorithm as Proxmox names it: {@code sha256}, {@code sha512}, …
+ *     (pve-storage, src/PVE/API2/Storage/Status.pm)
+ * @param hex the checksum in lower-case hexadecimal
  */
 public record Checksum(String algorithm, String hex) {
   private static final Map<String, Integer> DIGITS =

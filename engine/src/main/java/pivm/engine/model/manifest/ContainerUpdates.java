@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of {@code pivm update containers} and {@code pivm update vms}.
  *
- * @param schedule of its timer, a systemd calendar expression
+ * @param schedule the timer's schedule, a systemd calendar expression
  * @param include the containers to update; empty for all
  * @param exclude containers that are never updated
  * @param startStopped true to start stopped containers, update them and stop them again

@@ -15,16 +15,16 @@ import pivm.proxmox.GuestType;
  *
  * @param place the start of the entry
  * @param hostname null if not declared (only with {@link Origin.Existing})
- * @param settings by Proxmox config key ({@code memory}, {@code net0}, {@code rootfs}, {@code
- *     tags}, …): all values that are compared, plus secrets, which are written but never compared.
- *     Disks are in the manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting}
- *     reads. The host name is not included
+ * @param settings the settings by Proxmox config key ({@code memory}, {@code net0}, {@code rootfs},
+ *     {@code tags}, …): all values that are compared, plus secrets, which are written but never
+ *     compared. Disks are in the manifest's form, {@code STORAGE:SIZE[,options]}, which {@link
+ *     DiskSetting} reads. The host name is not included
  * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
  *     options unmanaged
- * @param doubts by config key, the reason why Proxmox might refuse a setting: such a setting is
+ * @param doubts the reason why Proxmox might refuse a setting, by config key; such a setting is
  *     only valid if the guest already has it, and is never written
- * @param creation by Proxmox parameter ({@code password}, {@code ssh-public-keys}): sent at
- *     creation and never compared
+ * @param creation the values by Proxmox parameter ({@code password}, {@code ssh-public-keys}): sent
+ *     at creation and never compared
  * @param defaultStorage the storage for the first disk if no setting names one, as in the manifest:
  *     {@code STORAGE} or {@code STORAGE:SIZE}; null if there is none. Only used at creation
  * @param cloudInitDrive true if a VM must have a cloud-init drive

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param os the name that users give it; entries with the same name are versions of the same image
  * @param version null for the latest version, or if not declared
  * @param filename the file name on the storage; null to use the source's file name
- * @param checksum of the file as downloaded, before it is unpacked; null if not declared
+ * @param checksum the checksum of the file as downloaded, before it is unpacked; null if not
+ *     declared
  * @param checksumUrl the URL of a checksum file; null if not declared
  * @param content {@code iso}, {@code vztmpl} or {@code import}; null to derive it from the file
  *     name

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A declared network interface of a node.
  *
- * @param place of the entry
- * @param type as Proxmox names it: {@code bridge}, {@code bond}, {@code eth}, {@code vlan}; null
- *     only if it must be absent
+ * @param place the entry's location
+ * @param type the type as Proxmox names it: {@code bridge}, {@code bond}, {@code eth}, {@code
+ *     vlan}; null only if it must be absent
  * @param absent true if it must be removed
  * @param set settings by Proxmox's own names, with flags as {@code 0} and {@code 1} and lists
  *     separated by blanks

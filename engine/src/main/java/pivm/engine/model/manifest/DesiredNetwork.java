@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The declared networks of the nodes.
  *
- * @param nodes by node
+ * @param nodes the networks, by node
  * @param everywhere applies to every node as well; null if not declared
  * @param single a bare list of interfaces, for a cluster with one node; null if not declared
  */
@@ -55,7 +55,7 @@ public record DesiredNetwork(
    * The DNS settings of a node.
    *
    * @param search the search domain; null if not declared
-   * @param servers in order, at most three; null if not declared
+   * @param servers the name servers in order, at most three; null if not declared
    */
   public record Dns(@Nullable String search, @Nullable List<String> servers) {
     public Dns {

@@ -112,7 +112,7 @@ public sealed interface DiskSetting {
   /**
    * An existing volume.
    *
-   * @param volume its id, {@code STORAGE:NAME}
+   * @param volume the volume's id, {@code STORAGE:NAME}
    * @param bytes null if the text doesn't contain the size
    */
   record Attach(String volume, @Nullable Long bytes, SequencedMap<String, String> options)
@@ -146,7 +146,7 @@ public sealed interface DiskSetting {
     /**
      * An ISO image.
      *
-     * @param volume its id, or a path on the node
+     * @param volume the volume's id, or a path on the node
      */
     public record Image(String volume) implements Medium {}
 
@@ -169,7 +169,7 @@ public sealed interface DiskSetting {
   /**
    * A block device of the node, or an image file outside any storage.
    *
-   * @param path on the node
+   * @param path the path on the node
    */
   record Passthrough(String path, SequencedMap<String, String> options) implements DiskSetting {
     public Passthrough {
@@ -185,7 +185,7 @@ public sealed interface DiskSetting {
   /**
    * A folder of the node that is mounted in a container.
    *
-   * @param path on the node
+   * @param path the path on the node
    */
   record BindMount(String path, SequencedMap<String, String> options) implements DiskSetting {
     public BindMount {

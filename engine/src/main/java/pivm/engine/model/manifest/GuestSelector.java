@@ -27,7 +27,7 @@ public sealed interface GuestSelector {
   record Node(String node) implements GuestSelector {}
 
   /**
-   * @param pattern with {@code *} for any text and {@code ?} for one character
+   * @param pattern a name with {@code *} for any text and {@code ?} for one character
    */
   record Name(String pattern) implements GuestSelector {
     /** True if the selector is a single name without wildcards. */

@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Packages and script for the first start of a guest.
  *
- * @param packages as the guest's package manager names them
- * @param script its path in the manifest folder; null for none
- * @param digest of the script's text; empty if the script has not been read or is unreadable
+ * @param packages the packages, as the guest's package manager names them
+ * @param script the script's path in the manifest folder; null for none
+ * @param digest the digest of the script's text; empty if the script has not been read or is
+ *     unreadable
  */
 public record GuestSetup(List<String> packages, @Nullable String script, String digest) {
   public GuestSetup {

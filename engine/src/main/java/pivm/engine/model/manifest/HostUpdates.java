@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The settings of {@code pivm update hosts}.
  *
- * @param schedule of its timer, a systemd calendar expression
+ * @param schedule the timer's schedule, a systemd calendar expression
  * @param securityOnly true to upgrade from security sources only
  * @param rebootSaid true if the manifest sets {@code reboot}, which approves restarts
  * @param hold packages that are not upgraded

@@ -16,13 +16,13 @@ import pivm.proxmox.schema.GuestKeys;
  * The network addresses of a guest's network card.
  *
  * @param key {@code net0}
- * @param mac in lower case; null if Proxmox generates it
+ * @param mac the MAC address in lower case; null if Proxmox generates it
  * @param segment bridge and VLAN: cards in the same segment can reach each other; null if the card
  *     isn't connected
- * @param networks its static addresses
+ * @param networks the card's static addresses
  * @param gateways the gateways for these addresses
  * @param bridge the card's bridge, even if the card is disconnected
- * @param vlan its tag; null for an untagged card
+ * @param vlan the card's VLAN tag; null for an untagged card
  */
 public record NetworkCard(
     String key,

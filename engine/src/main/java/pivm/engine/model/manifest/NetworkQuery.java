@@ -21,7 +21,7 @@ public sealed interface NetworkQuery {
   record Addresses(Subnet network) implements NetworkQuery {}
 
   /**
-   * @param digits in lower case, without separators
+   * @param digits the address's digits in lower case, without separators
    */
   record Mac(String digits) implements NetworkQuery {}
 

@@ -9,7 +9,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  *
  * @param node the node on which Proxmox starts it, or tries to; null if it doesn't try
  * @param reason a description of the cause; empty if the guest starts normally
- * @param dataFrom for a guest that starts from a replica, the time of its last replication
+ * @param dataFrom the time of the last replication, for a guest that starts from a replica
  */
 public record GuestOutcome(
     ObservedGuest guest,

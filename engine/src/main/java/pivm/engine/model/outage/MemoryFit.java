@@ -48,7 +48,7 @@ final class MemoryFit {
   /**
    * Marks the guests that don't fit.
    *
-   * @param starts in the order in which the guests start
+   * @param starts the outcomes, in the order in which the guests start
    * @param empty true if the nodes have just been started
    */
   List<GuestOutcome> check(List<GuestOutcome> starts, boolean empty) {

@@ -12,9 +12,9 @@ import pivm.engine.model.inventory.UnreadPart;
 /**
  * The facts about a cluster that determine on which nodes its guests can start.
  *
- * @param inventory with the guests' configurations and the nodes' bridges
+ * @param inventory an inventory with the guests' configurations and the nodes' bridges
  * @param ha null if the state of the HA manager could not be read
- * @param replicas by VMID, the time of the last replication to each node; null if not read
+ * @param replicas the time of each guest's last replication to each node, by VMID; null if not read
  * @param images the ISO images of each storage on each node, by {@link #place}; missing if not read
  * @param mappings the nodes that have a mapped device or directory, by kind and name ({@code
  *     pci/gpu}); missing if not read

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     guests or parts of a node, it equals {@link Work#subject}, which is used to find the change's
  *     steps
  * @param vmid null if it isn't a guest
- * @param node its current or future node; null if unknown, or for the whole cluster
+ * @param node the object's current or future node; null if unknown, or for the whole cluster
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in

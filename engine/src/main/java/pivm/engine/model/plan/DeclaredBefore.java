@@ -16,8 +16,8 @@ import java.util.TreeSet;
  *
  * @param whole guests that PIVM created or imported under this rule, or for which a user has
  *     approved the rule
- * @param parts by VMID: the parts in the entry when it was last applied, {@code net0.tag}
- * @param names by VMID: the last name that the entry and the guest had in common
+ * @param parts the parts in each entry when it was last applied, by VMID: {@code net0.tag}
+ * @param names the last name that each entry and its guest had in common, by VMID
  */
 public record DeclaredBefore(
     SortedSet<Integer> whole,

@@ -14,7 +14,8 @@ import pivm.proxmox.GuestType;
  * @param name the guest's name if the run created the guest and named it; otherwise empty
  * @param destroyed true if the run destroyed the guest, even if it then re-created it
  * @param restarted true if the run restarted the guest or shut it down temporarily
- * @param fields by path, with the values before the first and after the last step
+ * @param fields the changed fields by path, with the values before the first and after the last
+ *     step
  * @param untold steps whose earlier values are missing because an older version wrote the journal
  */
 public record DoneToGuest(

@@ -156,7 +156,7 @@ public sealed interface HostOperation extends Work {
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param always true if the node restarts in any case
    * @param agreed the manifest setting that approves the action; null if there is none
-   * @param timeout in minutes
+   * @param timeout the timeout in minutes
    * @param windowed true if it may only start in the maintenance window
    * @param shutDown guests that are shut down instead of moved; null for none, as in the journals
    *     of earlier versions
@@ -228,7 +228,7 @@ public sealed interface HostOperation extends Work {
    * @param always true if it restarts in any case
    * @param agreed the manifest setting that approves the restart; null if there is none
    * @param healthChecks commands to run on the node; it is healthy if they exit with 0
-   * @param timeout in minutes
+   * @param timeout the timeout in minutes
    * @param windowed true if it may only start in the maintenance window; a drained node restarts in
    *     any case
    */

@@ -119,7 +119,7 @@ public sealed interface ImageOperation extends Work {
    * @param packed the compression at the source: {@code gz}, {@code xz}, {@code zst}, {@code bz2};
    *     empty for none
    * @param mark changes whenever the source's content does; null if unknown
-   * @param size in bytes at the source; negative if unknown
+   * @param size the size in bytes at the source; negative if unknown
    */
   record Origin(
       String os,

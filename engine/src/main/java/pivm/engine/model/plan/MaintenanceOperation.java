@@ -89,7 +89,7 @@ public sealed interface MaintenanceOperation extends Work {
   /**
    * Marks the node as out of service, and moves or shuts down its guests.
    *
-   * @param targets by VMID, the node to which each guest is to be moved
+   * @param targets the node to which each guest is to be moved, by VMID
    * @param shutDown guests that are shut down until the node is back
    * @param stay guests that keep running on the node
    * @param parallel the number of guests that move at the same time
@@ -173,7 +173,7 @@ public sealed interface MaintenanceOperation extends Work {
   /**
    * Brings back the guests that were moved off the node, and puts the node back into service.
    *
-   * @param sources by VMID, the present node of each guest that returns
+   * @param sources the current node of each guest that returns, by VMID
    * @param start guests that are started again
    * @param parallel the number of guests that move at the same time
    * @param windowed true if it may only start in the maintenance window

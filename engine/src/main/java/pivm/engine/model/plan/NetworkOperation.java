@@ -83,8 +83,8 @@ public sealed interface NetworkOperation extends Work {
   /**
    * Writes the interface configuration as pending changes, without activating them.
    *
-   * @param calls in an order that Proxmox accepts; empty to remove pending changes that PIVM wrote
-   *     earlier
+   * @param calls the calls, in an order that Proxmox accepts; empty to remove pending changes that
+   *     PIVM wrote earlier
    * @param basis fingerprint of the interfaces that the calls are based on
    */
   record Stage(String node, List<ApiCall> calls, String basis) implements NetworkOperation {

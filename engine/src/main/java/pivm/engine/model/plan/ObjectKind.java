@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A kind of object that plans can change. Each kind is defined next to its operations, so that
  * plans, safety rails and reports don't need a list of kinds.
  *
- * @param word in JSON output and on the command line: {@code images}
+ * @param word the kind's name in JSON output and on the command line: {@code images}
  * @param noun the singular in texts: {@code image}
  * @param entry the kind of manifest entry in assistants' tools: {@code host_updates}
  * @param made the word for a new object: {@code created}, {@code fetched}

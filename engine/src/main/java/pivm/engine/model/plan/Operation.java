@@ -91,7 +91,8 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Creates a guest from a template, an image or a backup, or creates an empty guest.
    *
-   * @param parameters of {@code POST /nodes/N/lxc} or {@code …/qemu}, without {@code vmid}
+   * @param parameters the parameters of {@code POST /nodes/N/lxc} or {@code …/qemu}, without {@code
+   *     vmid}
    */
   record Create(GuestType type, int vmid, SequencedMap<String, Setting> parameters)
       implements Call {
@@ -117,7 +118,7 @@ public sealed interface Operation permits Operation.Call, Work {
    * Clones a guest. The step runs on the source guest's node.
    *
    * @param target another node for the clone, which requires shared storage; null for the same node
-   * @param storage for a full clone; null to keep the source's storages
+   * @param storage the storage for a full clone; null to keep the source's storages
    * @param format file format for the disks of a VM's full clone; null to keep the source's format
    */
   record Clone(
@@ -164,7 +165,7 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Grows a disk.
    *
-   * @param bytes its new size
+   * @param bytes the disk's new size
    */
   record Resize(GuestType type, int vmid, String disk, long bytes) implements Call {}
 
@@ -180,7 +181,7 @@ public sealed interface Operation permits Operation.Call, Work {
    * Changes options of a disk. An earlier step may rename the disk's volume, so the complete value
    * is only built right before the call ({@link #on}).
    *
-   * @param options by name, as in the disk's property string
+   * @param options the options by name, as in the disk's property string
    * @param without options to remove
    */
   record SetDiskOptions(

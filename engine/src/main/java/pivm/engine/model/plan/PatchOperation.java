@@ -48,7 +48,7 @@ public sealed interface PatchOperation extends Work {
    * @param rollback true to roll back to this run's snapshot after a failure
    * @param unprotected true to allow updates without a snapshot or backup
    * @param lockWait seconds to wait for a locked package manager
-   * @param timeout for the upgrade, in minutes
+   * @param timeout the time limit for the upgrade, in minutes
    */
   record Terms(
       @Nullable String healthCheck,

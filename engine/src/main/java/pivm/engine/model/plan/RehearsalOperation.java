@@ -100,7 +100,8 @@ public sealed interface RehearsalOperation extends Work {
   /**
    * Restores, starts, checks and removes copies of guests, in this order.
    *
-   * @param storage for the copies' disks; null to use the storages that the backups name
+   * @param storage the storage for the copies' disks; null to use the storages that the backups
+   *     name
    */
   record Rehearse(List<Member> members, @Nullable String storage) implements RehearsalOperation {
     public Rehearse {

@@ -9,9 +9,10 @@ import pivm.proxmox.GuestType;
 /**
  * Passes a VM's setup to cloud-init, right before the VM's first start.
  *
- * @param storage for the temporary file
- * @param script its path in the manifest folder; null for none
- * @param digest of the planned script's text; a script with a different digest is not used
+ * @param storage the storage for the temporary file
+ * @param script the script's path in the manifest folder; null for none
+ * @param digest the digest of the planned script's text; a script with a different digest is not
+ *     used
  */
 public record SetupHandOver(
     int vmid, String storage, List<String> packages, @Nullable String script, String digest)

@@ -13,8 +13,9 @@ import pivm.proxmox.GuestType;
  * In a VM whose setup was passed to cloud-init ({@link SetupHandOver}), the operation only waits
  * for the result.
  *
- * @param script its path in the manifest folder; null for none
- * @param digest of the planned script's text; a script with a different digest is not run
+ * @param script the script's path in the manifest folder; null for none
+ * @param digest the digest of the planned script's text; a script with a different digest is not
+ *     run
  * @param again true if a user requested the setup explicitly, in which case the guest may already
  *     be in use
  */

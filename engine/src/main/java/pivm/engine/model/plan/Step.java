@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * @param id unique in the plan and descriptive: {@code 210/create}
  * @param after ids of the steps that must succeed first
  * @param node the guest's expected node; if the guest has moved, the step runs on its new node
- * @param effect on the running guest
+ * @param effect the step's effect on the running guest
  * @param memory additional memory allocated on the node, in bytes; negative if it is released
  * @param lanes resources that it shares with other steps, such as a template or storage. Steps that
  *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}

@@ -32,7 +32,7 @@ public sealed interface Work extends Operation
   /**
    * Returns the required privileges, as specified in Proxmox VE 9.2's API schema.
    *
-   * @param node that executes it
+   * @param node the node that executes the work
    * @param byCommit true if a commit requested the operation. The operation then also needs the
    *     privileges for everything that PIVM does as root, because a repository must not have more
    *     permissions than its token

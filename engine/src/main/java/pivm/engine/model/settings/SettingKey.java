@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A setting.
  *
- * @param section its section in {@code variables.json}
- * @param name its name in that section; upper case in sections from PIVM's first version
+ * @param section the setting's section in {@code variables.json}
+ * @param name the setting's name in that section; upper case in sections from PIVM's first version
  * @param value the accepted type
  * @param otherwise the default value; null if there is none
  * @param help one-line description

@@ -20,7 +20,7 @@ import tools.jackson.core.json.JsonReadFeature;
 /**
  * The content of a {@code variables.json}.
  *
- * @param entries by {@code section.name}
+ * @param entries the entries, by {@code section.name}
  * @param sections positions of the sections by name
  */
 public record VariablesFile(

@@ -29,7 +29,7 @@ public final class AgentShell {
    * Runs a script. The command is a single word and receives the script on standard input, because
    * a form-encoded API request can't contain a list of arguments.
    *
-   * @param guest its API path
+   * @param guest the guest's API path
    * @throws IOException if it could not be run; the message is from Proxmox
    */
   public Result run(String guest, String script) throws IOException, InterruptedException {

@@ -50,7 +50,8 @@ public final class PreflightReader {
   /**
    * Collects the data.
    *
-   * @param inventory with the guest's config and snapshots, as far as they could be read
+   * @param inventory an inventory with the guest's config and snapshots, as far as they could be
+   *     read
    * @throws InterruptedException if the thread is interrupted
    */
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {

@@ -26,7 +26,8 @@ public final class BackupFirst {
   /**
    * A backup that the user is offered when asked for approval.
    *
-   * @param terms its storage, size and missing data, in sentences; empty if no backup is possible
+   * @param terms the backup's storage, size and missing data, in sentences; empty if no backup is
+   *     possible
    * @param refusal why no backup is possible; empty if it is
    */
   public record Offer(String terms, String refusal) {

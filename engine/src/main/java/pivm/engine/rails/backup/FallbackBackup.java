@@ -31,7 +31,7 @@ sealed interface FallbackBackup {
   /**
    * A new backup.
    *
-   * @param bytes its maximum size
+   * @param bytes the backup's maximum size
    * @param older the backups that it replaces
    * @param crowded true if an older backup must lose its protection first, because the limit of
    *     protected backups is reached

@@ -15,8 +15,8 @@ import pivm.engine.rails.SpelledNumbers;
  * automatically.
  *
  * @param operation null if no backup is possible
- * @param terms its maximum size, and the effect on the running guest; empty if no backup is
- *     possible
+ * @param terms the backup's maximum size, and the effect on the running guest; empty if no backup
+ *     is possible
  * @param refusal why no backup is possible; empty if it is
  */
 public record LastBackup(Operation.@Nullable Backup operation, String terms, String refusal) {

@@ -13,7 +13,7 @@ import pivm.proxmox.GuestType;
 /**
  * Describes what happens to each guest when a node is emptied.
  *
- * @param fates by VMID
+ * @param fates the guests' fates, by VMID
  */
 public record Evacuation(String node, List<Fate> fates) {
   public Evacuation {

@@ -23,8 +23,8 @@ import pivm.proxmox.GuestType;
  *
  * @param inventory includes the configuration and the snapshots of the node's running guests
  * @param haMaintenance true if HA's maintenance mode moves the HA-managed guests
- * @param bound by VMID, why a guest must not be interrupted now, for example because PIVM runs in
- *     it
+ * @param bound the reasons why guests must not be interrupted now, by VMID; for example, PIVM may
+ *     run in one
  */
 public record EvacuationPlanner(
     Inventory inventory,

@@ -74,8 +74,8 @@ public final class NodePlacement {
    * Resources that the plan has allocated so far.
    *
    * @param promised memory not yet included in the inventory, in bytes by node
-   * @param made by node, the number of already placed guests that new guests should be kept apart
-   *     from
+   * @param made the number of already placed guests that new guests should be kept apart from, by
+   *     node
    */
   public record Planned(Map<String, Long> promised, Map<String, Integer> made) {}
 

@@ -17,7 +17,7 @@ import pivm.engine.rails.backup.GuestSafeguards;
 /**
  * A plan, including the steps that were inserted to protect its guests.
  *
- * @param verdicts of the snapshot rail, by guest
+ * @param verdicts the snapshot rail's verdicts, by guest
  * @param reliances steps that rely on a permanent permission in a manifest
  * @param inserted ids of the inserted steps, each with the steps that it protects
  */

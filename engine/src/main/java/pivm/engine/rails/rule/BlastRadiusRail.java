@@ -67,7 +67,7 @@ public final class BlastRadiusRail implements RailRule {
   /**
    * Returns the question; empty if there is none.
    *
-   * @param chosen as for {@link #reach}
+   * @param chosen the chosen guests, as for {@link #reach}
    */
   public static String question(ProjectedCluster start, Set<Integer> chosen) {
     SortedSet<Integer> destroyed = destroyed(start);

@@ -13,7 +13,7 @@ import pivm.engine.model.plan.CountedNouns;
  * @param title the result, in one line
  * @param details one line each
  * @param next the next command; may be empty
- * @param link to the page with details; empty if no page is served
+ * @param link a link to the page with details; empty if no page is served
  */
 public record Notice(Event event, String title, List<String> details, String next, String link) {
   private static final int DIGITS = 8;

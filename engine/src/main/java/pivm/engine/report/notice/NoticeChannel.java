@@ -11,7 +11,7 @@ interface NoticeChannel {
   /**
    * Sends a notification.
    *
-   * @param cluster its name
+   * @param cluster the cluster's name
    * @throws IOException if it wasn't accepted; it is retried later. {@link NoticeRefused} means
    *     that only this notification was rejected
    * @throws InterruptedException if the thread is interrupted

@@ -16,7 +16,7 @@ public final class PlanNotices {
   /**
    * Returns notifications about changes that need a person's attention.
    *
-   * @param dates in a time zone that all recipients know
+   * @param dates the date format, in a time zone that all recipients know
    */
   public static List<Notice> of(PlanReport report, DateText dates) {
     List<String> asked = new ArrayList<>();
@@ -59,7 +59,7 @@ public final class PlanNotices {
   /**
    * Returns the notification about the result of a run.
    *
-   * @param run its name
+   * @param run the run's name
    */
   public static Notice of(RunSummary summary, boolean failed, String run) {
     return new Notice(

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server {@code smtp://mail.example.org:587} or {@code smtps://}; with a user if it requires
  *     a login
- * @param password of that user, only sent over an encrypted connection; null if there is none
+ * @param password the user's password, only sent over an encrypted connection; null if there is
+ *     none
  */
 record SmtpMail(URI server, @Nullable String password, String from, List<String> to)
     implements NoticeChannel {

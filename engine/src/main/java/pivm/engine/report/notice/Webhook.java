@@ -15,10 +15,10 @@ import pivm.proxmox.json.JsonText;
 /**
  * Calls a webhook.
  *
- * @param token for the {@code Authorization} header; null if there is none
- * @param template of the body, with {@code {title}}, {@code {text}}, {@code {event}}, {@code
- *     {cluster}}, {@code {next}} and {@code {link}}; null for JSON with all of them, {@code ntfy}
- *     for the format of ntfy
+ * @param token the token for the {@code Authorization} header; null if there is none
+ * @param template the body's template, with {@code {title}}, {@code {text}}, {@code {event}},
+ *     {@code {cluster}}, {@code {next}} and {@code {link}}; null for JSON with all of them, {@code
+ *     ntfy} for the format of ntfy
  */
 record Webhook(URI address, @Nullable String token, @Nullable String template)
     implements NoticeChannel {

@@ -29,7 +29,7 @@ public final class RunProgress {
   private @Nullable Instant began;
 
   /**
-   * @param plan that is applied; null if the run completes an earlier one
+   * @param plan the plan being applied; null if the run completes an earlier one
    */
   public RunProgress(@Nullable PlanReport plan, DateText dates) {
     this.blocked = plan == null ? List.of() : PlanItem.blocked(plan, dates);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param about {@code vm 103 db-01}, {@code node pve-1}; empty if {@code what} includes the object
  * @param what {@code started}, {@code memory 2048}
  * @param failed true if Proxmox reported an error
- * @param task its UPID; for an edit by PIVM without a task, the ID of its run; empty for others
+ * @param task the task's UPID; for an edit by PIVM without a task, the ID of its run; empty for
+ *     others
  * @param type null if PIVM only displays changes of this type
  * @param edits the settings that Proxmox logged for the change; empty if it logged none
  */

@@ -61,8 +61,9 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
   /**
    * Finds the last change of a field.
    *
-   * @param field as in the journal: a config key, {@code power}, {@code node}, {@code ha.state}
-   * @param now its current value; null if it isn't set
+   * @param field the field's name as in the journal: a config key, {@code power}, {@code node},
+   *     {@code ha.state}
+   * @param now the field's current value; null if it isn't set
    * @param own PIVM's changes of the guest, newest first
    * @param deeds all recorded changes since the last of them
    */

@@ -15,13 +15,14 @@ public sealed interface JournalRecord {
   /**
    * The run started.
    *
-   * @param actor as written by {@link pivm.engine.rails.Actor#label}
+   * @param actor the actor as written by {@link pivm.engine.rails.Actor#label}
    * @param user the Proxmox user or token; null if unknown
-   * @param version of PIVM
-   * @param cluster as identified by {@link pivm.engine.manager.pipeline.ClusterIdentity}; null if
-   *     unknown
+   * @param version PIVM's version
+   * @param cluster the cluster as identified by {@link
+   *     pivm.engine.manager.pipeline.ClusterIdentity}; null if unknown
    * @param changes the changes in the plan, one sentence each
-   * @param commit of the followed repository, if the run applies its manifests; otherwise null
+   * @param commit the commit of the followed repository, if the run applies its manifests;
+   *     otherwise null
    */
   record RunStarted(
       Instant at,
@@ -59,8 +60,8 @@ public sealed interface JournalRecord {
    * A call is about to be sent.
    *
    * @param attempt counted from 1
-   * @param node that receives the call
-   * @param digest of the guest's config right before the call; null if there was none
+   * @param node the node that receives the call
+   * @param digest the digest of the guest's config right before the call; null if there was none
    * @param command the equivalent command, secrets as {@code "$NAME"}
    */
   record Intent(
@@ -77,7 +78,7 @@ public sealed interface JournalRecord {
    * The fields that the next call will change, recorded so that the change can be undone. This
    * record is written just before the call's intent record, and both are flushed to disk together.
    *
-   * @param fields from {@link pivm.engine.model.plan.CallFields}
+   * @param fields the field changes from {@link pivm.engine.model.plan.CallFields}
    */
   record Changing(Instant at, String step, List<FieldChange> fields) implements JournalRecord {
     public Changing {
@@ -130,7 +131,8 @@ public sealed interface JournalRecord {
    * if the run is killed before the guest is removed, only this record identifies the guest as
    * incomplete.
    *
-   * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
+   * @param fingerprint the fingerprint of the guest's config, from {@link
+   *     pivm.engine.model.inventory.ConfigFingerprint}
    */
   record Removing(Instant at, String step, String fingerprint) implements JournalRecord {}
 

@@ -11,7 +11,7 @@ import pivm.engine.model.plan.RestartSteps;
  * A past run, read from its journal.
  *
  * @param id {@code <timestamp>-<id>}, sortable by time
- * @param records in the order in which they were written
+ * @param records the records, in the order in which they were written
  * @param damaged number of lines that could not be read, such as an incomplete last line after a
  *     kill
  */
@@ -30,10 +30,10 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   /**
    * A call that may have been sent and whose outcome is not recorded.
    *
-   * @param upid of its last task; null if unknown
+   * @param upid the UPID of the step's last task; null if unknown
    * @param removing fingerprint of the incomplete guest that was being removed; null if there is
    *     none
-   * @param marks its completed parts
+   * @param marks the step's completed parts
    */
   public record InFlight(
       JournalRecord.Intent intent,
@@ -63,7 +63,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
    * All records about a step.
    *
    * @param intents one for each time that it was sent
-   * @param upids of its tasks
+   * @param upids the UPIDs of the step's tasks
    */
   public record StepRecord(
       String step,

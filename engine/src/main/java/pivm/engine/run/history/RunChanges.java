@@ -26,9 +26,9 @@ import pivm.proxmox.GuestType;
  * The changes made by a run. Snapshots, backups and rehearsals don't change guests and are left
  * out.
  *
- * @param guests by VMID
+ * @param guests the changes to each guest, by VMID
  * @param objects the changes of storages, pools and the like whose old values were recorded
- * @param works on nodes and images, and inside containers
+ * @param works the work done on nodes and images, and inside containers
  */
 public record RunChanges(
     SortedMap<Integer, DoneToGuest> guests, List<DoneToObject> objects, List<Work> works) {

@@ -59,7 +59,7 @@ public final class RestartSettlement {
    * Checks the container.
    *
    * @param own the tasks of the run
-   * @param hold on the container; null for none
+   * @param hold the hold on the container; null for none
    * @throws ProxmoxException if it can't be read
    */
   public Finding look(JournalRecord.Intent shutdown, Collection<String> own, @Nullable Hold hold) {

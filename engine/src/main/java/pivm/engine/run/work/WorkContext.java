@@ -113,7 +113,7 @@ public final class WorkContext {
   /**
    * Reports the progress. This method is cheap enough to call frequently.
    *
-   * @param done in {@code unit}
+   * @param done the amount done, in {@code unit}
    * @param total 0 if unknown
    */
   public void progress(long done, long total, RunEvent.Unit unit) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path below {@code /api2/json}, decoded
  * @param parameters text, numbers, booleans or lists by name
- * @param headers by lower-case name
+ * @param headers the headers, by lower-case name
  * @param asRoot true if sent from a root shell on a node, which needs no credentials
  * @param entryNode the node that receives the request; null for the first one
  */

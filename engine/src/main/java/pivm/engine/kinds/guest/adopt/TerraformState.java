@@ -47,8 +47,8 @@ public record TerraformState(
   /**
    * A guest in a state.
    *
-   * @param address as {@code state rm} expects it
-   * @param name as recorded in the state; empty if missing
+   * @param address the address as {@code state rm} expects it
+   * @param name the name as recorded in the state; empty if missing
    */
   public record Resource(String address, int vmid, GuestType type, String name) {
 

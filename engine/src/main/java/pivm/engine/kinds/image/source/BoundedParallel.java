@@ -17,7 +17,7 @@ final class BoundedParallel {
   /**
    * Applies a function to each item.
    *
-   * @param limit for each item, counted from the start of its task
+   * @param limit the time limit for each item, counted from the start of its task
    * @param late provides the result of an item that exceeds the limit
    */
   static <T, R> List<R> map(

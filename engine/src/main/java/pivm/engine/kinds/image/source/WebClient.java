@@ -70,7 +70,7 @@ public final class WebClient {
    * The metadata of a file on a server.
    *
    * @param address final URL after redirects
-   * @param length in bytes; null if not reported
+   * @param length the length in bytes; null if not reported
    * @param mark the ETag, else the modification date; null if neither is sent
    * @param type the media type without parameters; empty if not reported
    */

@@ -17,8 +17,8 @@ import pivm.proxmox.json.Json;
 /**
  * The guests connected to each bridge of a node.
  *
- * @param guests by bridge
- * @param tagged by bridge, the guests that use a VLAN tag
+ * @param guests the guests, by bridge
+ * @param tagged the guests that use a VLAN tag, by bridge
  * @param unseen guests whose configuration can't be read
  */
 record GuestBridges(

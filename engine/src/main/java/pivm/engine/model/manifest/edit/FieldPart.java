@@ -23,7 +23,7 @@ final class FieldPart {
   /**
    * Returns the whole field with the part changed; other fields are returned unchanged.
    *
-   * @param text of the manifest
+   * @param text the manifest's text
    * @throws IllegalArgumentException if the guest doesn't declare the field
    */
   static String whole(String text, int vmid, String field) {

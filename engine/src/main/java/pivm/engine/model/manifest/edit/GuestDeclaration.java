@@ -13,7 +13,7 @@ import pivm.engine.text.JsonTree;
  * The part of a manifest that declares a guest: either the guest's own entry, or its exception
  * within a range of guests.
  *
- * @param index of the entry
+ * @param index the entry's index
  */
 record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid) {
   private static final String EXCEPT = "except";
@@ -77,7 +77,7 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
   /**
    * Returns a function that gives each field name its sort position in the entry.
    *
-   * @param path of the object that contains them
+   * @param path the path of the object that contains the fields
    */
   static ToIntFunction<String> order(List<String> path) {
     boolean exceptions = !path.isEmpty() && path.getFirst().equals(EXCEPT);

@@ -41,8 +41,8 @@ public sealed interface ManifestChange {
   /**
    * Declares a new guest.
    *
-   * @param entry with at least its VMID
-   * @param fields to set in the entry
+   * @param entry an entry that has at least a VMID
+   * @param fields the fields to set in the entry
    */
   record AddGuest(Json.Obj entry, List<String> fields) implements ManifestChange {
     public AddGuest {
@@ -106,7 +106,7 @@ public sealed interface ManifestChange {
   /**
    * Declares a new image.
    *
-   * @param os its name
+   * @param os the operating system's name
    */
   record AddImage(String os, List<String> fields) implements ManifestChange {
     public AddImage {

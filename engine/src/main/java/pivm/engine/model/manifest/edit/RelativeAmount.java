@@ -25,7 +25,7 @@ import pivm.proxmox.schema.ValueKind;
  * storage=+10G}. Tags are added and removed in the same way: {@code options.tags=+prod}.
  *
  * @param path {@code [memory]} or {@code [options, scsi1]}
- * @param amount with its sign
+ * @param amount the amount, including its sign
  */
 record RelativeAmount(List<String> path, String amount) {
   private static final List<String> TAGS = List.of("options", "tags");
@@ -55,7 +55,7 @@ record RelativeAmount(List<String> path, String amount) {
   /**
    * Returns the sum of the declared amount and this one.
    *
-   * @param text of the manifest
+   * @param text the manifest's text
    * @throws IllegalArgumentException if there is no declared amount, or the result isn't positive
    */
   Json sum(String text, int vmid) {

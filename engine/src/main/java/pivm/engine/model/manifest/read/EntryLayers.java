@@ -17,7 +17,7 @@ import pivm.proxmox.GuestType;
  * is part of a range, its exception. Later layers override earlier ones.
  *
  * @param entry the text of the entry
- * @param all from the lowest to the highest
+ * @param all the layers, from the lowest to the highest
  */
 public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
   public EntryLayers {

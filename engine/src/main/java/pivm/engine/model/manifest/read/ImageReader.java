@@ -25,7 +25,7 @@ public final class ImageReader {
   /**
    * Reads a file.
    *
-   * @param file its name in findings
+   * @param file the file's name in findings
    */
   public static ReadManifest<DesiredImages> read(String file, String text) {
     return ReadManifest.of(

@@ -19,7 +19,7 @@ public final class ManifestReader {
   /**
    * A manifest file.
    *
-   * @param file its name in findings
+   * @param file the file's name in findings
    */
   public record Source(String file, String text) {}
 

@@ -48,7 +48,7 @@ public final class SettingReader {
   /**
    * Reads the value of a key.
    *
-   * @param shown its name in messages: {@code options.onboot}
+   * @param shown the setting's name in messages: {@code options.onboot}
    * @return null if it is invalid
    */
   public @Nullable Setting read(String key, String shown, JsonTree value) {

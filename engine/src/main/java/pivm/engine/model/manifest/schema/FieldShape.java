@@ -44,7 +44,7 @@ public sealed interface FieldShape {
   /**
    * The value of a Proxmox config key.
    *
-   * @param key its name, with {@code [n]} if a number follows
+   * @param key the key's name, with {@code [n]} if a number follows
    */
   record Key(String key) implements FieldShape {}
 

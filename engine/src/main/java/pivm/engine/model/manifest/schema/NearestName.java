@@ -16,7 +16,7 @@ public final class NearestName {
   /**
    * Returns the most similar name; null if none is similar enough.
    *
-   * @param names with {@code [n]} at the end if a number follows
+   * @param names the known names, with {@code [n]} at the end if a number follows
    */
   public static @Nullable String find(String written, Iterable<String> names) {
     int digits = written.length();

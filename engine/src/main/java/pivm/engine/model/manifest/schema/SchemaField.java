@@ -6,10 +6,10 @@ import pivm.proxmox.GuestType;
 /**
  * A field of an entry.
  *
- * @param name with {@code [n]} at the end if a number follows
+ * @param name the field's name, with {@code [n]} at the end if a number follows
  * @param types the types of guests that can have it
  * @param nullable true if null is valid and means that the field must not be set
- * @param description for users who edit a manifest
+ * @param description an explanation for users who edit a manifest
  */
 public record SchemaField(
     String name, FieldShape shape, Set<GuestType> types, boolean nullable, String description) {}
