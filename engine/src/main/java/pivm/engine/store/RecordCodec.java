@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,16 +151,36 @@ public record RecordCodec(
 
   public Json.Obj write(Record value) {
     Json.Builder form = Json.object();
+    members(
+        value,
+        (name, member) -> {
+          if (!member.isNull()) {
+            form.put(name, member);
+          }
+        });
+    return form.build();
+  }
+
+  /**
+   * Writes a record into an object that it shares with other records, and keeps the other members.
+   * A component that is null is written as {@code null}, so that it replaces the earlier value.
+   */
+  public Json.Obj writeInto(Json.Obj shared, Record value) {
+    Json.Builder form = shared.toBuilder();
+    members(value, form::put);
+    return form.build();
+  }
+
+  private void members(Record value, BiConsumer<String, Json> each) {
     Shape shape = SHAPES.get(value.getClass());
     for (Part part : shape.parts()) {
       Json member = json(get(part, value));
       if (flat.contains(part.plain())) {
-        member.asObject().members().forEach(form::put);
-      } else if (!member.isNull()) {
-        form.put(name(shape, part), member);
+        member.asObject().members().forEach(each);
+      } else {
+        each.accept(name(shape, part), member);
       }
     }
-    return form.build();
   }
 
   private String name(Shape shape, Part part) {

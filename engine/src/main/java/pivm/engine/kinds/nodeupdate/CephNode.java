@@ -50,10 +50,10 @@ record CephNode(NodeUpdate node) {
    * Sets {@code noout} if the node has OSDs, so that Ceph doesn't copy their data elsewhere while
    * they are down. If an administrator set the flag, PIVM leaves it alone.
    */
-  void preventRebalancing(DrainRecord record) {
+  void preventRebalancing(DrainLog drainLog) {
     Proxmox proxmox = node.context().proxmox();
     if (!daemons().osds().isEmpty() && !isSet()) {
-      record.set(DrainRecord.NOOUT, true);
+      drainLog.change(drain -> drain.withNoout(true));
       proxmox.call(ApiCall.put(FLAG).with("value", true));
       node.context().log("Ceph's noout is set");
     }
@@ -64,15 +64,15 @@ record CephNode(NodeUpdate node) {
    * so if another node with OSDs is out of service, the flag stays set until that node is back in
    * service.
    */
-  void allowRebalancing(DrainRecord record) {
-    if (!record.read().flag(DrainRecord.NOOUT)) {
+  void allowRebalancing(DrainLog drainLog) {
+    if (!drainLog.read().noout()) {
       return;
     }
     Proxmox proxmox = node.context().proxmox();
     var pools = new MaintenancePools(proxmox);
     String heir =
         pools.all().entrySet().stream()
-            .filter(other -> other.getValue().flag(MaintenancePools.OSDS))
+            .filter(other -> other.getValue().osds())
             .map(Map.Entry::getKey)
             .filter(other -> !other.equals(node.name()))
             .findFirst()
@@ -81,10 +81,10 @@ record CephNode(NodeUpdate node) {
       proxmox.call(ApiCall.put(FLAG).with("value", false));
       node.context().log("Ceph's noout is unset");
     } else {
-      pools.of(heir).set(DrainRecord.NOOUT, true);
+      pools.drainLog(heir).change(drain -> drain.withNoout(true));
       node.context().log("Ceph's noout stays set for " + heir);
     }
-    record.set(DrainRecord.NOOUT, false);
+    drainLog.change(drain -> drain.withNoout(false));
   }
 
   /**

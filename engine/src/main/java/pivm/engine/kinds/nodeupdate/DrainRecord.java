@@ -2,104 +2,107 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import pivm.proxmox.json.Json;
 
 /**
- * The changes that were made to empty a node, and that must be reverted. Each change is recorded
- * before it is made.
+ * The changes that were made to empty a node, and that must be reverted.
+ *
+ * @param maintenance true if PIVM has turned on HA's maintenance mode
+ * @param noout true if PIVM has set Ceph's {@code noout}
+ * @param autostart guests whose "Start at boot" option was disabled
+ * @param memory the node's total memory in bytes; 0 if it wasn't recorded
+ * @param allocated the bytes that were allocated to its guests before they were moved away
  */
-record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builder>> writer) {
-  /** Flag: PIVM has turned on HA's maintenance mode. */
-  static final String MAINTENANCE = "maintenance";
+record DrainRecord(
+    boolean maintenance,
+    boolean noout,
+    SortedSet<Integer> moved,
+    SortedSet<Integer> movedByHa,
+    SortedSet<Integer> stopped,
+    SortedSet<Integer> autostart,
+    long memory,
+    long allocated) {
 
-  /** Flag: PIVM has set Ceph's {@code noout}. */
-  static final String NOOUT = "noout";
-
-  static final String MOVED = "moved";
-  static final String STOPPED = "stopped";
-  static final String BY_HA = "movedByHa";
-
-  /** Guests whose "Start at boot" option was disabled. */
-  static final String AUTOSTART = "autostart";
-
-  /**
-   * The node's total memory, and the memory that was allocated to its guests before they were moved
-   * away, both in bytes.
-   */
-  static final String MEMORY = "memory";
-
-  static final String ALLOCATED = "allocated";
-
-  Json.Obj read() {
-    return reader.get();
+  /** The record's lists of guests. */
+  enum GuestList {
+    MOVED,
+    MOVED_BY_HA,
+    STOPPED,
+    AUTOSTART
   }
 
-  void change(UnaryOperator<Json.Builder> change) {
-    writer.accept(change);
+  DrainRecord {
+    moved = Collections.unmodifiableSortedSet(moved);
+    movedByHa = Collections.unmodifiableSortedSet(movedByHa);
+    stopped = Collections.unmodifiableSortedSet(stopped);
+    autostart = Collections.unmodifiableSortedSet(autostart);
   }
 
-  void set(String flag, boolean value) {
-    change(form -> form.put(flag, value));
+  SortedSet<Integer> guests(GuestList list) {
+    return switch (list) {
+      case MOVED -> moved;
+      case MOVED_BY_HA -> movedByHa;
+      case STOPPED -> stopped;
+      case AUTOSTART -> autostart;
+    };
   }
 
-  static SortedSet<Integer> vmids(Json.Obj form, String list) {
-    var vmids = new TreeSet<Integer>();
-    for (Json one : form.list(list)) {
-      String text =
-          one instanceof Json.Num(String literal) ? literal : String.valueOf(one.asText());
-      if (text.matches("\\d{1,9}")) {
-        vmids.add(Integer.parseInt(text));
-      }
-    }
-    return vmids;
+  DrainRecord with(GuestList list, Collection<Integer> vmids) {
+    var guests = new TreeSet<>(vmids);
+    return new DrainRecord(
+        maintenance,
+        noout,
+        list == GuestList.MOVED ? guests : moved,
+        list == GuestList.MOVED_BY_HA ? guests : movedByHa,
+        list == GuestList.STOPPED ? guests : stopped,
+        list == GuestList.AUTOSTART ? guests : autostart,
+        memory,
+        allocated);
   }
 
-  static Json list(Collection<Integer> vmids) {
-    return Json.array(vmids.stream().map(vmid -> Json.of(vmid)).toList());
+  DrainRecord withMaintenance(boolean on) {
+    return new DrainRecord(on, noout, moved, movedByHa, stopped, autostart, memory, allocated);
   }
 
-  void add(String list, Collection<Integer> more) {
-    SortedSet<Integer> all = vmids(read(), list);
-    if (all.addAll(more)) {
-      change(form -> form.put(list, list(all)));
-    }
+  DrainRecord withNoout(boolean set) {
+    return new DrainRecord(
+        maintenance, set, moved, movedByHa, stopped, autostart, memory, allocated);
   }
 
-  void remove(String list, Collection<Integer> some) {
-    SortedSet<Integer> all = vmids(read(), list);
-    if (all.removeAll(some)) {
-      change(form -> form.put(list, list(all)));
-    }
+  DrainRecord withMemory(long total, long inUse) {
+    return new DrainRecord(maintenance, noout, moved, movedByHa, stopped, autostart, total, inUse);
   }
 
   /** Returns the guests that have been moved off the node, or were about to be moved. */
-  static SortedSet<Integer> away(Json.Obj form) {
-    SortedSet<Integer> away = vmids(form, MOVED);
-    away.addAll(vmids(form, BY_HA));
+  SortedSet<Integer> away() {
+    var away = new TreeSet<>(moved);
+    away.addAll(movedByHa);
     return away;
   }
 
+  /** True if there are changes to revert. */
+  boolean isOpen() {
+    return maintenance || noout || !away().isEmpty() || !stopped.isEmpty();
+  }
+
   /** Describes the changes to revert; empty if there are none. */
-  static String open(Json.Obj form) {
+  String describe() {
     List<String> parts = new ArrayList<>();
-    if (form.flag(MAINTENANCE)) {
+    if (maintenance) {
       parts.add("HA maintenance");
     }
-    if (form.flag(NOOUT)) {
+    if (noout) {
       parts.add("Ceph's noout");
     }
-    if (!away(form).isEmpty()) {
-      parts.add("guests moved away: " + text(away(form)));
+    if (!away().isEmpty()) {
+      parts.add("guests moved away: " + text(away()));
     }
-    if (!form.list(STOPPED).isEmpty()) {
-      parts.add("guests shut down: " + text(vmids(form, STOPPED)));
+    if (!stopped.isEmpty()) {
+      parts.add("guests shut down: " + text(stopped));
     }
     return String.join(", ", parts);
   }

@@ -22,7 +22,6 @@ import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.json.Json;
 
 /**
  * Reserves memory on other nodes for guests that are about to be migrated, without exceeding the
@@ -160,9 +159,9 @@ final class FreeMemory {
    * before. In that case the guests are moved back even if the node was above the memory rail's
    * limit.
    */
-  boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
-    SortedSet<Integer> vmids = DrainRecord.away(record);
-    vmids.addAll(DrainRecord.vmids(record, DrainRecord.STOPPED));
+  boolean fitsAsBefore(String node, DrainRecord record, WorkContext context) {
+    SortedSet<Integer> vmids = record.away();
+    vmids.addAll(record.stopped());
     if (vmids.isEmpty()) {
       return true;
     }
@@ -178,8 +177,9 @@ final class FreeMemory {
     }
     // The node's total memory may differ slightly, because each kernel reserves a different amount
     // for itself.
-    return memory.total() >= record.integer(DrainRecord.MEMORY, Long.MAX_VALUE) / 100 * 98
-        && after <= record.integer(DrainRecord.ALLOCATED, 0);
+    return record.memory() > 0
+        && memory.total() >= record.memory() / 100 * 98
+        && after <= record.allocated();
   }
 
   private static Inventory observe(List<Integer> vmids, WorkContext context) {

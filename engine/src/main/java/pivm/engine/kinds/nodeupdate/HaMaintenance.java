@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.DrainRecord.GuestList;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -18,7 +19,7 @@ import pivm.proxmox.json.Json;
  * turned off, HA moves the guests back (pve-ha-manager, src/PVE/HA/Manager.pm {@code
  * select_service_node}).
  */
-record HaMaintenance(NodeUpdate node, DrainRecord record) {
+record HaMaintenance(NodeUpdate node, DrainLog drainLog) {
   private static final String MODE = "maintenance";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -48,10 +49,10 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   @Nullable String enable(Collection<Integer> stay, Instant deadline)
       throws IOException, InterruptedException {
     SortedSet<Integer> left = leaving(stay);
-    record.add(DrainRecord.BY_HA, left);
+    drainLog.add(GuestList.MOVED_BY_HA, left);
     if (!isOn()) {
       // If an administrator had already turned maintenance mode on, PIVM leaves it on afterwards.
-      record.set(DrainRecord.MAINTENANCE, true);
+      drainLog.change(drain -> drain.withMaintenance(true));
       command("enable");
     }
     Duration idle = Duration.ZERO;
@@ -83,7 +84,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
 
   /** Turns the mode off if PIVM has turned it on; returns the problem, or null. */
   @Nullable String disable() throws IOException, InterruptedException {
-    if (!record.read().flag(DrainRecord.MAINTENANCE)) {
+    if (!drainLog.read().maintenance()) {
       return null;
     }
     command("disable");
@@ -95,7 +96,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
       node.context().waiting("HA takes " + node.name() + " out of maintenance mode");
       node.context().pause(PAUSE);
     }
-    record.set(DrainRecord.MAINTENANCE, false);
+    drainLog.change(drain -> drain.withMaintenance(false));
     return null;
   }
 
@@ -103,7 +104,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
    * Waits while HA moves its guests back. HA skips any guest that was moved again in the meantime.
    */
   void awaitReturn(Instant deadline) {
-    SortedSet<Integer> expected = DrainRecord.vmids(record.read(), DrainRecord.BY_HA);
+    SortedSet<Integer> expected = drainLog.read().movedByHa();
     Duration idle = Duration.ZERO;
     while (idle.compareTo(SETTLED) < 0 && node.context().now().isBefore(deadline)) {
       var away = new TreeSet<Integer>();

@@ -1,28 +1,59 @@
 package pivm.engine.kinds.nodeupdate;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.containerupdate.PatchResult;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
  * Stores the state of host updates: each node's latest result, the guests to move back or start
- * again, and the remaining nodes of an interrupted run.
+ * again, and the remaining nodes of an interrupted run. A node's records share one JSON object,
+ * which {@code pivm update hosts --last --json} prints.
  */
 final class HostRecords {
-  private static final String RESTARTED = "restartedFrom";
-  private static final String FAILED = "failedBefore";
-
   private static final String DOCUMENT = "updates/hosts";
   private static final String NODES = "nodes";
-  private static final String OPEN = "open";
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(new RecordCodec.Spelling<>(Json.class, json -> json, json -> json));
 
   private final Store store;
+
+  /**
+   * A node's state before its restart.
+   *
+   * @param restartedFrom its boot id; null or empty if no restart is in progress
+   * @param failedBefore services that had already failed
+   */
+  private record Restart(@Nullable String restartedFrom, List<String> failedBefore) {}
+
+  /**
+   * A node's latest upgrade.
+   *
+   * @param at the time of completion; null if the node has never been upgraded
+   * @param reboot why a restart is needed; null if it isn't, or no longer
+   * @param result the {@link PatchResult}
+   */
+  private record Upgrade(
+      @Nullable Instant at,
+      long seconds,
+      boolean good,
+      @Nullable String summary,
+      @Nullable String reboot,
+      Json result) {}
+
+  /**
+   * @param open the remaining nodes of a run
+   */
+  private record Progress(List<String> open) {}
 
   HostRecords(Store store) {
     this.store = store;
@@ -30,47 +61,75 @@ final class HostRecords {
 
   /** The boot id that the node had before its restart; null if no restart is in progress. */
   @Nullable String restartedFrom(String node) {
-    String boot = node(node).text(RESTARTED);
+    String boot = read(node, Restart.class).restartedFrom();
     return boot == null || boot.isEmpty() ? null : boot;
   }
 
   /** Services that had already failed before the restart. */
   List<String> failedBefore(String node) {
-    return texts(node(node).list(FAILED));
+    return read(node, Restart.class).failedBefore();
   }
 
   /** Records that the node is about to restart. */
   void restarting(String node, HostFacts before) {
-    Json failed = Json.array(before.failed().stream().map(Json::of).toList());
-    node(node, form -> form.put(RESTARTED, before.boot()).put(FAILED, failed));
+    change(node, Restart.class, _ -> new Restart(before.boot(), List.copyOf(before.failed())));
   }
 
   /** Records that the restart has finished or didn't take place. */
   void restarted(String node) {
-    node(node, form -> form.put(RESTARTED, "").put(FAILED, Json.array(List.of())));
+    change(node, Restart.class, _ -> new Restart("", List.of()));
+  }
+
+  void upgraded(String node, PatchResult result, Instant since, Instant now) {
+    long seconds = Duration.between(since, now).toSeconds();
+    change(
+        node,
+        Upgrade.class,
+        _ ->
+            new Upgrade(
+                now, seconds, result.good(), result.summary(), result.reboot(), result.form()));
+  }
+
+  /** True if the node hasn't had the restart that its latest upgrade needs. */
+  boolean needsRestart(String node) {
+    return read(node, Upgrade.class).reboot() != null;
+  }
+
+  /** Clears the reason for the restart. The boot id is kept until the guests are back. */
+  void clearRestartReason(String node) {
+    change(
+        node,
+        Upgrade.class,
+        last ->
+            last.summary() == null || last.reboot() == null
+                ? last
+                : new Upgrade(
+                    last.at(),
+                    last.seconds(),
+                    last.good(),
+                    last.summary().replace(PatchResult.needed(last.reboot()), "restarted"),
+                    null,
+                    last.result()));
   }
 
   /**
    * Returns the nodes whose drain still has to be reverted, because they are in HA maintenance mode
    * or their guests were migrated or shut down.
    */
-  List<String> drained() {
-    List<String> drained = new ArrayList<>();
+  SortedMap<String, DrainRecord> drained() {
+    var drained = new TreeMap<String, DrainRecord>();
     nodes()
-        .forEach((node, form) -> {
-          if (!DrainRecord.open(form.asObject()).isEmpty()) {
-            drained.add(node);
-          }
-        });
+        .forEach((node, form) -> drained.put(node, CODEC.read(DrainRecord.class, form.asObject())));
+    drained.values().removeIf(drain -> !drain.isOpen());
     return drained;
   }
 
-  /** The changes that an update has made to empty a node. */
-  DrainRecord drain(String node) {
-    return new DrainRecord(() -> node(node), change -> node(node, change));
+  DrainLog drainLog(String node) {
+    return new DrainLog(
+        () -> read(node, DrainRecord.class), change -> change(node, DrainRecord.class, change));
   }
 
-  /** All nodes that were updated from this machine. */
+  /** All nodes that were updated from this machine, as they are stored. */
   SequencedMap<String, Json> nodes() {
     return nodes(store.read(DOCUMENT)).members();
   }
@@ -79,29 +138,28 @@ final class HostRecords {
     return document.asObject().get(NODES).asObject();
   }
 
-  /** The stored state of a node. */
-  Json.Obj node(String name) {
-    return nodes(store.read(DOCUMENT)).get(name).asObject();
+  private <T extends Record> T read(String node, Class<T> type) {
+    return CODEC.read(type, nodes(store.read(DOCUMENT)).get(node).asObject());
   }
 
-  /** Changes the stored state of a node. */
-  void node(String name, UnaryOperator<Json.Builder> change) {
+  private <T extends Record> void change(String node, Class<T> type, UnaryOperator<T> change) {
     store.change(
         DOCUMENT,
         before -> {
           Json.Obj nodes = nodes(before);
-          Json.Obj node = change.apply(nodes.get(name).asObject().toBuilder()).build();
-          return before.asObject().with(NODES, nodes.with(name, node));
+          Json.Obj form = nodes.get(node).asObject();
+          Json.Obj changed = CODEC.writeInto(form, change.apply(CODEC.read(type, form)));
+          return before.asObject().with(NODES, nodes.with(node, changed));
         });
   }
 
   /** The remaining nodes of a run; empty if no run is in progress. */
   List<String> open() {
-    return texts(store.read(DOCUMENT).asObject().list(OPEN));
+    return CODEC.read(Progress.class, store.read(DOCUMENT).asObject()).open();
   }
 
   void open(List<String> nodes) {
-    store.change(DOCUMENT, before -> before.asObject().with(OPEN, texts(nodes)));
+    store.change(DOCUMENT, before -> CODEC.writeInto(before.asObject(), new Progress(nodes)));
   }
 
   /** Records that a node is finished. */
@@ -109,17 +167,9 @@ final class HostRecords {
     store.change(
         DOCUMENT,
         before -> {
-          List<String> rest = new ArrayList<>(texts(before.asObject().list(OPEN)));
+          var rest = new ArrayList<>(CODEC.read(Progress.class, before.asObject()).open());
           rest.remove(node);
-          return before.asObject().with(OPEN, texts(rest));
+          return CODEC.writeInto(before.asObject(), new Progress(rest));
         });
-  }
-
-  private static List<String> texts(List<Json> list) {
-    return list.stream().map(Json::asText).filter(Objects::nonNull).toList();
-  }
-
-  private static Json texts(Collection<String> list) {
-    return Json.array(list.stream().map(Json::of).toList());
   }
 }

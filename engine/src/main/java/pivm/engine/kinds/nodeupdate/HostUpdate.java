@@ -97,7 +97,7 @@ public final class HostUpdate {
    */
   public List<String> open() {
     var open = new TreeSet<>(records.open());
-    open.addAll(records.drained());
+    open.addAll(records.drained().keySet());
     return List.copyOf(open);
   }
 
@@ -108,7 +108,7 @@ public final class HostUpdate {
   public SortedMap<String, String> unfinished() {
     var unfinished = new TreeMap<String, String>();
     records.open().forEach(node -> unfinished.put(node, ""));
-    records.drained().forEach(node -> unfinished.put(node, DrainRecord.open(records.node(node))));
+    records.drained().forEach((node, drain) -> unfinished.put(node, drain.describe()));
     return unfinished;
   }
 

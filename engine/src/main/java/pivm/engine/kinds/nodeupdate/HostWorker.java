@@ -23,14 +23,12 @@ import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
-import pivm.proxmox.json.Json;
 
 /** Executes the steps of a host update. */
 final class HostWorker implements OperationWorker {
   private static final String ID = "upgrade ";
   private static final String AGAIN = "pivm update hosts --continue";
-  private static final String REBOOT = "reboot";
-  private static final String SUMMARY = "summary";
+
   private static final String ARCHIVES = "/var/lib/pivm/archive";
   private static final Duration ARCHIVING = Duration.ofMinutes(15);
   private static final int LOCK_WAIT = 300;
@@ -135,7 +133,7 @@ final class HostWorker implements OperationWorker {
           case DIED -> PatchResult.failed("it was interrupted; dpkg may need repair");
           case UNSTARTED, ABSENT -> PatchResult.failed("it did not start");
         };
-    keep(node, result, since);
+    records.upgraded(node.name(), result, since, node.context().now());
     if (result.good()) {
       tidy(node);
     }
@@ -157,22 +155,9 @@ final class HostWorker implements OperationWorker {
     }
   }
 
-  private void keep(NodeUpdate node, PatchResult result, Instant since) {
-    Instant now = node.context().now();
-    records.node(
-        node.name(),
-        form ->
-            form.put("at", now.toString())
-                .put("seconds", Duration.between(since, now).toSeconds())
-                .put("good", result.good())
-                .put(SUMMARY, result.summary())
-                .put(REBOOT, result.reboot() == null ? Json.Null.NULL : Json.of(result.reboot()))
-                .put("result", result.form()));
-  }
-
   private boolean required(NodeUpdate node, boolean always)
       throws IOException, InterruptedException {
-    return always || records.node(node.name()).text(REBOOT) != null || node.look().reboot() != null;
+    return always || records.needsRestart(node.name()) || node.look().reboot() != null;
   }
 
   private WorkEnd drain(NodeUpdate node, HostOperation.Drain drain)
@@ -189,7 +174,10 @@ final class HostWorker implements OperationWorker {
     boolean ha = drain.mode().equals(HostUpdates.Drain.HA_MAINTENANCE.word());
     List<String> problems =
         new NodeDrain(
-                node, records.drain(node.name()), settings.get(), deadline(node, drain.timeout()))
+                node,
+                records.drainLog(node.name()),
+                settings.get(),
+                deadline(node, drain.timeout()))
             .drain(
                 new NodeDrain.Terms(
                     vmid -> all || shutDown.contains(vmid),
@@ -212,7 +200,8 @@ final class HostWorker implements OperationWorker {
 
   private List<String> revert(NodeUpdate node, int minutes)
       throws IOException, InterruptedException {
-    return new NodeReturn(node, records.drain(node.name()), settings.get(), deadline(node, minutes))
+    return new NodeReturn(
+            node, records.drainLog(node.name()), settings.get(), deadline(node, minutes))
         .revert(_ -> true, _ -> true);
   }
 
@@ -237,30 +226,15 @@ final class HostWorker implements OperationWorker {
     if (unsafe != null) {
       return WorkEnd.failed(unsafe);
     }
-    new CephNode(node).preventRebalancing(records.drain(node.name()));
+    new CephNode(node).preventRebalancing(records.drainLog(node.name()));
     String own = node.name().equals(local) ? goOn : null;
     WorkEnd end =
         new NodeRestart(node, reboot.healthChecks(), reboot.timeout())
             .run(own, before -> records.restarting(node.name(), before));
     if (end.status() == StepStatus.DONE) {
-      clearRestartReason(node);
+      records.clearRestartReason(node.name());
     }
     return end;
-  }
-
-  /** Clears the reason for the restart. The boot id is kept until the guests are back. */
-  private void clearRestartReason(NodeUpdate node) {
-    Json.Obj kept = records.node(node.name());
-    String summary = kept.text(SUMMARY);
-    String reason = kept.text(REBOOT);
-    records.node(
-        node.name(),
-        form -> {
-          if (summary != null && reason != null) {
-            form.put(SUMMARY, summary.replace(PatchResult.needed(reason), "restarted"));
-          }
-          return form.put(REBOOT, Json.Null.NULL);
-        });
   }
 
   private WorkEnd undrain(NodeUpdate node, HostOperation.Undrain undrain)
@@ -273,9 +247,9 @@ final class HostWorker implements OperationWorker {
       if (back.status() != StepStatus.DONE) {
         return back;
       }
-      clearRestartReason(node);
+      records.clearRestartReason(node.name());
     }
-    if (records.node(node.name()).flag(DrainRecord.NOOUT)) {
+    if (records.drainLog(node.name()).read().noout()) {
       new CephNode(node).awaitOsds();
     }
     List<String> problems = revert(node, undrain.timeout());
@@ -335,7 +309,7 @@ final class HostWorker implements OperationWorker {
     return switch (answer.state()) {
       case ENDED -> {
         PatchResult result = PatchResult.parse(answer.result());
-        keep(node, result, cutOff.begun());
+        records.upgraded(node.name(), result, cutOff.begun(), node.context().now());
         yield result.good()
             ? new CallSettlement.Done(result.summary(), answer.log())
             : new CallSettlement.Failed(result.summary(), result.outcome().word(), answer.log());

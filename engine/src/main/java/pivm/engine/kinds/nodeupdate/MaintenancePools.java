@@ -1,13 +1,20 @@
 package pivm.engine.kinds.nodeupdate;
 
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.nodeupdate.DrainRecord.GuestList;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
@@ -19,30 +26,27 @@ import pivm.proxmox.json.JsonText;
  * even one that only has an API token.
  */
 record MaintenancePools(Proxmox proxmox) {
-  static final String SINCE = "since";
-  static final String BY = "by";
-  static final String REASON = "reason";
-
-  /** The user's choices, saved so that an interrupted run can be continued. */
-  static final String SHUT_DOWN = "shutDown";
-
-  static final String STAY = "stay";
-
-  /** Flag: the node stores Ceph data. */
-  static final String OSDS = "osds";
-
-  /** Flag: the last run emptied the node, and no later run has started bringing the node back. */
-  static final String EMPTIED = "emptied";
-
   private static final String HEAD = "PIVM: out of service. Don't edit: ";
+
+  /** Skips times and VMIDs that someone has made invalid by editing the comment. */
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON
+          .withFlat(DrainRecord.class)
+          .with(
+              Spelling.TEXT_OR_EMPTY,
+              Spelling.text(Instant.class, MaintenancePools::instant),
+              new Spelling<>(Integer.class, vmid -> Json.of(vmid), MaintenancePools::vmid));
+
+  /** The record of a node whose details are unknown. */
+  static final MaintenanceRecord BLANK = CODEC.read(MaintenanceRecord.class, Json.object().build());
 
   /**
    * Reads all records, by node.
    *
    * @throws PivmException if a record has been edited and can no longer be read
    */
-  SortedMap<String, Json.Obj> all() {
-    var all = new TreeMap<String, Json.Obj>();
+  SortedMap<String, MaintenanceRecord> all() {
+    var all = new TreeMap<String, MaintenanceRecord>();
     for (Json.Obj pool : proxmox.call(ApiCall.get("/pools")).objects()) {
       String name = pool.text("poolid", "");
       if (name.startsWith(Cluster.MAINTENANCE_POOL) && !name.contains("/")) {
@@ -54,11 +58,13 @@ record MaintenancePools(Proxmox proxmox) {
     return all;
   }
 
-  private static Json.Obj parse(String pool, String comment) {
+  private static MaintenanceRecord parse(String pool, String comment) {
     int start = comment.indexOf('{');
     try {
-      return JsonText.read(start < 0 ? "{}" : comment.substring(start)).asObject();
-    } catch (JsonText.Malformed edited) {
+      return start < 0
+          ? BLANK
+          : CODEC.read(MaintenanceRecord.class, JsonText.read(comment.substring(start)).asObject());
+    } catch (JsonText.Malformed | IllegalArgumentException edited) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
@@ -68,24 +74,38 @@ record MaintenancePools(Proxmox proxmox) {
     }
   }
 
+  private static @Nullable Instant instant(String text) {
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException edited) {
+      return null;
+    }
+  }
+
+  private static @Nullable Integer vmid(Json json) {
+    String text = json.asText();
+    return text != null && text.matches("\\d{1,9}") ? Integer.valueOf(text) : null;
+  }
+
   /**
-   * Returns a node's record. The node counts as out of service as soon as the record is first
+   * Changes a node's record. The node counts as out of service as soon as the record is first
    * written.
    */
-  DrainRecord of(String node) {
-    return new DrainRecord(
-        () -> all().getOrDefault(node, Json.object().build()),
-        change -> {
-          Json.Obj before = all().get(node);
-          Json.Obj after =
-              change.apply(before == null ? Json.object() : before.toBuilder()).build();
-          if (!after.equals(before)) {
-            proxmox.call(
-                (before == null ? ApiCall.post("/pools") : ApiCall.put("/pools"))
-                    .with("poolid", Cluster.MAINTENANCE_POOL + node)
-                    .with("comment", HEAD + JsonText.write(after)));
-          }
-        });
+  void change(String node, UnaryOperator<MaintenanceRecord> change) {
+    MaintenanceRecord before = all().get(node);
+    MaintenanceRecord after = change.apply(before == null ? BLANK : before);
+    if (!after.equals(before)) {
+      proxmox.call(
+          (before == null ? ApiCall.post("/pools") : ApiCall.put("/pools"))
+              .with("poolid", Cluster.MAINTENANCE_POOL + node)
+              .with("comment", HEAD + JsonText.write(CODEC.write(after))));
+    }
+  }
+
+  DrainLog drainLog(String node) {
+    return new DrainLog(
+        () -> all().getOrDefault(node, BLANK).drain(),
+        change -> change(node, record -> record.withDrain(change.apply(record.drain()))));
   }
 
   /**
@@ -94,18 +114,18 @@ record MaintenancePools(Proxmox proxmox) {
    * not move or start the guests.
    */
   void reclaim(String node, Collection<Integer> guests) {
-    SortedMap<String, Json.Obj> all = all();
-    String since = all.getOrDefault(node, Json.object().build()).text(SINCE, "");
-    all.forEach((other, form) -> {
-      if (form.text(SINCE, "").compareTo(since) > 0) {
-        for (String list : List.of(DrainRecord.STOPPED, DrainRecord.AUTOSTART)) {
-          SortedSet<Integer> visitors = DrainRecord.vmids(form, list);
+    SortedMap<String, MaintenanceRecord> all = all();
+    MaintenanceRecord own = all.getOrDefault(node, BLANK);
+    all.forEach((other, record) -> {
+      if (record.isAfter(own)) {
+        for (GuestList list : List.of(GuestList.STOPPED, GuestList.AUTOSTART)) {
+          var visitors = new TreeSet<>(record.drain().guests(list));
           visitors.retainAll(guests);
-          of(node).add(list, visitors);
-          of(other).remove(list, visitors);
+          drainLog(node).add(list, visitors);
+          drainLog(other).remove(list, visitors);
         }
-        of(other).remove(DrainRecord.MOVED, guests);
-        of(other).remove(DrainRecord.BY_HA, guests);
+        drainLog(other).remove(GuestList.MOVED, guests);
+        drainLog(other).remove(GuestList.MOVED_BY_HA, guests);
       }
     });
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Step;
@@ -15,7 +16,6 @@ import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
-import pivm.proxmox.json.Json;
 
 /**
  * Takes a node out of service, and brings it back. Both operations can be repeated after an
@@ -63,26 +63,26 @@ final class MaintenanceWorker implements OperationWorker {
   private WorkEnd empty(NodeUpdate node, MaintenanceOperation.Empty empty)
       throws InterruptedException {
     WorkContext context = node.context();
-    DrainRecord record = new MaintenancePools(context.proxmox()).of(node.name());
-    Json.Obj known = record.read();
-    record.change(form ->
-        form.put(
-                MaintenancePools.SINCE,
-                known.text(
-                    MaintenancePools.SINCE,
-                    context.now().truncatedTo(ChronoUnit.SECONDS).toString()))
-            .put(MaintenancePools.BY, known.text(MaintenancePools.BY, actor))
-            .put(
-                MaintenancePools.REASON,
-                empty.reason().isEmpty() ? known.text(MaintenancePools.REASON, "") : empty.reason())
-            .put(MaintenancePools.SHUT_DOWN, DrainRecord.list(empty.shutDown()))
-            .put(MaintenancePools.STAY, DrainRecord.list(empty.stay()))
-            .put(MaintenancePools.OSDS, empty.ceph())
-            .put(MaintenancePools.EMPTIED, false));
+    var pools = new MaintenancePools(context.proxmox());
+    pools.change(
+        node.name(),
+        known ->
+            new MaintenanceRecord(
+                Objects.requireNonNullElse(
+                    known.since(), context.now().truncatedTo(ChronoUnit.SECONDS)),
+                known.by().isEmpty() ? actor : known.by(),
+                empty.reason().isEmpty() ? known.reason() : empty.reason(),
+                empty.shutDown(),
+                empty.stay(),
+                empty.ceph(),
+                false,
+                known.drain()));
+    DrainLog drainLog = pools.drainLog(node.name());
     if (empty.ceph()) {
-      new CephNode(node).preventRebalancing(record);
+      new CephNode(node).preventRebalancing(drainLog);
     }
-    var drain = new NodeDrain(node, record, settings(empty.parallel()), context.now().plus(LIMIT));
+    var drain =
+        new NodeDrain(node, drainLog, settings(empty.parallel()), context.now().plus(LIMIT));
     List<String> problems =
         drain.drain(
             new NodeDrain.Terms(
@@ -106,7 +106,7 @@ final class MaintenanceWorker implements OperationWorker {
               + ". "
               + again(empty));
     }
-    record.set(MaintenancePools.EMPTIED, true);
+    pools.change(node.name(), known -> known.withEmptied(true));
     return WorkEnd.done(node.name() + " is out of service");
   }
 
@@ -116,10 +116,10 @@ final class MaintenanceWorker implements OperationWorker {
     if (!pools.all().containsKey(node.name())) {
       return WorkEnd.done(node.name() + " is already in service");
     }
-    DrainRecord record = pools.of(node.name());
-    record.set(MaintenancePools.EMPTIED, false);
+    pools.change(node.name(), known -> known.withEmptied(false));
+    DrainLog drainLog = pools.drainLog(node.name());
     if (!node.exists()) {
-      new CephNode(node).allowRebalancing(record);
+      new CephNode(node).allowRebalancing(drainLog);
       pools.remove(node.name());
       return WorkEnd.done(node.name() + " has left the cluster; its guests stay where they are");
     }
@@ -129,7 +129,7 @@ final class MaintenanceWorker implements OperationWorker {
     List<Integer> returning = back.sources().keySet().stream().map(Integer::valueOf).toList();
     pools.reclaim(node.name(), returning);
     List<String> problems =
-        new NodeReturn(node, record, settings(back.parallel()), node.context().now().plus(LIMIT))
+        new NodeReturn(node, drainLog, settings(back.parallel()), node.context().now().plus(LIMIT))
             .revert(returning::contains, back.restarts()::contains);
     if (!problems.isEmpty()) {
       return WorkEnd.failed(
@@ -162,10 +162,10 @@ final class MaintenanceWorker implements OperationWorker {
     if (!(cutOff.work() instanceof MaintenanceOperation operation)) {
       return new CallSettlement.Unclear("not a maintenance");
     }
-    Json.Obj known = new MaintenancePools(context.proxmox()).all().get(operation.node());
+    MaintenanceRecord known = new MaintenancePools(context.proxmox()).all().get(operation.node());
     boolean done =
         operation instanceof MaintenanceOperation.Empty
-            ? known != null && known.flag(MaintenancePools.EMPTIED)
+            ? known != null && known.emptied()
             : known == null;
     return done
         ? new CallSettlement.Done("it had finished", List.of())

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.DrainRecord.GuestList;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.rails.NodeMemory;
@@ -26,7 +27,7 @@ import pivm.proxmox.json.Json;
  */
 final class NodeDrain {
   private final NodeUpdate node;
-  private final DrainRecord record;
+  private final DrainLog drainLog;
   private final DrainSettings settings;
   private final StartOrder order;
   private final Instant deadline;
@@ -51,9 +52,9 @@ final class NodeDrain {
       boolean ha,
       boolean persists) {}
 
-  NodeDrain(NodeUpdate node, DrainRecord record, DrainSettings settings, Instant deadline) {
+  NodeDrain(NodeUpdate node, DrainLog drainLog, DrainSettings settings, Instant deadline) {
     this.node = node;
-    this.record = record;
+    this.drainLog = drainLog;
     this.settings = settings;
     this.order = settings.declared().order();
     this.deadline = deadline;
@@ -113,21 +114,17 @@ final class NodeDrain {
 
   private void recordMemory() {
     NodeMemory.Known memory =
-        record.read().integer(DrainRecord.MEMORY, 0) > 0
-            ? null
-            : settings.room().of(node.name(), node.context());
+        drainLog.read().memory() > 0 ? null : settings.room().of(node.name(), node.context());
     if (memory != null) {
-      record.change(form ->
-          form.put(DrainRecord.MEMORY, memory.total())
-              .put(DrainRecord.ALLOCATED, memory.committed()));
+      drainLog.change(drain -> drain.withMemory(memory.total(), memory.committed()));
     }
   }
 
   private List<String> leaveToHa(Terms terms) throws InterruptedException {
-    var ha = new HaMaintenance(node, record);
+    var ha = new HaMaintenance(node, drainLog);
     try {
       String problem = ha.inUse() ? ha.enable(terms.stay(), deadline) : null;
-      moves.awaitListed(DrainRecord.vmids(record.read(), DrainRecord.BY_HA));
+      moves.awaitListed(drainLog.read().movedByHa());
       return problem == null ? List.of() : List.of(problem);
     } catch (IOException failed) {
       return List.of("HA maintenance mode could not be enabled: " + failed.getMessage());
@@ -173,7 +170,7 @@ final class NodeDrain {
 
           @Override
           public void begins(Guest guest) {
-            record.add(DrainRecord.MOVED, List.of(guest.vmid()));
+            drainLog.add(GuestList.MOVED, List.of(guest.vmid()));
           }
         };
     var queue = new MigrationQueue(context, moves, settings, groups, route, guests.size());
@@ -204,7 +201,7 @@ final class NodeDrain {
         break;
       }
       String problem =
-          moves.shutDown(guest, () -> record.add(DrainRecord.STOPPED, List.of(guest.vmid())));
+          moves.shutDown(guest, () -> drainLog.add(GuestList.STOPPED, List.of(guest.vmid())));
       if (problem != null) {
         problems.add(problem);
         if (!terms.persists()) {
@@ -230,7 +227,7 @@ final class NodeDrain {
       ApiCall read = ApiCall.get(guest.path() + "/config");
       Json.Obj config = node.context().proxmox().call(read).asObject();
       if (config.flag("onboot")) {
-        record.add(DrainRecord.AUTOSTART, List.of(guest.vmid()));
+        drainLog.add(GuestList.AUTOSTART, List.of(guest.vmid()));
         TaskEnd end = moves.tried(ApiCall.put(read.path()).with("onboot", false));
         if (!end.ok()) {
           problems.add(guest.subject() + " is still set to start at boot: " + end.exitStatus());

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -37,7 +36,6 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.json.Json;
 
 /**
  * Reads the cluster to plan the start or end of a node's maintenance.
@@ -81,7 +79,7 @@ public record NodeMaintenance(
    */
   public List<OutOfService> outOfService(Inventory inventory) {
     List<String> nodes = inventory.cluster().outOfService();
-    Map<String, Json.Obj> records;
+    Map<String, MaintenanceRecord> records;
     try {
       records = nodes.isEmpty() ? Map.of() : new MaintenancePools(proxmox).all();
     } catch (ProxmoxException | PivmException withoutDetails) {
@@ -89,7 +87,7 @@ public record NodeMaintenance(
     }
     List<OutOfService> all = new ArrayList<>();
     for (String node : nodes) {
-      all.add(OutOfService.of(node, records.getOrDefault(node, Json.object().build())));
+      all.add(records.getOrDefault(node, MaintenancePools.BLANK).outOfService(node));
     }
     return all;
   }
@@ -102,8 +100,8 @@ public record NodeMaintenance(
   public MaintenanceForecast emptying(Terms terms, String reason, boolean stopped)
       throws InterruptedException {
     String node = terms.node();
-    Json.Obj known = new MaintenancePools(proxmox).all().get(node);
-    OutOfService out = known == null ? null : OutOfService.of(node, known);
+    MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
+    OutOfService out = known == null ? null : known.outOfService(node);
     // The cluster's resource list can be a few seconds out of date, so only the node itself can
     // confirm that it is empty.
     Inventory inventory =
@@ -172,15 +170,16 @@ public record NodeMaintenance(
   }
 
   /** Adds the choices that the user made for an interrupted run. */
-  private static StayingGuests choices(StayingGuests chosen, Json.@Nullable Obj known) {
+  private static StayingGuests choices(StayingGuests chosen, @Nullable MaintenanceRecord known) {
+    if (known == null) {
+      return chosen;
+    }
     StayingGuests all = chosen;
-    for (String list :
-        known == null
-            ? List.<String>of()
-            : List.of(MaintenancePools.SHUT_DOWN, MaintenancePools.STAY)) {
-      for (int vmid : DrainRecord.vmids(Objects.requireNonNull(known), list)) {
-        all = all.has(vmid) ? all : all.and(vmid, list.equals(MaintenancePools.SHUT_DOWN));
-      }
+    for (int vmid : known.shutDown()) {
+      all = all.has(vmid) ? all : all.and(vmid, true);
+    }
+    for (int vmid : known.stay()) {
+      all = all.has(vmid) ? all : all.and(vmid, false);
     }
     return all;
   }
@@ -286,8 +285,8 @@ public record NodeMaintenance(
    */
   public MaintenanceForecast returning(Terms terms) {
     String node = terms.node();
-    Json.Obj known = new MaintenancePools(proxmox).all().get(node);
-    OutOfService out = known == null ? null : OutOfService.of(node, known);
+    MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
+    OutOfService out = known == null ? null : known.outOfService(node);
     Inventory inventory =
         inventory(
             guest ->
@@ -296,7 +295,8 @@ public record NodeMaintenance(
             true);
     boolean exists = inventory.node(node) != null;
     var guests =
-        new Evacuation(node, known != null && exists ? fates(terms, known, inventory) : List.of());
+        new Evacuation(
+            node, known != null && exists ? fates(terms, known.drain(), inventory) : List.of());
     var plan = new MaintenancePlan(inventory, guests);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
@@ -307,8 +307,8 @@ public record NodeMaintenance(
       checkWindow(terms, plan);
       made =
           plan.bringBack(
-              exists && known.flag(DrainRecord.MAINTENANCE),
-              known.flag(DrainRecord.NOOUT),
+              exists && known.drain().maintenance(),
+              known.drain().noout(),
               parallel,
               terms.windowed());
     }
@@ -324,19 +324,22 @@ public record NodeMaintenance(
         made);
   }
 
-  private List<Fate> fates(Terms terms, Json.Obj known, Inventory inventory) {
+  private List<Fate> fates(Terms terms, DrainRecord drain, Inventory inventory) {
     List<Fate> fates = new ArrayList<>();
     Map<Integer, String> bound = bound(terms, inventory);
-    SortedSet<Integer> away = DrainRecord.away(known);
-    SortedSet<Integer> off = DrainRecord.vmids(known, DrainRecord.STOPPED);
-    SortedSet<Integer> byHa = DrainRecord.vmids(known, DrainRecord.BY_HA);
+    SortedSet<Integer> away = drain.away();
     for (ObservedGuest guest : inventory.guests().values()) {
       int vmid = guest.vmid();
       if (away.contains(vmid)
           && (!guest.node().equals(terms.node()) || "migrate".equals(guest.lock()))) {
         fates.add(
-            back(guest, terms, byHa.contains(vmid) && guest.byHa(), bound.get(vmid), inventory));
-      } else if (off.contains(vmid) && !guest.running()) {
+            back(
+                guest,
+                terms,
+                drain.movedByHa().contains(vmid) && guest.byHa(),
+                bound.get(vmid),
+                inventory));
+      } else if (drain.stopped().contains(vmid) && !guest.running()) {
         fates.add(new Fate(guest, Way.SHUT_DOWN, "", "", 0));
       }
     }

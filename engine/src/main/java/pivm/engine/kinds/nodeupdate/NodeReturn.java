@@ -9,12 +9,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.DrainRecord.GuestList;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
 
 /**
  * Reverts the changes that {@link NodeDrain} has recorded. Each guest is removed from the record
@@ -22,7 +22,7 @@ import pivm.proxmox.json.Json;
  */
 final class NodeReturn {
   private final NodeUpdate node;
-  private final DrainRecord record;
+  private final DrainLog drainLog;
   private final DrainSettings settings;
   private final FreeMemory room;
   private final StartOrder order;
@@ -31,9 +31,9 @@ final class NodeReturn {
   private final List<String> problems = new ArrayList<>();
   private final SortedSet<Integer> notStarted = new TreeSet<>();
 
-  NodeReturn(NodeUpdate node, DrainRecord record, DrainSettings settings, Instant deadline) {
+  NodeReturn(NodeUpdate node, DrainLog drainLog, DrainSettings settings, Instant deadline) {
     this.node = node;
-    this.record = record;
+    this.drainLog = drainLog;
     this.settings = settings;
     this.room = settings.room();
     this.order = settings.declared().order();
@@ -50,16 +50,16 @@ final class NodeReturn {
    */
   List<String> revert(Predicate<Integer> returns, Predicate<Integer> restarts)
       throws IOException, InterruptedException {
-    new CephNode(node).allowRebalancing(record);
-    Json.Obj known = record.read();
-    DrainRecord.vmids(known, DrainRecord.AUTOSTART).forEach(this::autostart);
-    var ha = new HaMaintenance(node, record);
+    new CephNode(node).allowRebalancing(drainLog);
+    DrainRecord known = drainLog.read();
+    known.autostart().forEach(this::autostart);
+    var ha = new HaMaintenance(node, drainLog);
     String stuck = ha.disable();
     if (stuck != null) {
       problems.add(stuck);
     }
-    SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
-    SortedSet<Integer> away = DrainRecord.away(known);
+    SortedSet<Integer> stopped = known.stopped();
+    SortedSet<Integer> away = known.away();
     boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
     // Guests without dependencies on the other guests don't have to wait for HA.
     var waiting = new TreeSet<>(stopped);
@@ -72,7 +72,7 @@ final class NodeReturn {
             .toList();
     first.forEach(vmid -> start(vmid, checked));
     first.forEach(waiting::remove);
-    boolean barred = !DrainRecord.vmids(known, DrainRecord.BY_HA).isEmpty() && ha.isOn();
+    boolean barred = !known.movedByHa().isEmpty() && ha.isOn();
     if (!barred) {
       ha.awaitReturn(deadline);
     }
@@ -124,10 +124,11 @@ final class NodeReturn {
    */
   private void forget(SortedSet<Integer> away) {
     if (problems.isEmpty()) {
-      record.change(form ->
-          form.put(DrainRecord.MOVED, DrainRecord.list(List.of()))
-              .put(DrainRecord.BY_HA, DrainRecord.list(List.of()))
-              .put(DrainRecord.MEMORY, 0));
+      drainLog.change(drain ->
+          drain
+              .with(GuestList.MOVED, List.of())
+              .with(GuestList.MOVED_BY_HA, List.of())
+              .withMemory(0, 0));
       return;
     }
     List<Integer> home =
@@ -135,8 +136,8 @@ final class NodeReturn {
             .filter(guest -> guest.node().equals(node.name()) && !guest.migrates())
             .map(Guest::vmid)
             .toList();
-    record.remove(DrainRecord.MOVED, home);
-    record.remove(DrainRecord.BY_HA, home);
+    drainLog.remove(GuestList.MOVED, home);
+    drainLog.remove(GuestList.MOVED_BY_HA, home);
   }
 
   private void autostart(int vmid) {
@@ -152,7 +153,7 @@ final class NodeReturn {
         }
       }
     }
-    record.remove(DrainRecord.AUTOSTART, List.of(vmid));
+    drainLog.remove(GuestList.AUTOSTART, List.of(vmid));
   }
 
   private void start(int vmid, boolean checked) {
@@ -182,7 +183,7 @@ final class NodeReturn {
       }
     }
     if (problem == null) {
-      record.remove(DrainRecord.STOPPED, List.of(vmid));
+      drainLog.remove(GuestList.STOPPED, List.of(vmid));
     } else {
       notStarted.add(vmid);
       problems.add(problem);

@@ -1,7 +1,6 @@
 package pivm.engine.kinds.nodeupdate;
 
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.DateText;
@@ -27,25 +26,6 @@ public record OutOfService(
     boolean emptied,
     SortedSet<Integer> away,
     SortedSet<Integer> off) {
-
-  static OutOfService of(String node, Json.Obj form) {
-    return new OutOfService(
-        node,
-        instant(form.text(MaintenancePools.SINCE, "")),
-        form.text(MaintenancePools.BY, ""),
-        form.text(MaintenancePools.REASON, ""),
-        form.flag(MaintenancePools.EMPTIED),
-        DrainRecord.away(form),
-        DrainRecord.vmids(form, DrainRecord.STOPPED));
-  }
-
-  private static @Nullable Instant instant(String text) {
-    try {
-      return Instant.parse(text);
-    } catch (DateTimeParseException unknown) {
-      return null;
-    }
-  }
 
   /**
    * Describes the node's state, worded for the end of a sentence: {@code out of service since
