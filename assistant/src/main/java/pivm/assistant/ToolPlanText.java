@@ -269,10 +269,9 @@ final class ToolPlanText {
     var questions = new AlikeLines();
     for (var one : report.confirmations()) {
       String line = "asks: " + UntrustedText.sentence(one.question(), seen);
-      int colon = line.lastIndexOf(": ");
       questions.add(
-          line.substring(colon + 2),
-          List.of(colon > "asks".length() ? line.substring(0, colon) : line),
+          UntrustedText.sentence(one.subject(), seen),
+          List.of("asks: " + UntrustedText.sentence(one.action(), seen)),
           List.of(line));
     }
     questions.lines().stream().limit(MOST_LINES).forEach(lines::add);

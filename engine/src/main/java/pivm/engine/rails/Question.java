@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.plan.ManifestPermission;
 
 /**
  * A question about a plan that only a user can answer. The questions and accepted answers are the
@@ -34,6 +35,7 @@ public record Question(
     Loss loss) {
 
   private static final int KEY_DIGITS = 8;
+  private static final String BEFORE_GUESTS = ": ";
 
   /**
    * The subject of a question about a whole plan is this prefix followed by the plan's id. Subjects
@@ -88,7 +90,7 @@ public record Question(
    * allowed}. An assistant could have written the permission itself, so the permission only applies
    * to assistants once a user has approved it.
    *
-   * @param words the permission as part of a sentence; stored answers contain them
+   * @param words one of the phrases in {@link ManifestPermission}
    * @param entry hash of the whole entry; if that changes, a new approval is needed
    */
   public static Question standing(String subject, String words, String entry) {
@@ -114,6 +116,18 @@ public record Question(
                         binding.name(), binding.disks(), binding.snapshots(), binding.protection())
                     .toString()),
         KEY_DIGITS);
+  }
+
+  /** Builds a question's sentence from an action and the guests that it affects. */
+  public static String sentence(String action, String guests) {
+    return action + BEFORE_GUESTS + guests;
+  }
+
+  /** Returns the question without the guests that {@link #sentence} has appended. */
+  public String action() {
+    boolean listsGuests = isAboutAll() || question.endsWith(BEFORE_GUESTS + subject);
+    int end = listsGuests ? question.lastIndexOf(BEFORE_GUESTS) : -1;
+    return end < 0 ? question : question.substring(0, end);
   }
 
   /** True if the question is only about a restart. */
@@ -155,7 +169,10 @@ public record Question(
     return subject.startsWith(WHOLE_PLAN);
   }
 
-  /** True if both questions are about the same action, regardless of id and time. */
+  /**
+   * True if both questions are about the same action, regardless of id and time. The sentence is
+   * compared too, because an answer only covers the words that the user has read.
+   */
   public boolean sameQuestion(Question other) {
     return subject.equals(other.subject)
         && question.equals(other.question)

@@ -11,7 +11,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.backup.RequestedBackup;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport.Standing;
 
@@ -154,7 +154,7 @@ public final class PlanText {
         .forEach(open ->
             rest.add(
                 "One approval covers all of them: "
-                    + open.question().replaceFirst(": [^:]*$", "")
+                    + open.action()
                     + (screen.terminal() || !this.open ? "." : ": --confirm " + open.id())));
     rest.addAll(saved());
     if (!report.grant().isEmpty()) {
@@ -204,7 +204,7 @@ public final class PlanText {
     return report.steps().stream()
         .filter(
             line -> line.standing() != Standing.BLOCKED && how.isInstance(line.step().operation()))
-        .filter(line -> !RequestedBackup.is(line.step().operation()))
+        .filter(line -> BackupPurpose.of(line.step().operation()) != BackupPurpose.REQUESTED)
         .mapToInt(line -> line.step().vmid())
         .distinct()
         .count();

@@ -17,7 +17,7 @@ import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
@@ -113,7 +113,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
           result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
       if (done
           && step.operation() instanceof Operation.Backup backup
-          && LastBackup.isKept(backup.notes())) {
+          && BackupPurpose.of(backup).precedesLoss()) {
         working.add(
             backup.vmid()
                 + " was backed up to the storage "
@@ -134,7 +134,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
 
   /** A backup that was made before a restore is never the default, so it has to be named. */
   private static String choice(Operation.Backup backup, @Nullable String volume) {
-    if (!LastBackup.precedesRestore(backup.notes())) {
+    if (BackupPurpose.of(backup) != BackupPurpose.BEFORE_RESTORE) {
       return "";
     }
     return volume == null

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
@@ -251,7 +252,7 @@ final class HostPlan {
   private @Nullable String agreed(String node) {
     HostPreflight preflight = seen.preflights().get(node);
     return manifest.rebootSaid() && preflight != null && preflight.complete()
-        ? "the host update manifest says reboot: " + manifest.reboot().word()
+        ? ManifestPermission.rebootNode(manifest.reboot().word())
         : null;
   }
 

@@ -42,6 +42,7 @@ public final class AnswerStore {
           .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
           .with(
               Spelling.TEXT_OR_EMPTY,
+              new Spelling<>(Json.Obj.class, json -> json, Json::asObject),
               Spelling.word(GuestType.class, GuestType::name),
               new Spelling<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
               new Spelling<>(BootTime.class, AnswerStore::form, AnswerStore::booted),
@@ -60,7 +61,7 @@ public final class AnswerStore {
   private final Store store;
   private final @Nullable String plan;
 
-  private record Entry(String kind, Json.Obj form) {}
+  private record Entry(String kind, Json.Obj value) {}
 
   /** The stored form of a standing approval. */
   private record Standing(String subject, String words, String entry, String by, Instant at) {}
@@ -92,8 +93,12 @@ public final class AnswerStore {
     return one.issued().plus(Question.VALID).isBefore(now);
   }
 
+  private static boolean hasId(Entry entry, String id) {
+    return entry.kind().equals(CONFIRMATION) && confirmation(entry).id().equals(id);
+  }
+
   private static Question confirmation(Entry entry) {
-    return CODEC.read(Question.class, entry.form());
+    return CODEC.read(Question.class, entry.value());
   }
 
   /**
@@ -102,7 +107,7 @@ public final class AnswerStore {
    */
   public @Nullable Question find(String id) {
     for (Entry entry : read()) {
-      if (entry.kind().equals(CONFIRMATION) && id.equals(entry.form().text("id"))) {
+      if (hasId(entry, id)) {
         return confirmation(entry);
       }
     }
@@ -120,7 +125,7 @@ public final class AnswerStore {
     change(entries -> {
       var kept = new ArrayList<Entry>();
       for (Entry one : entries) {
-        if (one.kind().equals(CONFIRMATION) && id.equals(one.form().text("id"))) {
+        if (hasId(one, id)) {
           found.add(confirmation(one));
         } else {
           kept.add(one);
@@ -162,11 +167,11 @@ public final class AnswerStore {
 
   private static Answer answer(Entry entry) {
     if (entry.kind().equals(STANDING)) {
-      Standing one = CODEC.read(Standing.class, entry.form());
+      Standing one = CODEC.read(Standing.class, entry.value());
       Question permission = Question.standing(one.subject(), one.words(), one.entry());
       return new Answer(permission, Answer.When.STANDING, one.by(), one.at(), false);
     }
-    Answer one = CODEC.read(Answer.class, entry.form());
+    Answer one = CODEC.read(Answer.class, entry.value());
     return entry.kind().equals(DECLINE)
         ? new Answer(one.question(), Answer.When.NEVER, one.by(), one.at(), false)
         : one;
@@ -275,7 +280,7 @@ public final class AnswerStore {
     var holds = new TreeMap<Integer, Hold>();
     for (Entry entry : read()) {
       if (entry.kind().equals(HOLD)) {
-        Hold hold = CODEC.read(Hold.class, entry.form());
+        Hold hold = CODEC.read(Hold.class, entry.value());
         holds.put(hold.vmid(), hold);
       }
     }
@@ -293,7 +298,7 @@ public final class AnswerStore {
   }
 
   private static boolean isHold(Entry entry, int vmid) {
-    return entry.kind().equals(HOLD) && entry.form().integer("vmid", 0) == vmid;
+    return entry.kind().equals(HOLD) && CODEC.read(Hold.class, entry.value()).vmid() == vmid;
   }
 
   /**
@@ -314,24 +319,11 @@ public final class AnswerStore {
   }
 
   private List<Entry> read() {
-    return entries(store.read(DOCUMENT));
+    return CODEC.list(Entry.class, store.read(DOCUMENT));
   }
 
   private void change(UnaryOperator<List<Entry>> change) {
-    store.change(
-        DOCUMENT,
-        before ->
-            Json.array(
-                change.apply(entries(before)).stream()
-                    .map(one ->
-                        Json.object().put("kind", one.kind()).put("value", one.form()).build())
-                    .toList()));
-  }
-
-  private static List<Entry> entries(Json document) {
-    return document.objects().stream()
-        .map(line -> new Entry(line.text("kind", ""), line.get("value").asObject()))
-        .toList();
+    store.change(DOCUMENT, before -> CODEC.json(change.apply(CODEC.list(Entry.class, before))));
   }
 
   private static Json form(Question.Loss loss) {

@@ -54,7 +54,7 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
   @Override
   public @Nullable String consent() {
     String command = health.command();
-    return command == null ? null : "its manifest says health.command: " + command;
+    return command == null ? null : ManifestPermission.healthCommand(command);
   }
 
   @Override

@@ -221,7 +221,7 @@ public sealed interface ImageOperation extends Work {
       implements Fetch {
     @Override
     public @Nullable String consent() {
-      return replaces && agreed ? Delete.CONSENT : null;
+      return replaces && agreed ? ManifestPermission.DELETE_OBSOLETE : null;
     }
 
     @Override
@@ -245,11 +245,10 @@ public sealed interface ImageOperation extends Work {
    * @param agreed true if the manifest approves this
    */
   record Delete(String storage, String volume, boolean agreed) implements ImageOperation {
-    static final String CONSENT = "its manifest says obsolete: delete";
 
     @Override
     public @Nullable String consent() {
-      return agreed ? CONSENT : null;
+      return agreed ? ManifestPermission.DELETE_OBSOLETE : null;
     }
 
     @Override

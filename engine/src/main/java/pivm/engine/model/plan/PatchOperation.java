@@ -178,7 +178,7 @@ public sealed interface PatchOperation extends Work {
 
     @Override
     default @Nullable String consent() {
-      return terms().rollback() ? "the patching manifest says rollback_on_failure: true" : null;
+      return terms().rollback() ? ManifestPermission.ROLL_BACK_UPGRADE : null;
     }
 
     @Override
@@ -200,8 +200,7 @@ public sealed interface PatchOperation extends Work {
   sealed interface Restarting extends PatchOperation {
     @Override
     default String consent() {
-      return "the patching manifest says reboot: if-required"
-          + (terms().rollback() ? " and rollback_on_failure: true" : "");
+      return ManifestPermission.restartAfterUpgrade(terms().rollback());
     }
 
     @Override

@@ -90,7 +90,7 @@ public record SetupOperation(
 
   @Override
   public @Nullable String consent() {
-    return script == null ? null : "its manifest says setup.script: " + script;
+    return script == null ? null : ManifestPermission.setupScript(script);
   }
 
   @Override

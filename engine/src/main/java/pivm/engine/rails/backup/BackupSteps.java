@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Step;
@@ -164,7 +165,7 @@ final class BackupSteps {
       Question consent =
           Question.standing(
               request.subject(vmid),
-              "its manifest says snapshot: unavailable-accepted",
+              ManifestPermission.NO_SNAPSHOT,
               entry == null ? TextDigest.of(first.operation().toString(), 6) : Hold.entry(entry));
       if (made.rests(first, consent, "change without a snapshot or backup", request)) {
         made.allowed(first, said, new Protection(Means.NONE, said));

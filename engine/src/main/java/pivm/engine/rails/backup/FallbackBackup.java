@@ -61,7 +61,7 @@ sealed interface FallbackBackup {
       return new None(left);
     }
     if (BackupFirst.isAsked(guest.vmid(), request)) {
-      String notes = LastBackup.notes(guest, "a disk of it was deleted");
+      String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
       return make(
           guest, notes, ServedStorages.of(guest, request), request.policy().backupStorage());
     }
@@ -141,7 +141,7 @@ sealed interface FallbackBackup {
     List<String> reasons = new ArrayList<>();
     // If a backup was made before a destructive action, only a user may remove it.
     List<String> older =
-        LastBackup.isKept(notes) || notes.equals(RequestedBackup.NOTES)
+        BackupPurpose.of(notes) != BackupPurpose.OTHER
             ? List.of()
             : OwnBackups.of(guest, inventory);
     Storage best = storage(guest, bytes, served, wanted, older, reasons);

@@ -7,6 +7,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -79,9 +80,7 @@ public final class GuestProtection {
     }
     Question consent =
         Question.standing(
-            request.subject(vmid),
-            "its manifest says health.command: " + command,
-            Hold.entry(entry));
+            request.subject(vmid), ManifestPermission.healthCommand(command), Hold.entry(entry));
     if (!made.rests(steps.getFirst(), consent, "run '" + command + "' in", request)) {
       made.confirm(steps.getFirst(), "'" + command + "' runs in " + vmid + Question.ONLY_BY_PERSON);
     }

@@ -20,10 +20,6 @@ import pivm.engine.rails.SpelledNumbers;
  * @param refusal why no backup is possible; empty if it is
  */
 public record LastBackup(Operation.@Nullable Backup operation, String terms, String refusal) {
-  private static final String BEGINNING = "PIVM, ";
-  private static final String BEFORE = " as it was before ";
-  private static final String RESTORED = "it was restored";
-
   /** Plans the backup made before a guest is replaced. */
   public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
     return before("it was replaced", guest, ServedStorages.of(inventory), policy);
@@ -32,12 +28,11 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
   /** Plans the backup made before a guest is replaced by an older backup. */
   public static LastBackup beforeRestore(
       ObservedGuest guest, Inventory inventory, RailPolicy policy) {
-    return before(RESTORED, guest, ServedStorages.of(inventory), policy);
-  }
-
-  /** True if a backup's notes say that it was made just before a restore overwrote the guest. */
-  public static boolean precedesRestore(@Nullable String notes) {
-    return notes != null && isKept(notes) && notes.strip().endsWith(BEFORE + RESTORED);
+    return with(
+        BackupPurpose.notesBeforeRestore(guest),
+        guest,
+        ServedStorages.of(inventory),
+        policy.backupStorage());
   }
 
   /**
@@ -47,7 +42,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    */
   static LastBackup before(
       String loss, ObservedGuest guest, ServedStorages served, RailPolicy policy) {
-    return with(notes(guest, loss), guest, served, policy.backupStorage());
+    return with(BackupPurpose.notesBefore(loss, guest), guest, served, policy.backupStorage());
   }
 
   /**
@@ -70,15 +65,6 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     };
   }
 
-  static String notes(ObservedGuest guest, String loss) {
-    return BEGINNING + guest.subject() + BEFORE + loss;
-  }
-
-  /** True if a backup's notes mark it as one made before something was destroyed. */
-  public static boolean isKept(@Nullable String notes) {
-    return notes != null && notes.startsWith(BEGINNING) && notes.contains(BEFORE);
-  }
-
   /**
    * Returns the backups that were made before destructive actions, oldest first. They may belong to
    * any guest that ever used the VMID.
@@ -98,6 +84,6 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return volume.content().equals("backup")
         && owner != null
         && owner == vmid
-        && isKept(volume.notes());
+        && BackupPurpose.of(volume.notes()).precedesLoss();
   }
 }

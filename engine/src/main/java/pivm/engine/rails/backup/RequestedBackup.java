@@ -5,21 +5,12 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.settings.RailPolicy;
 
 /** Chooses the storage and mode of a backup requested by a user. */
 public final class RequestedBackup {
 
-  /** The notes of a backup that a user has requested. */
-  public static final String NOTES = "PIVM, made on request";
-
   private RequestedBackup() {}
-
-  /** True if the operation makes a backup that a user has requested. */
-  public static boolean is(Operation operation) {
-    return operation instanceof Operation.Backup backup && backup.notes().equals(NOTES);
-  }
 
   /**
    * @param storage null for the storage of the guest's latest backup, or else the usual one
@@ -30,14 +21,15 @@ public final class RequestedBackup {
     if (storage != null) {
       Storage named = inventory.storage(storage);
       return named != null && named.content().contains("backup") && named.onNode(guest.node())
-          ? LastBackup.with(NOTES, guest, served, storage)
+          ? LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, storage)
           : new LastBackup(null, "", guest.node() + " has no storage " + storage + " for backups");
     }
     return KnownBackups.of(guest.vmid(), inventory)
         .max(Comparator.comparingLong(Storage.Volume::created))
         .map(last -> last.id().substring(0, last.id().indexOf(':')))
-        .map(usual -> LastBackup.with(NOTES, guest, served, usual))
+        .map(usual -> LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, usual))
         .filter(backup -> backup.operation() != null)
-        .orElseGet(() -> LastBackup.with(NOTES, guest, served, policy.backupStorage()));
+        .orElseGet(() ->
+            LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, policy.backupStorage()));
   }
 }

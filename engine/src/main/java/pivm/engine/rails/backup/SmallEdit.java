@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
@@ -57,7 +58,7 @@ final class SmallEdit {
     Step first = changes.getFirst();
     Question consent =
         Question.standing(
-            request.subject(vmid), "its manifest says snapshot: disks-only", Hold.entry(entry));
+            request.subject(vmid), ManifestPermission.SNAPSHOT_FOR_DISKS_ONLY, Hold.entry(entry));
     if (!made.mayRest(first, consent, "change without a backup", request)) {
       return false;
     }

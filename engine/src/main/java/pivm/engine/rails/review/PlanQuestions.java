@@ -94,7 +94,7 @@ final class PlanQuestions {
       Question question =
           Question.ask(
               subject,
-              String.join(", then ", words.values()) + ": " + subject,
+              Question.sentence(String.join(", then ", words.values()), subject),
               steps,
               binding,
               shown(steps),

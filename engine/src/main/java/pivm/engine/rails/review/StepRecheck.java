@@ -22,7 +22,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.Verdicts;
-import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotRail;
 import pivm.engine.rails.move.MigrationObstacles;
@@ -150,7 +150,7 @@ final class StepRecheck {
    * doesn't change the guest, and the guest's destruction was already approved.
    */
   private static boolean isBackupFirst(Step step) {
-    return step.operation() instanceof Operation.Backup backup && LastBackup.isKept(backup.notes());
+    return BackupPurpose.of(step.operation()).precedesLoss();
   }
 
   private void snapshots(List<Verdict> worse) {

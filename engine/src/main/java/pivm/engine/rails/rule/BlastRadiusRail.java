@@ -11,6 +11,7 @@ import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
@@ -76,28 +77,28 @@ public final class BlastRadiusRail implements RailRule {
     disturbed.removeAll(chosen);
     String first =
         destroyed.size() > 1
-            ? "destroy "
-                + CountedNouns.of(destroyed.size(), "guest")
-                + " at once: "
-                + ids(destroyed)
+            ? Question.sentence(
+                "destroy " + CountedNouns.of(destroyed.size(), "guest") + " at once",
+                ids(destroyed))
             : "";
     RailPolicy policy = start.request().policy();
     int managed = managed(start);
     // The answer approves all of these changes, so the question names them all, even if there are
     // destructive changes too.
     return disturbed.size() > bound(policy, managed)
-        ? first
-            + (first.isEmpty() ? "" : ", and ")
-            + "change or restart "
-            + disturbed.size()
-            + " of "
-            + CountedNouns.of(managed, "managed guest")
-            + " at once (more than "
-            + policy.blastSharePercent()
-            + " % and more than "
-            + policy.blastMinimum()
-            + "): "
-            + ids(disturbed)
+        ? Question.sentence(
+            first
+                + (first.isEmpty() ? "" : ", and ")
+                + "change or restart "
+                + disturbed.size()
+                + " of "
+                + CountedNouns.of(managed, "managed guest")
+                + " at once (more than "
+                + policy.blastSharePercent()
+                + " % and more than "
+                + policy.blastMinimum()
+                + ")",
+            ids(disturbed))
         : first;
   }
 

@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Actor;
@@ -158,9 +159,9 @@ public final class DestructiveRail implements RailRule {
     }
     return switch (entry.restart()) {
       case NEVER -> null;
-      case ALLOWED -> "its manifest says restart: allowed";
+      case ALLOWED -> ManifestPermission.RESTART;
       // The maintenance window is checked by a separate rail.
-      case WINDOW -> "its manifest says restart: window";
+      case WINDOW -> ManifestPermission.RESTART_IN_WINDOW;
     };
   }
 

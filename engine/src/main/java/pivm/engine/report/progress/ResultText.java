@@ -10,7 +10,7 @@ import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.backup.RequestedBackup;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.proxmox.GuestType;
 
 /** Describes the result for an object, based on the completed operations. */
@@ -44,7 +44,7 @@ final class ResultText {
       case Operation.Migrate move -> "moved to " + move.target();
       case Operation.ConvertToTemplate _ -> "made a template";
       case Operation.Reboot _ -> "restarted";
-      case Operation.Backup backup when RequestedBackup.is(backup) -> "backed up";
+      case Operation.Backup backup when isRequestedBackup(backup) -> "backed up";
       case Work work -> work.description().done();
       default -> "";
     };
@@ -53,7 +53,7 @@ final class ResultText {
   /** True if the result deserves its own line, even though it is what the user requested. */
   static boolean isNotable(List<Operation> done) {
     return any(done, Operation::destroysGuest)
-        || any(done, RequestedBackup::is)
+        || any(done, ResultText::isRequestedBackup)
         || any(done, Downtime::begins);
   }
 
@@ -69,7 +69,7 @@ final class ResultText {
     if (down != null) {
       facts.add("down for " + SpelledNumbers.took(down));
     }
-    if (backup != null && any(done, RequestedBackup::is)) {
+    if (backup != null && any(done, ResultText::isRequestedBackup)) {
       facts.add(backup);
     }
     boolean made = any(done, Operation::makesGuest);
@@ -109,4 +109,8 @@ final class ResultText {
   }
 
   private ResultText() {}
+
+  private static boolean isRequestedBackup(Operation operation) {
+    return BackupPurpose.of(operation) == BackupPurpose.REQUESTED;
+  }
 }

@@ -4,8 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
-import pivm.engine.rails.backup.LastBackup;
-import pivm.engine.rails.backup.RequestedBackup;
+import pivm.engine.rails.backup.BackupPurpose;
 
 /** Reads the log of a step's task to find the backup that the step created. */
 public final class KeptBackup {
@@ -40,10 +39,11 @@ public final class KeptBackup {
    */
   public static @Nullable String remark(Operation operation, String line) {
     String volume = volume(operation, line);
+    BackupPurpose purpose = BackupPurpose.of(operation);
     return volume != null
             && operation instanceof Operation.Backup backup
-            && (LastBackup.isKept(backup.notes()) || RequestedBackup.is(backup))
-        ? (LastBackup.isKept(backup.notes()) ? "backed up first: " : "backed up: ")
+            && purpose != BackupPurpose.OTHER
+        ? (purpose.precedesLoss() ? "backed up first: " : "backed up: ")
             + volume
             + "; to restore it: pivm guest restore "
             + backup.vmid()

@@ -25,7 +25,9 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.NodePlacement;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.config.Kind;
 
@@ -345,5 +347,26 @@ class NodeMaintenanceTest extends MaintenanceScene {
         .containsExactly(
             "Memory allocated: pve-1 25 → 50 %",
             "warning: guests of one group will share pve-1, and fail together if it does: vm 201 web-1, vm 202 web-2");
+  }
+
+  @Test
+  void aRecordWithMissingMembersOrAnInvalidGuestIsStillRead() {
+    MaintainedCluster world = usual();
+    world.proxmox.call(
+        ApiCall.post("/pools")
+            .with("poolid", "pivm-maintenance-" + NODE)
+            .with(
+                "comment",
+                """
+                PIVM: out of service. Don't edit: {"since":"2026-12-24T13:00:00Z","by":"mara",\
+                "emptied":true,"moved":[201,"x"],"movedByHa":["203"],"stopped":[204]}\
+                """));
+    assertThat(world.maintenance().outOfService(world.inventory()).getFirst().form())
+        .isEqualTo(
+            JsonText.read(
+                """
+                {"node":"pve-2","since":"2026-12-24T13:00:00Z","by":"mara","reason":"","emptied":true,
+                 "away":[201,203],"off":[204]}\
+                """));
   }
 }

@@ -50,4 +50,31 @@ class ApprovedOperationsTest {
                 .toString())
         .endsWith("windowed=true, shutDown=[104]]");
   }
+
+  @Test
+  void permissionsKeepThePhrasesOfStoredApprovals() {
+    assertThat(
+            List.of(
+                ManifestPermission.RESTART,
+                ManifestPermission.RESTART_IN_WINDOW,
+                ManifestPermission.NO_SNAPSHOT,
+                ManifestPermission.SNAPSHOT_FOR_DISKS_ONLY,
+                ManifestPermission.DELETE_OBSOLETE,
+                ManifestPermission.ROLL_BACK_UPGRADE,
+                ManifestPermission.healthCommand("true"),
+                ManifestPermission.setupScript("web.sh"),
+                ManifestPermission.restartAfterUpgrade(true),
+                ManifestPermission.rebootNode("always")))
+        .containsExactly(
+            "its manifest says restart: allowed",
+            "its manifest says restart: window",
+            "its manifest says snapshot: unavailable-accepted",
+            "its manifest says snapshot: disks-only",
+            "its manifest says obsolete: delete",
+            "the patching manifest says rollback_on_failure: true",
+            "its manifest says health.command: true",
+            "its manifest says setup.script: web.sh",
+            "the patching manifest says reboot: if-required and rollback_on_failure: true",
+            "the host update manifest says reboot: always");
+  }
 }

@@ -203,10 +203,10 @@ class BackupFirstTest {
 
   @Test
   void aDiskIsSavedBeforeItIsTakenOutAndItsBackupStaysIfThatIsAskedFor() {
-    assertThat(LastBackup.isKept(notes(withoutDisk(false)))).isFalse();
+    assertThat(BackupPurpose.of(notes(withoutDisk(false))).precedesLoss()).isFalse();
     assertThat(BackupFirst.offer(question(withoutDisk(false)), withoutDisk(false).request()))
         .isNotNull();
-    assertThat(LastBackup.isKept(notes(answered(withoutDisk(false), true)))).isTrue();
+    assertThat(BackupPurpose.of(notes(answered(withoutDisk(false), true))).precedesLoss()).isTrue();
   }
 
   @Test

@@ -32,4 +32,13 @@ class LastBackupTest {
             .inventory();
     assertThat(LastBackup.kept(210, inventory)).containsExactly(older, newer);
   }
+
+  @Test
+  void theNotesOfEarlierReleasesAreRecognized() {
+    assertThat(BackupPurpose.of(NOTES)).isEqualTo(BackupPurpose.BEFORE_LOSS);
+    assertThat(BackupPurpose.of("PIVM, vm 203 db as it was before it was restored\n"))
+        .isEqualTo(BackupPurpose.BEFORE_RESTORE);
+    assertThat(BackupPurpose.of("PIVM, made on request")).isEqualTo(BackupPurpose.REQUESTED);
+    assertThat(BackupPurpose.of("web as it was before the move")).isEqualTo(BackupPurpose.OTHER);
+  }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.proxmox.GuestType;
 
@@ -57,7 +58,9 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         && (type == null || BackupName.mayHold(type, volume.id()))
         && (until == null || volume.created() <= until.getEpochSecond())
         && (named == null
-            ? owner != null && owner == vmid && !LastBackup.precedesRestore(volume.notes())
+            ? owner != null
+                && owner == vmid
+                && BackupPurpose.of(volume.notes()) != BackupPurpose.BEFORE_RESTORE
             : named.equals(volume.id()));
   }
 
@@ -70,7 +73,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
     return LastBackup.kept(vmid, inventory).reversed().stream()
         .filter(later -> options.backup() == null && later.created() > volume.created())
         .filter(later -> until == null || later.created() <= until.getEpochSecond())
-        .filter(later -> LastBackup.precedesRestore(later.notes()))
+        .filter(later -> BackupPurpose.of(later.notes()) == BackupPurpose.BEFORE_RESTORE)
         .limit(1)
         .map(later ->
             "a newer backup, made before an earlier restore, is only used if you name it: "
