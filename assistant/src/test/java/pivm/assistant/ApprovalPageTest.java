@@ -259,13 +259,14 @@ class ApprovalPageTest {
         });
     String link = link(tool("plan_task", "{'task': 'start', 'targets': ['102']}"));
     String page = login(link, "mara@pve", "mara");
-    assertThat(page).contains("mara@pve may not", "\"approve\" disabled", "\"decline\" disabled");
+    assertThat(page).contains("mara@pve may not", "\"approve\" disabled");
     assertThat(answer(link, page, "do=approve")).contains("mara@pve may not");
-    assertThat(answer(link, page, "do=decline")).contains("may not", "Nothing was declined");
+    String unanswered = link(tool("plan_task", "{'task': 'snapshot', 'targets': ['103']}"));
+    assertThat(answer(unanswered, page, "do=decline")).contains("mara@pve has declined it");
     String later =
         link(tool("plan_task", "{'task': 'snapshot', 'targets': ['104'], 'at': 'Sat 22:00'}"));
     place.approve(later.replaceFirst(".*/", ""));
-    assertThat(answer(later, page, "do=decline")).contains("may not", "Nothing was declined");
+    assertThat(answer(later, page, "do=decline")).contains("may not", "Nothing was cancelled");
 
     place.simulation.cluster().change(cluster -> cluster.access().grant(role));
     assertThat(answer(later, page, "do=decline")).contains("mara@pve has cancelled it");

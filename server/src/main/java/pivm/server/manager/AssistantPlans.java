@@ -338,8 +338,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * Declines a plan, or cancels it if it is scheduled. As with all other changes, only a user who
-   * may approve the plan may decline it.
+   * Declines a plan, or cancels it if it is scheduled. Declining an unanswered plan is harmless, so
+   * everyone who can see it may do so. Cancelling overrules an approval, so it requires the same
+   * permissions as approving.
    */
   RequestResult decline(LoggedInUser visitor, AccessRights rights, String id) {
     var person = new Person(visitor, rights);
@@ -347,12 +348,12 @@ record AssistantPlans(ManagerFactory managers, String version) {
         person,
         id,
         (manager, records, kept) -> {
-          // A user with all permissions can also decline a plan that can no longer be computed.
-          if (kept.state() == State.OPEN && !rights.everything()) {
+          // A user with all permissions can also cancel a plan that can no longer be computed.
+          if (ScheduledPlans.includes(kept) && !rights.everything()) {
             try (PlanDraft draft = draft(manager, kept)) {
               String against = against(draft, person);
               if (!against.isEmpty()) {
-                return new RequestResult(false, against + " Nothing was declined.");
+                return new RequestResult(false, against + " Nothing was cancelled.");
               }
             }
           }

@@ -65,12 +65,12 @@ public final class AssistantPlanPage {
 
   private static Html form(AssistantPlan plan, Effect effect, PageFrame frame) {
     boolean may = effect.against().isEmpty();
-    Html disabled = Html.when(!may, new Html(" disabled"));
+
     return Html.of(
         """
         <form method="post" action="/plans/{}">{}<input type="hidden" name="seen" value="{}">
         {}{}{}{}
-        <ul class="decide"><li><button class="main" name="do" value="approve"{}>Approve</button><small>{}</small></li><li><button name="do" value="decline"{}>Decline</button><small>Nothing is changed, and the assistant is notified.</small></li></ul></form>
+        <ul class="decide"><li><button class="main" name="do" value="approve"{}>Approve</button><small>{}</small></li><li><button name="do" value="decline">Decline</button><small>Nothing is changed, and the assistant is notified.</small></li></ul></form>
         """,
         plan.id(),
         frame.field(),
@@ -79,9 +79,8 @@ public final class AssistantPlanPage {
         may ? PlanForm.backup("backup", effect.backup(), true) : Html.NONE,
         may ? Html.all(effect.lost().stream().map(AssistantPlanPage::typed).toList()) : Html.NONE,
         may ? Html.NONE : Html.of("<p class=\"loss\">{}</p>", effect.against()),
-        disabled,
-        effect.start(),
-        disabled);
+        Html.when(!may, new Html(" disabled")),
+        effect.start());
   }
 
   private static Html typed(String name) {

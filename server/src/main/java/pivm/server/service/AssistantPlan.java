@@ -38,8 +38,7 @@ public record AssistantPlan(
    * @param backup the backup offered for the data that would be lost; null if nothing is lost, or a
    *     backup is made anyway
    * @param seen identifies this effect, so that only what was shown is approved
-   * @param against the reason why this user may not approve or decline the plan; empty if the user
-   *     may
+   * @param against the reason why this user may not approve the plan; empty if the user may
    */
   public record Effect(
       List<PlanGroup> groups,
