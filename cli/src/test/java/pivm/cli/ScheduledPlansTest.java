@@ -188,6 +188,7 @@ class ScheduledPlansTest extends ScheduleScene {
           .startsWith("{\"%s\":{\"node pve-1\":\"pve-1\",".formatted(id));
     }
     simulation.cluster().change(all -> all.addNode("pve-9", 8, 32L << 30));
+    simulation.mirror();
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started", "node pve-9");
   }
 
