@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -22,7 +20,8 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Everything that scripts, manifests and assistants use from earlier releases still exists:
- * options, exit codes, JSON keys, manifest fields and values, and tools with their arguments.
+ * options, exit codes, manifest fields and values, and tools with their arguments. {@link
+ * ReleasedJsonTest} checks the JSON output.
  */
 class ReleasedInterfaceTest {
   private static final Path RELEASED = Path.of("src/test/resources/pivm/released/interface.txt");
@@ -83,34 +82,6 @@ class ReleasedInterfaceTest {
       assertThat(help.out()).as(name).contains("pivm " + name);
       options.forEach(option -> assertThat(help.out() + common).as(name).contains(option));
     });
-  }
-
-  @Test
-  void jsonAnswersHaveTheirKeys() throws Exception {
-    try (var release = EarlierRelease.open("format-1", folder)) {
-      released("answer")
-          .forEach((command, keys) -> {
-            var words = new ArrayList<>(Arrays.asList(command.split(" ")));
-            words.add("--json");
-            InProcess.Result result = release.pivm().run(words.toArray(String[]::new));
-            var found = new TreeSet<String>();
-            keys(JsonText.read(result.out()), "", found);
-            assertThat(found).as(command + result.err()).containsAll(keys);
-          });
-    }
-  }
-
-  private static void keys(Json value, String path, Set<String> found) {
-    if (value instanceof Json.Obj object) {
-      object
-          .members()
-          .forEach((key, member) -> {
-            found.add(path + key);
-            keys(member, path + key + ".", found);
-          });
-    } else if (value instanceof Json.Arr array) {
-      array.elements().forEach(element -> keys(element, path, found));
-    }
   }
 
   @Test
