@@ -44,11 +44,21 @@ class MapPageTest {
           .cluster()
           .change(cluster -> {
             cluster.guest(Kind.LXC, "pve-1", 100).full(true);
+            cluster.access().addUser("keeper@pve").password("keeper");
+            cluster
+                .access()
+                .grant(
+                    new Access.Entry("/storage/local", "user", "keeper@pve", "PVEAuditor", true));
             cluster.access().addUser("viewer@pve").password("viewer");
             cluster
                 .access()
                 .grant(new Access.Entry("/vms/101", "user", "viewer@pve", "PVEAuditor", true));
           });
+      site.write(
+          "cluster/storages.json",
+"""
+{"storages": [{"id": "local", "type": "dir"}, {"id": "spare", "type": "dir", "path": "/srv/spare"}]}
+""");
       Visitor root = site.root();
       site.await(() -> root.get("/").body().contains("After a power cut"));
       site.await(() -> root.get("/").body().contains("Also managed"));
@@ -61,10 +71,16 @@ class MapPageTest {
           .containsPattern(
               "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
           .contains("Updates</a>: none pending on 3 nodes")
-          .doesNotContain("Images</a>:", "Networks</a>:");
+          .containsOnlyOnce("Updates</a>:")
+          .contains("href=\"/datacenter\">Storages</a>: 1 of 2 in sync")
+          .doesNotContain("Images</a>:", "Networks</a>:", "Pools</a>:");
       Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/").body()).doesNotContain("ct100", "Outages", "Also managed");
+      Visitor keeper = new Visitor(site);
+      keeper.login("keeper@pve", "keeper");
+      site.await(() -> keeper.get("/").body().contains("Also managed"));
+      assertThat(keeper.get("/").body()).contains("Storages</a>: 1 of 1 in sync");
     }
   }
 

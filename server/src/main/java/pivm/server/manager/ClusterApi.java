@@ -242,7 +242,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             new ClusterRisks(fleet, rights).all(),
             OutageApi.may(rights),
             OutageApi.facts(fleet.view(), rights, last, index.side()),
-            new ManagedKinds(List.of(images, networks, updates))
+            ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)
                 .facts(fleet.view(), rights, last, index.side()));
     return new OverviewBuilder(fleet, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(

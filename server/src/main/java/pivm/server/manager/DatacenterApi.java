@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -53,15 +54,7 @@ record DatacenterApi(ClusterCache cache) {
     List<ObjectList> lists = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
       Listing listing = cache.look("objects " + row.word(), FRESH, manager -> read(row, manager));
-      var ids = new TreeSet<>(listing.objects().keySet());
-      ids.addAll(listing.declared().objects().keySet());
-      // If the collection couldn't be read, omit its declared objects, since they would wrongly
-      // appear to be missing.
-      ids.removeIf(id ->
-          !listing.problem().isEmpty()
-              || row.rules().isOwn(id)
-              || !row.toSee(id).holds(rights)
-              || !row.toSee(id).holds(planned.inventory().rights()));
+      SortedSet<String> ids = visible(row, listing, planned, rights);
       boolean whole = row.toSee().holds(rights);
       if (whole || !ids.isEmpty()) {
         lists.add(
@@ -84,6 +77,39 @@ record DatacenterApi(ClusterCache cache) {
       }
     }
     return new DatacenterView(followed, lists);
+  }
+
+  /**
+   * Returns the states of the objects that the manifest manages and the user can see.
+   *
+   * @return null if the collection couldn't be read
+   */
+  @Nullable List<ObjectState> managed(
+      ClusterCollection row, ClusterManager manager, AccessRights rights) {
+    PlanningResult planned = cache.view().planned();
+    Listing listing = read(row, manager);
+    if (!listing.problem().isEmpty()) {
+      return null;
+    }
+    return visible(row, listing, planned, rights).stream()
+        .flatMap(id -> Stream.ofNullable(line(row, id, listing, planned, rights)))
+        .map(ObjectLine::state)
+        .filter(state -> state != ObjectState.UNDECLARED)
+        .toList();
+  }
+
+  private static SortedSet<String> visible(
+      ClusterCollection row, Listing listing, PlanningResult planned, AccessRights rights) {
+    var ids = new TreeSet<>(listing.objects().keySet());
+    ids.addAll(listing.declared().objects().keySet());
+    // If the collection couldn't be read, omit its declared objects, since they would wrongly
+    // appear to be missing.
+    ids.removeIf(id ->
+        !listing.problem().isEmpty()
+            || row.rules().isOwn(id)
+            || !row.toSee(id).holds(rights)
+            || !row.toSee(id).holds(planned.inventory().rights()));
+    return ids;
   }
 
   private static Listing read(ClusterCollection row, ClusterManager manager) {

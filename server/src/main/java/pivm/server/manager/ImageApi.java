@@ -9,6 +9,7 @@ import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
@@ -145,6 +146,11 @@ final class ImageApi implements ManagedKinds.Source {
         List.copyOf(users),
         spots,
         String.join("; ", notes));
+  }
+
+  @Override
+  public boolean shows(ResourceKind<?> kind) {
+    return kind.equals(ResourceKinds.IMAGES);
   }
 
   @Override

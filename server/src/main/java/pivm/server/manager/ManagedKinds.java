@@ -5,6 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -15,15 +18,36 @@ import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
 
 /** Creates a one-line summary of each kind of resource, except guests, for the start page. */
-record ManagedKinds(List<Source> kinds) {
+record ManagedKinds(List<Source> sources) {
+  static final String UNREAD = "couldn’t be read";
+
   /** The page of a kind of resource. */
   interface Source {
+    /** True if the page shows this kind. */
+    boolean shows(ResourceKind<?> kind);
+
     /** Returns the page's title and path, with a summary. */
     Fact fact(String summary);
 
     /** Returns an empty string if nothing is declared or the user can't see any of it. */
     String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
         throws InterruptedException;
+  }
+
+  /**
+   * Finds the source for each of {@link ResourceKinds#ALL}.
+   *
+   * @param datacenter summarizes the collections
+   * @param pages the sources of the kinds that have their own page
+   */
+  static ManagedKinds of(DatacenterApi datacenter, Source... pages) {
+    List<Source> all = new ArrayList<>(List.of(pages));
+    ClusterCollections.ALL.forEach(row -> all.add(new CollectionSummary(datacenter, row)));
+    return new ManagedKinds(
+        ResourceKinds.ALL.stream()
+            .flatMap(kind -> all.stream().filter(source -> source.shows(kind)))
+            .distinct()
+            .toList());
   }
 
   /**
@@ -45,15 +69,15 @@ record ManagedKinds(List<Source> kinds) {
   private List<Fact> read(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     List<Fact> facts = new ArrayList<>();
-    for (Source kind : kinds) {
+    for (Source source : sources) {
       String summary;
       try {
-        summary = kind.summary(manager, inventory, rights);
+        summary = source.summary(manager, inventory, rights);
       } catch (AccessRefused | ServiceUnavailable | ProxmoxException | PivmException unread) {
-        summary = "couldn’t be read";
+        summary = UNREAD;
       }
       if (!summary.isEmpty()) {
-        facts.add(kind.fact(summary));
+        facts.add(source.fact(summary));
       }
     }
     return facts;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.kinds.network.live.NodeRollback;
@@ -267,6 +268,11 @@ final class NetworkApi implements ManagedKinds.Source {
         .filter(one -> one.until().isAfter(now) && rights.has("/nodes/" + one.node(), AUDIT))
         .findFirst()
         .orElse(null);
+  }
+
+  @Override
+  public boolean shows(ResourceKind<?> kind) {
+    return kind.equals(ResourceKinds.NETWORK);
   }
 
   @Override

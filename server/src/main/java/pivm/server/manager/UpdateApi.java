@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
@@ -125,6 +126,11 @@ final class UpdateApi implements ManagedKinds.Source {
     }
     results.sort(Comparator.comparing(Result::good).thenComparingInt(Result::vmid));
     return results;
+  }
+
+  @Override
+  public boolean shows(ResourceKind<?> kind) {
+    return kind.equals(ResourceKinds.HOST_UPDATES) || kind.equals(ResourceKinds.CONTAINER_UPDATES);
   }
 
   @Override
