@@ -80,14 +80,14 @@ public final class Jobs {
         UnitKeys.ISO,
         "fetches declared images",
         "images sync",
-        in("storage/host/proxmox_iso_sync.json", "*-*-* 03:00"),
+        in(ResourceKinds.IMAGES, "*-*-* 03:00"),
         Confinement.GUESTS);
     add(
         jobs,
         UnitKeys.HOST_UP,
         "updates hosts",
         "update hosts",
-        in("compute/host/proxmox_autoupdate.json", "Sun 04:00"),
+        in(ResourceKinds.HOST_UPDATES, "Sun 04:00"),
         Confinement.PACKAGES);
     add(
         jobs,
@@ -95,14 +95,14 @@ public final class Jobs {
         "patches containers",
         // If one container can't be backed up before its update, the others are still updated.
         "update containers --skip-blocked",
-        in("compute/guest/proxmox_lxc_autoupdate.json", "Sun 01:00"),
+        in(ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"),
         Confinement.PACKAGES);
     add(
         jobs,
         UnitKeys.VM_UP,
         "patches VMs",
         "update vms --skip-blocked",
-        in("compute/guest/proxmox_lxc_autoupdate.json", "Sun 01:00"),
+        in(ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"),
         Confinement.PACKAGES);
     add(
         jobs,
@@ -161,9 +161,9 @@ public final class Jobs {
     return text;
   }
 
-  private String in(String manifest, String usual) throws IOException {
+  private String in(ResourceKind<?> kind, String usual) throws IOException {
     try {
-      return JobSchedules.of(manifest, text(manifest), usual);
+      return JobSchedules.of(kind.path(), text(kind.path()), usual);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST, List.of(wrong.getMessage() + ".", "Nothing was changed."), wrong);

@@ -29,8 +29,13 @@ public record ManifestLocation(
     return path.substring(0, path.lastIndexOf('/'));
   }
 
+  /** The name of the default file. */
+  public String fileName() {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
   /** The name of the default file without its extension. */
   public String stem() {
-    return path.substring(path.lastIndexOf('/') + 1).replaceFirst("\\.[^.]*$", "");
+    return fileName().replaceFirst("\\.[^.]*$", "");
   }
 }

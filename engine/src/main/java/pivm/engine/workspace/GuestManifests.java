@@ -21,8 +21,8 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 
 /** The files that declare a workspace's guests. */
 public final class GuestManifests {
-  public static final String FOLDER = "compute/guest";
-  public static final String FILE = "proxmox_dsc_state.json";
+  public static final String FOLDER = ResourceKinds.GUESTS.location().folder();
+  public static final String FILE = ResourceKinds.GUESTS.location().fileName();
 
   private final Workspace workspace;
   private final ManifestFile<DesiredState> manifest;

@@ -177,7 +177,7 @@ public final class Workspace {
 
   /** True if a folder contains a subfolder for guest manifests, or a manifest of any other kind. */
   private static boolean isManifestFolder(Path folder) {
-    return Files.isDirectory(folder.resolve("compute/guest"))
+    return Files.isDirectory(folder.resolve(ResourceKinds.GUESTS.location().folder()))
         || ResourceKinds.ALL.stream()
             .anyMatch(kind -> ManifestFile.find(folder.resolve(kind.path())) != null);
   }

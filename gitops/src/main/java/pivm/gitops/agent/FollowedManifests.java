@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -92,7 +92,7 @@ public final class FollowedManifests {
       return workspace(settings, store);
     }
     Path folder = RepositorySettings.of(settings).state().resolve("nothing");
-    Path manifest = folder.resolve("compute").resolve("guest").resolve(GuestManifests.FILE);
+    Path manifest = folder.resolve(ResourceKinds.GUESTS.path());
     try {
       Files.createDirectories(manifest.resolveSibling(""));
       Files.writeString(manifest, "[]\n");

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import pivm.engine.kinds.ResourceKinds;
 
 /**
  * Writes the manifests of a commit to a folder for PIVM to read. Settings are left out: a
@@ -20,7 +21,7 @@ public final class CommitManifests {
   private static final String SETTINGS = "variables.json";
 
   /** A subfolder that exists in every manifest folder. */
-  private static final String GUESTS = "compute/guest";
+  private static final String GUESTS = ResourceKinds.GUESTS.location().folder();
 
   private static final long LARGEST_MANIFEST = 64 << 20;
   private static final long LARGEST_SCRIPT = 1 << 20;

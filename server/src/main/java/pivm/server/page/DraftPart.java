@@ -2,6 +2,7 @@ package pivm.server.page;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PrintableText;
 import pivm.server.service.DraftView;
@@ -57,7 +58,7 @@ record DraftPart(@Nullable EntryEditRequest request, @Nullable DraftView draft) 
   private static String command(EntryEditRequest request) {
     if (request.kind() == EntryEditRequest.Kind.OBJECT) {
       String[] names = request.object().split("/", 2);
-      String file = quoted("cluster/" + names[0] + ".json");
+      String file = quoted(ClusterCollections.get(names[0]).manifest());
       return "editor "
           + file
           + "    # "

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState.State;
 import pivm.engine.model.plan.CountedNouns;
@@ -21,20 +22,22 @@ public final class ImagesPage {
 
   public static Html of(ImagesView seen) {
     if (seen.images().isEmpty()) {
-      return new Html(
+      return Html.of(
           """
           <header class="lead"><h1>No images declared</h1>
-          <p>Declare ISO images, container templates and disk images in <code>storage/host/proxmox_iso_sync.json</code>.</p></header>
-          """);
+          <p>Declare ISO images, container templates and disk images in <code>{}</code>.</p></header>
+          """,
+          ResourceKinds.IMAGES.path());
     }
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>Declared in <code>storage/host/proxmox_iso_sync.json</code>. Sources were checked {} ago.</p></header>
+        <header class="lead"><h1>{}</h1><p>Declared in <code>{}</code>. Sources were checked {} ago.</p></header>
         <section class="slide" tabindex="0" aria-label="Images"><table class="images"><thead>{}<tr><th scope="col">Image</th><th scope="col">Version</th><th scope="col">Newest</th>{}<th scope="col" class="num">Size</th><th scope="col">Used by</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table></section>
         <p class="legend wide"><span>{} present</span><span>{} missing</span><span>{} unknown</span></p>
         <div class="halves later"><section><h2>Obsolete</h2>{}</section>{}</div>
         """,
         title(seen),
+        ResourceKinds.IMAGES.path(),
         SpelledNumbers.passed(Duration.ofSeconds(seen.asked())),
         storages(seen.places()),
         Html.all(seen.places().stream().map(ImagesPage::place).toList()),

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestState;
 import pivm.server.service.NetworksView;
@@ -31,7 +32,7 @@ public final class NetworksPage {
         title(seen, differ),
         seen.declared()
             ? "Nodes are changed one at a time. You have to confirm the change on each node before the next node is changed."
-            : "To manage them with PIVM, declare them in network/host/proxmox_network_state.json.",
+            : "To manage them with PIVM, declare them in " + ResourceKinds.NETWORK.path() + ".",
         Html.all(seen.nodes().stream().map(NetworksPage::row).toList()),
         Html.when(
             seen.nodes().stream().anyMatch(Node::reverts),
