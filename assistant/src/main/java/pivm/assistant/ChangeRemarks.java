@@ -137,7 +137,7 @@ record ChangeRemarks(PlanningResult planned) {
 
   private static List<String> snapshots(Preflight check) {
     return switch (check.snapshots()) {
-      case Preflight.Reading.Unreadable(String reason) ->
+      case Preflight.Reading.Unreadable(String reason, _) ->
           List.of("any snapshots are lost too: " + reason);
       case Preflight.Reading.Known(var all) ->
           all.isEmpty()
@@ -200,7 +200,8 @@ record ChangeRemarks(PlanningResult planned) {
     List<String> losses = new ArrayList<>();
     losses.add(
         switch (check.backup()) {
-          case Preflight.Reading.Unreadable(String reason) -> "its backups are unknown: " + reason;
+          case Preflight.Reading.Unreadable(String reason, _) ->
+              "its backups are unknown: " + reason;
           case Preflight.Reading.Known(var all) ->
               all.stream()
                   .max(Comparator.comparing(Preflight.Backup::taken))

@@ -3,8 +3,6 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
@@ -20,8 +18,6 @@ import pivm.proxmox.json.Json;
 /** Builds the notes and suggested next steps that are shown after a plan. */
 record NextSteps(ToolContext context) {
 
-  private static final Pattern END_OF_MAINTENANCE =
-      Pattern.compile("pivm node maintenance (\\S+) --end");
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
@@ -66,9 +62,9 @@ record NextSteps(ToolContext context) {
 
   /** Names the task that reverses what an undo can't; empty if there is none. */
   static String way(UndoRemainder remainder) {
-    Matcher node = END_OF_MAINTENANCE.matcher(remainder.way());
-    return node.matches()
-        ? "; to bring it and its guests back: plan_task bring_back_node " + node.group(1)
+    String node = remainder.outOfService();
+    return node != null
+        ? "; to bring it and its guests back: plan_task bring_back_node " + node
         : "";
   }
 

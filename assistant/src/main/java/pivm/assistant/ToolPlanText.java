@@ -22,6 +22,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.GitPlanRecords;
@@ -51,14 +52,11 @@ final class ToolPlanText {
       String empty = draft.installs() ? EMPTY : EMPTY + ": this requires PIVM on a node";
       lines.addAll(changes(prepared, draft.resolved(), empty));
     }
-    if (!verdict.why().isEmpty()) {
-      String why =
+    if (!verdict.why().isEmpty() && !verdict.inPlan()) {
+      lines.add(
           prepared == null
               ? verdict.why()
-              : UntrustedText.sentence(verdict.why(), prepared.planned().inventory());
-      if (lines.stream().noneMatch(line -> line.contains(why.replaceFirst("[.]$", "")))) {
-        lines.add(why);
-      }
+              : UntrustedText.sentence(verdict.why(), prepared.planned().inventory()));
     }
     lines.addAll(afterwards);
     lines.add(
@@ -257,13 +255,13 @@ final class ToolPlanText {
     }
     lines.addAll(declared);
     lines.addAll(remarks.safetySnapshots());
-    List<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence).toList();
-    lines.addAll(
-        once(obstacles.stream().map(one -> "can't: " + UntrustedText.sentence(one, seen))));
+    Stream<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence);
+    lines.addAll(once(obstacles.map(one -> "can't: " + UntrustedText.sentence(one, seen))));
     lines.addAll(
         once(
             report.verdicts().stream()
-                .filter(one -> one.isBlocked() && !obstacles.contains(one.message()))
+                .filter(
+                    one -> one.isBlocked() && !(one.detail() instanceof VerdictDetail.Unplanned))
                 .map(one -> "blocked: " + UntrustedText.sentence(one.message(), seen))
                 .distinct()));
     var questions = new AlikeLines();

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
@@ -33,14 +31,6 @@ import pivm.proxmox.config.GuestConfig;
 /** Shows judged plans. */
 public final class PlanPrinter {
   private static final String APPLY = "Next: pivm apply";
-
-  /**
-   * Matches the commands that the safety rails suggest in their messages. Granting privileges may
-   * take several commands, separated by semicolons.
-   */
-  private static final Pattern COMMAND =
-      Pattern.compile(
-          "\\bpivm (?:guest [a-z]+|import) \\d+|\\bpveum .+|\\bpvecm status|\\bpivm health");
 
   public static PlanReport report(PlanningResult planned) {
     return PlanReport.of(
@@ -179,7 +169,7 @@ public final class PlanPrinter {
     var commands = new LinkedHashSet<String>();
     for (Verdict one : reviewed.verdicts()) {
       if (one.isBlocked()) {
-        COMMAND.matcher(one.message()).results().map(MatchResult::group).forEach(commands::add);
+        commands.addAll(one.advice().commands());
       }
     }
     return switch (commands.size()) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
@@ -102,7 +103,7 @@ public final class PermissionCheck {
     Set<String> reasons = new LinkedHashSet<>();
     for (Verdict verdict : missing) {
       if (verdict.step() == null || steps.contains(verdict.step())) {
-        reasons.add(verdict.finding());
+        reasons.add(verdict.without(Advice.Kind.GRANT).message());
       }
     }
     return reasons.isEmpty() ? "" : person + " may not: " + String.join("; ", reasons) + ".";

@@ -77,6 +77,11 @@ public sealed interface Actor {
     };
   }
 
+  /** Replaces the {@linkplain #label labels} of people in stored text with their user names. */
+  static String withUserNames(String text) {
+    return text.replace(new Human("").label(), "");
+  }
+
   /** Returns the name that is used in records and JSON: {@code human:root}. */
   default String label() {
     return switch (this) {

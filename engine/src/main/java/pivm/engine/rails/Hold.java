@@ -65,10 +65,9 @@ public record Hold(
     this(vmid, since, cause, reason, entry, null);
   }
 
-  /** Returns a sentence that tells the user about the hold on the guest. */
-  public String sentence(String subject) {
-    return subject
-        + " has been on hold since "
+  /** Describes the hold, as the rest of a sentence that starts with the guest. */
+  public String finding() {
+    return "has been on hold since "
         + since.truncatedTo(ChronoUnit.SECONDS)
         + (until == null ? "" : ", until " + until.truncatedTo(ChronoUnit.SECONDS))
         + " ("

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.GuestType;
@@ -89,15 +90,27 @@ public record Preflight(
     /**
      * @param reason a sentence without a full stop: {@code services of lxc 210 can't be read: no
      *     shell on pve-02}
+     * @param brief the reason without the guest, for reports that have already named it
      */
-    record Unreadable<T>(String reason) implements Reading<T> {}
+    record Unreadable<T>(String reason, String brief) implements Reading<T> {}
 
     static <T> Reading<T> of(T value) {
       return new Known<>(value);
     }
 
     static <T> Reading<T> unreadable(String reason) {
-      return new Unreadable<>(reason);
+      return new Unreadable<>(reason, reason);
+    }
+
+    /**
+     * Variant for a part of a guest.
+     *
+     * @param part {@code services}
+     * @param subject {@code lxc 210}
+     */
+    static <T> Reading<T> unreadable(String part, String subject, String cause) {
+      String rest = " can't be read: " + cause;
+      return new Unreadable<>(part + " of " + subject + rest, part + rest);
     }
   }
 
@@ -173,7 +186,7 @@ public record Preflight(
   }
 
   public String subject() {
-    return type.manifestName() + " " + vmid + (name.isEmpty() ? "" : " " + name);
+    return new GuestSubject(type, vmid, name).text();
   }
 
   /**

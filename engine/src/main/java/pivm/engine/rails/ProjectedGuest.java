@@ -1,6 +1,7 @@
 package pivm.engine.rails;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
@@ -45,7 +46,7 @@ public record ProjectedGuest(
   }
 
   public String subject() {
-    return type.manifestName() + " " + vmid + (name.isEmpty() ? "" : " " + name);
+    return new GuestSubject(type, vmid, name).text();
   }
 
   ProjectedGuest started() {

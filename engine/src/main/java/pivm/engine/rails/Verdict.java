@@ -2,15 +2,15 @@ package pivm.engine.rails;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.plan.CommandAdvice;
+import pivm.engine.model.plan.Advice;
 
 /**
  * The verdict of a safety rail.
  *
  * @param step the id of the step; null for the whole plan, or a change without steps
- * @param finding a sentence with the relevant figures
- * @param advice a command that resolves the finding and that reports may omit; null if there is
- *     none
+ * @param subject the object that the message starts with, such as {@code lxc 210 proxy-01}; empty
+ *     if the finding is a complete sentence
+ * @param finding the rest of the sentence, with the relevant figures
  * @param detail the facts in the finding, for reports that arrange them differently; null if none
  * @param approver the user who answered the question about the step; null if there is none
  */
@@ -18,13 +18,14 @@ public record Verdict(
     Rail rail,
     @Nullable String step,
     Result result,
+    String subject,
     String finding,
-    @Nullable CommandAdvice advice,
+    Advice advice,
     @Nullable VerdictDetail detail,
     @Nullable String approver) {
 
   public Verdict(Rail rail, @Nullable String step, Result result, String message) {
-    this(rail, step, result, message, null, null, null);
+    this(rail, step, result, "", message, Advice.NONE, null, null);
   }
 
   /**
@@ -54,17 +55,27 @@ public record Verdict(
     return new Verdict(rail, step, Result.BLOCKED, message);
   }
 
+  /** Variant for a message that starts with the blocked object. */
+  public static Verdict blocked(Rail rail, String step, String subject, String finding) {
+    return new Verdict(rail, step, Result.BLOCKED, subject, finding, Advice.NONE, null, null);
+  }
+
   public Verdict with(VerdictDetail facts) {
-    return new Verdict(rail, step, result, finding, advice, facts, approver);
+    return new Verdict(rail, step, result, subject, finding, advice, facts, approver);
   }
 
-  public Verdict advising(@Nullable CommandAdvice command) {
-    return new Verdict(rail, step, result, finding, command, detail, approver);
+  public Verdict advising(Advice other) {
+    return new Verdict(rail, step, result, subject, finding, other, detail, approver);
   }
 
-  /** Removes the advice if it has the given purpose. */
-  public Verdict without(CommandAdvice.Purpose purpose) {
-    return advice != null && advice.purpose() == purpose ? advising(null) : this;
+  /** Variant for a separate clause without commands. */
+  public Verdict advising(String clause) {
+    return advising(Advice.of(clause));
+  }
+
+  /** Removes the advice if it is of the given kind. */
+  public Verdict without(Advice.Kind kind) {
+    return advising(advice.unless(kind));
   }
 
   /**
@@ -74,7 +85,15 @@ public record Verdict(
    * @param approver null if the answer was an id, which anyone may have passed on
    */
   public Verdict answered(String how, @Nullable String approver) {
-    return new Verdict(rail, step, Result.ALLOWED, message() + "; " + how, null, detail, approver);
+    return new Verdict(
+        rail,
+        step,
+        Result.ALLOWED,
+        subject,
+        predicate() + "; " + how,
+        Advice.NONE,
+        detail,
+        approver);
   }
 
   /** Adds the reason why an earlier answer doesn't count. */
@@ -83,15 +102,26 @@ public record Verdict(
         rail,
         step,
         result,
-        message() + "; " + why,
-        null,
+        subject,
+        predicate() + "; " + why,
+        Advice.NONE,
         detail instanceof VerdictDetail.Disruption asked ? asked.and(why) : detail,
         null);
   }
 
-  /** Returns the finding together with its advice. */
+  /** Returns the subject, the finding and the advice. */
   public String message() {
-    return advice == null ? finding : advice.after(finding);
+    return subject.isEmpty() ? predicate() : subject + " " + predicate();
+  }
+
+  /** Returns the message without its subject. */
+  public String predicate() {
+    return advice.after(finding);
+  }
+
+  /** Returns the message without advice that is a separate clause. */
+  public String summary() {
+    return without(Advice.Kind.CLAUSE).without(Advice.Kind.GRANT).message();
   }
 
   public boolean isBlocked() {

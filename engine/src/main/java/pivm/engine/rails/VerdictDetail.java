@@ -2,6 +2,7 @@ package pivm.engine.rails;
 
 import java.util.List;
 import java.util.stream.Stream;
+import pivm.engine.model.plan.Obstacle;
 
 /**
  * The facts behind a verdict. Reports use these details instead of parsing the verdict's message.
@@ -29,6 +30,9 @@ public sealed interface VerdictDetail {
    * @param unused true if every storage was searched and none has a volume with this VMID
    */
   record NewVmid(String state, boolean unused) implements VerdictDetail {}
+
+  /** A declared change that can't be planned. */
+  record Unplanned(Obstacle obstacle) implements VerdictDetail {}
 
   /** The memory that remains free on a node. */
   record Headroom(String node) implements VerdictDetail {}

@@ -89,7 +89,7 @@ final class LossText {
           sentences.add(CountedNouns.of(all.size(), "snapshot is", "snapshots are") + " lost too.");
         }
       }
-      case Reading.Unreadable(var reason) -> sentences.add(unread(reason));
+      case Reading.Unreadable(_, var brief) -> sentences.add(sentence(brief));
     }
   }
 
@@ -101,7 +101,7 @@ final class LossText {
                   .max(Comparator.comparing(Preflight.Backup::taken))
                   .map(this::backup)
                   .orElse("No backup was found."));
-      case Reading.Unreadable(var reason) -> sentences.add(unread(reason));
+      case Reading.Unreadable(_, var brief) -> sentences.add(sentence(brief));
     }
   }
 
@@ -155,7 +155,7 @@ final class LossText {
     read(check.ports(), "ports ", found, unread);
     String said = found.isEmpty() ? start + "." : start + ": " + String.join("; ", found) + ".";
     boolean tells = !found.isEmpty() || informative;
-    String untold = unread.isEmpty() ? "" : unread(unread.getFirst());
+    String untold = unread.isEmpty() ? "" : sentence(unread.getFirst());
     if (tells || !untold.isEmpty()) {
       sentences.add(((tells ? said + " " : "") + untold).strip());
     }
@@ -179,7 +179,7 @@ final class LossText {
           found.add(start + NameList.some(all, SHOWN));
         }
       }
-      case Reading.Unreadable(var reason) -> unread.add(reason);
+      case Reading.Unreadable(_, var brief) -> unread.add(brief);
     }
   }
 
@@ -190,13 +190,8 @@ final class LossText {
           sentences.add(start + String.join(", ", all) + ".");
         }
       }
-      case Reading.Unreadable(var reason) -> sentences.add(unread(reason));
+      case Reading.Unreadable(_, var brief) -> sentences.add(sentence(brief));
     }
-  }
-
-  /** Removes the guest's name, which is already in the line above. */
-  private String unread(String reason) {
-    return sentence(reason.replace(" of " + check.subject(), ""));
   }
 
   /** Capitalizes the first letter and adds a full stop. */

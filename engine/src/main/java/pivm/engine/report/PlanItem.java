@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.regex.Pattern;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -97,7 +96,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
       if (verdict != null && verdict.rail() == Rail.WINDOW) {
         String name = PlanSubject.of(change.subject(), change.node()).name();
         String reason =
-            verdict.message().replaceFirst("^" + Pattern.quote(change.subject() + " "), "");
+            verdict.subject().equals(change.subject()) ? verdict.predicate() : verdict.message();
         waiting.add(new Hindrance(PrintableText.line(name), dates.moments(reason)));
       }
     }

@@ -12,12 +12,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.CommandAdvice.Purpose;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
@@ -117,7 +116,8 @@ final class PlanLines {
     boolean later = hindrance != null && hindrance.rail() == Rail.WINDOW;
     var happening = ChangeImpact.of(change, steps);
     List<String> notes = notes(change, category, steps, against);
-    List<Verdict> plain = against.stream().map(one -> one.without(Purpose.GUEST_ACTION)).toList();
+    List<Verdict> plain =
+        against.stream().map(one -> one.without(Advice.Kind.GUEST_ACTION)).toList();
     lines.add(
         new PlanLine(
             later ? Category.WAITING : category,
@@ -231,7 +231,10 @@ final class PlanLines {
   /** Removes the guest's name, which is already in the line above. */
   private List<String> sentences(Change change, List<Verdict> verdicts) {
     return verdicts.stream()
-        .map(verdict -> verdict.message().replaceFirst("^" + Pattern.quote(change.subject()), "it"))
+        .map(verdict ->
+            verdict.subject().equals(change.subject())
+                ? "it " + verdict.predicate()
+                : verdict.message())
         .map(this::sentence)
         .distinct()
         .toList();

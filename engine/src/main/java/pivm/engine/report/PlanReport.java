@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
@@ -180,7 +180,7 @@ public record PlanReport(
 
   /** Omits a verdict's grant command if the report has one that grants all missing privileges. */
   Verdict shown(Verdict verdict) {
-    return grant.isEmpty() ? verdict : verdict.without(CommandAdvice.Purpose.GRANT);
+    return grant.isEmpty() ? verdict : verdict.without(Advice.Kind.GRANT);
   }
 
   /** Returns the report for a view that shows {@link #grant} instead of the individual commands. */

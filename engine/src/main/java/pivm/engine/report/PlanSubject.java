@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.inventory.GuestSubject;
 
 /**
  * The object that a line of a plan is about: a guest, an image or a node's network interface.
@@ -16,7 +17,6 @@ import pivm.engine.kinds.ResourceKinds;
  * @param node empty if it isn't on a single node
  */
 record PlanSubject(String type, int vmid, String name, String node) {
-  private static final Pattern GUEST = Pattern.compile("(lxc|vm) (\\d+)(?: (.+?))?(?: on (\\S+))?");
   private static final Pattern OTHER =
       Pattern.compile(
           ResourceKinds.planned().stream()
@@ -30,14 +30,15 @@ record PlanSubject(String type, int vmid, String name, String node) {
 
   static PlanSubject of(String subject, @Nullable String node) {
     String place = node == null ? "" : node;
-    Matcher guest = GUEST.matcher(subject);
-    if (guest.matches()) {
-      String name = guest.group(3);
+    int on = subject.lastIndexOf(" on ");
+    boolean placed = on >= 0 && subject.indexOf(' ', on + 4) < 0;
+    GuestSubject guest = GuestSubject.parse(placed ? subject.substring(0, on) : subject);
+    if (guest != null) {
       return new PlanSubject(
-          guest.group(1),
-          Integer.parseInt(guest.group(2)),
-          name == null ? guest.group(2) : name,
-          guest.group(4) == null ? place : guest.group(4));
+          guest.type().manifestName(),
+          guest.vmid(),
+          guest.shortName(),
+          placed ? subject.substring(on + 4) : place);
     }
     Matcher other = OTHER.matcher(subject);
     return other.matches()

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.plan.CommandAdvice.Purpose;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanGroup.Category;
 
 /**
@@ -35,10 +36,7 @@ record UnplannedLines(PlanReport report, DateText dates) {
 
   private PlanLine blocked(Verdict verdict) {
     Obstacle known =
-        report.obstacles().stream()
-            .filter(one -> one.sentence().equals(verdict.message()))
-            .findFirst()
-            .orElse(null);
+        verdict.detail() instanceof VerdictDetail.Unplanned(var obstacle) ? obstacle : null;
     return new PlanLine(
         Category.BLOCKED,
         PlanSign.BLOCKED,
@@ -47,16 +45,13 @@ record UnplannedLines(PlanReport report, DateText dates) {
         List.of(known == null ? PlanSubject.ALL : PlanSubject.of(known.subject(), null)),
         "",
         notes(verdict, known),
-        notes(verdict.without(Purpose.GUEST_ACTION), known),
+        notes(verdict.without(Advice.Kind.GUEST_ACTION), known),
         List.of());
   }
 
   /** Omits the obstacle's subject, which is already in the line above. */
   private List<String> notes(Verdict verdict, @Nullable Obstacle known) {
-    String message = verdict.message();
-    if (known != null && message.startsWith(known.subject() + ": ")) {
-      message = message.substring(known.subject().length() + 2);
-    }
+    String message = known == null ? verdict.message() : known.advising(verdict.advice()).message();
     return List.of(RailRemarks.sentence(message, dates));
   }
 

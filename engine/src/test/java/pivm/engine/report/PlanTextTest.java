@@ -6,9 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.Rail;
@@ -54,8 +54,8 @@ class PlanTextTest {
         Plans.blockedBy(
             Rail.LOCK,
             "not now",
-            CommandAdvice.guest(", so try ", "start", 100),
-            CommandAdvice.guest(", so try ", "start", 101));
+            Advice.guest(", so try ", "start", 100),
+            Advice.guest(", so try ", "start", 101));
 
     List<PlanGroup.Line> lines = PlanGroup.of(report, Plans.pipe().dates()).getFirst().lines();
 
@@ -68,7 +68,7 @@ class PlanTextTest {
 
   @Test
   void oneGrantCommandReplacesThoseOfTheVerdicts() {
-    var advice = new CommandAdvice(CommandAdvice.Purpose.GRANT, ", so run ", "pveum one");
+    var advice = new Advice(Advice.Kind.GRANT, ", so run pveum one", List.of("pveum one"));
     PlanReport each = Plans.blockedBy(Rail.RIGHTS, "a privilege is missing", advice);
     var all =
         new PlanReport(

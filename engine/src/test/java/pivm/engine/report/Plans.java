@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ImageOperation;
@@ -81,7 +81,7 @@ final class Plans {
   }
 
   /** A plan in which each verdict blocks the start of another guest. */
-  static PlanReport blockedBy(Rail rail, String finding, CommandAdvice... advice) {
+  static PlanReport blockedBy(Rail rail, String finding, Advice... advice) {
     var plan = new Plans();
     for (int i = 0; i < advice.length; i++) {
       String name = "lxc " + (100 + i) + " web-0" + i;

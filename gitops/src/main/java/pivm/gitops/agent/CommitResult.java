@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -38,7 +37,6 @@ import pivm.gitops.git.Commit;
 record CommitResult(
     Commit commit, boolean again, ApplyOutcome outcome, PlanningResult now, List<Answer> declines) {
   private static final int MOST_DETAILS = 20;
-  private static final Pattern GUEST = Pattern.compile("(?:vm|lxc) (\\d{1,9})\\b.*");
 
   /**
    * @param again true if the commit had already been fully applied and this run reverted manual
@@ -77,9 +75,9 @@ record CommitResult(
     // All other guests matched their entries, so any later change to them counts as drift, not as
     // part of the commit.
     for (UnreadPart unseen : now.plan().coverage().unseen()) {
-      Matcher guest = GUEST.matcher(unseen.subject());
-      if (guest.matches()) {
-        guests.add(Integer.valueOf(guest.group(1)));
+      GuestSubject guest = GuestSubject.parse(unseen.subject());
+      if (guest != null) {
+        guests.add(guest.vmid());
       } else {
         wanted.resources().stream()
             .filter(resource -> !resource.equals(ResourceKinds.GUESTS))

@@ -24,8 +24,9 @@ import pivm.proxmox.json.Json;
  * The approval that a plan needs before it can be applied.
  *
  * @param why a sentence; may be empty
+ * @param inPlan true if the reason is a blocked change, which the plan itself shows
  */
-public record ApprovalNeed(Needs needs, String why) {
+public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
   private static final String FEATURES = "options.features";
 
   /**
@@ -96,6 +97,10 @@ public record ApprovalNeed(Needs needs, String why) {
           "(restart|snapshot|setup|health|health_checks?|others|ignore|ssh_keys|password"
               + "|cloud_init[.](sshkeys|password|cicustom|user)"
               + "|options[.](hookscript|args|lxc|protection))([.=].*)?");
+
+  public ApprovalNeed(Needs needs, String why) {
+    this(needs, why, false);
+  }
 
   public static ApprovalNeed of(
       PlanDraft draft, PlanRecord kept, PlanRecords records, Instant now) {
@@ -185,7 +190,8 @@ public record ApprovalNeed(Needs needs, String why) {
           Needs.RIGHT,
           blocking.isEmpty()
               ? "This account doesn't have the Proxmox permissions that the plan needs."
-              : blocking.getFirst().message() + ".");
+              : blocking.getFirst().message() + ".",
+          !blocking.isEmpty());
     }
     boolean window =
         !blocking.isEmpty() && blocking.stream().allMatch(one -> one.rail() == Rail.WINDOW);
@@ -195,7 +201,7 @@ public record ApprovalNeed(Needs needs, String why) {
                 .map(Obstacle::sentence)
                 .collect(Collectors.joining(". "))
             : blocking.getFirst().message();
-    return new ApprovalNeed(window ? Needs.WINDOW : Needs.RETRY, why + ".");
+    return new ApprovalNeed(window ? Needs.WINDOW : Needs.RETRY, why + ".", true);
   }
 
   /**

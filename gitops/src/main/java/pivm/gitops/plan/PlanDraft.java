@@ -23,6 +23,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -272,7 +273,7 @@ public final class PlanDraft implements AutoCloseable {
 
   private static List<String> warnings(Workspace workspace) {
     return GuestManifests.of(workspace).read(NewerKeys.of(workspace)).findings().stream()
-        .map(one -> one.subject() + ": " + one.message().replaceAll(" \\([^()]*:\\d+:\\d+\\)", ""))
+        .map(one -> one.subject() + ": " + Place.removeFrom(one.message()))
         .toList();
   }
 

@@ -50,7 +50,8 @@ final class OpenProposals {
                 one.commit().at(),
                 "",
                 null,
-                merging));
+                merging,
+                one.name()));
       }
       return open;
     }
@@ -68,7 +69,8 @@ final class OpenProposals {
               own == null ? null : own.commit().at(),
               plan(forge.comments(pull.number()), login),
               pull.page(),
-              pull.page()));
+              pull.page(),
+              ""));
     }
     return open;
   }

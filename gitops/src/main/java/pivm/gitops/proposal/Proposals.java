@@ -52,6 +52,7 @@ public interface Proposals {
    * @param plan the effect of a merge in one sentence; empty if it wasn't planned yet
    * @param page the web page of the pull request; null if unknown
    * @param merging the same as {@link Sent#merging}
+   * @param branch the branch that {@code merging} names; empty for a pull request
    */
   record Open(
       String title,
@@ -59,7 +60,8 @@ public interface Proposals {
       @Nullable Instant at,
       String plan,
       @Nullable String page,
-      String merging) {}
+      String merging,
+      String branch) {}
 
   /**
    * Resolves guests by VMIDs, ranges, names, {@code tag:NAME} or {@code pool:NAME}.

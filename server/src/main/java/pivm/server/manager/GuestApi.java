@@ -216,7 +216,7 @@ final class GuestApi implements GuestService {
     Hold hold = view.planned().request().holds().get(entry.vmid());
     return hold == null || !hold.stands(entry, time.now())
         ? null
-        : new Held(hold.reason().replace("human:", ""), hold.until(), hold.isByHand());
+        : new Held(Actor.withUserNames(hold.reason()), hold.until(), hold.isByHand());
   }
 
   private static Details details(ClusterManager manager, Inventory seen, int vmid) {

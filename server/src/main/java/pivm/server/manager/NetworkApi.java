@@ -24,6 +24,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
@@ -170,7 +171,7 @@ final class NetworkApi implements ManagedKinds.Source {
     for (FieldChange field : change.fields()) {
       words.add(field.from() == null ? field.path() + " " + field.to() : field.sentence());
     }
-    return change.subject().replaceFirst("^interface ", "") + ": " + String.join(", ", words);
+    return NetworkOperation.interfaceName(change.subject()) + ": " + String.join(", ", words);
   }
 
   private static List<UnreadPart> unseen(String node, PlanReport report) {

@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -46,7 +47,7 @@ final class PlanFilter {
       Set<String> known = new HashSet<>();
       plan.inventory().guests().values().forEach(guest -> note(guest.vmid(), guest.name(), known));
       for (DesiredGuest entry : plan.desired().guests()) {
-        note(entry.vmid(), entry.subject().replaceFirst(".* ", ""), known);
+        note(entry.vmid(), Objects.requireNonNullElse(entry.hostname(), ""), known);
       }
       names.removeAll(known);
       names.remove("");
@@ -88,9 +89,7 @@ final class PlanFilter {
    */
   private boolean hides(String subject) {
     return ClusterCollections.ALL.stream()
-        .anyMatch(row ->
-            row.isSubject(subject)
-                && !row.toSee(subject.substring(subject.lastIndexOf(' ') + 1)).holds(rights));
+        .anyMatch(row -> row.isSubject(subject) && !row.toSee(row.id(subject)).holds(rights));
   }
 
   /** Filters the groups of a plan, including all of their text. */

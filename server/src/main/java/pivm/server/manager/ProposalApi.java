@@ -343,10 +343,6 @@ final class ProposalApi implements ProposalService {
         .toList();
   }
 
-  private String plan(String merging) {
-    return plans.getOrDefault(merging.replaceFirst("^.* (?:origin/)?", ""), "");
-  }
-
   /**
    * A proposal's title may name any guest, so users who can't see all guests are only shown their
    * own proposals.
@@ -369,7 +365,7 @@ final class ProposalApi implements ProposalService {
                   one.title(),
                   Actor.parse(one.by()).displayName(),
                   one.at(),
-                  one.plan().isEmpty() ? plan(one.merging()) : one.plan(),
+                  one.plan().isEmpty() ? plans.getOrDefault(one.branch(), "") : one.plan(),
                   one.page() == null ? "" : one.page(),
                   one.merging()));
         }

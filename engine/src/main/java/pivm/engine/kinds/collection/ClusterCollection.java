@@ -227,6 +227,11 @@ public final class ClusterCollection {
     return subject.startsWith(kind.noun() + " ") || subject.equals(kind.noun() + "s");
   }
 
+  /** Returns the ID in a {@linkplain #subject subject}, or the plural for the whole collection. */
+  public String id(String subject) {
+    return subject.substring(subject.lastIndexOf(' ') + 1);
+  }
+
   public CollectionRules rules() {
     return rules;
   }

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.model.inventory.Inventory;
@@ -77,10 +76,7 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
 
   private void contradiction(DesiredGuest guest, @Nullable ObservedGuest observed) {
     if (guest.power() != DesiredGuest.Power.UNMANAGED) {
-      HaContradiction.of(guest, observed)
-          .ifPresent(found ->
-              error(
-                  guest, found.message().replaceFirst(Pattern.quote(guest.subject() + ": "), "")));
+      HaContradiction.of(guest, observed).ifPresent(found -> error(guest, found.message()));
     }
   }
 

@@ -8,7 +8,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.GuestSetup;
-import pivm.engine.model.plan.CommandAdvice;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.move.MigrationObstacles;
 import pivm.proxmox.GuestType;
@@ -23,7 +23,7 @@ final class GuestActionProblems {
     boolean needsStart =
         action instanceof GuestActionPlanner.Reboot
             || (action instanceof GuestActionPlanner.SetUp && !guest.running());
-    CommandAdvice advice = needsStart ? CommandAdvice.guest(": ", "start", guest.vmid()) : null;
+    Advice advice = needsStart ? Advice.guest(": ", "start", guest.vmid()) : Advice.NONE;
     return problem == null ? null : new Obstacle(guest.vmid(), guest.subject(), problem, advice);
   }
 

@@ -126,8 +126,7 @@ public final class GuestPlanner implements KindPlanner {
           GuestPlan.obstacle(
               guest.vmid(),
               guest.subject(),
-              guest.subject()
-                  + ": VMID "
+              "VMID "
                   + guest.vmid()
                   + " belongs to "
                   + observed.subject()

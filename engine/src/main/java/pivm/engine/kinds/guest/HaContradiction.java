@@ -52,8 +52,7 @@ final class HaContradiction {
         };
     return problem == null
         ? Optional.empty()
-        : Optional.of(
-            new Obstacle(desired.vmid(), desired.subject(), desired.subject() + ": " + problem));
+        : Optional.of(new Obstacle(desired.vmid(), desired.subject(), problem));
   }
 
   private static String contradiction(

@@ -88,14 +88,7 @@ final class ImageDraft {
   private void image(DesiredImage image) {
     ImagePlaces places = ImagePlaces.of(image, declared, storage, inventory);
     places.problems().forEach(problem -> impossible(image, "", null, problem));
-    places
-        .unknown()
-        .forEach(one ->
-            unknown.add(
-                new UnreadPart(
-                    image.subject() + " on " + one.subject().replaceFirst("^node ", ""),
-                    one.reason(),
-                    one.offline())));
+    unknown.addAll(places.unknown());
     ImageVersions entry = ImageVersions.of(image);
     switch (observation.sources().get(image)) {
       case ImageObservation.Source.Offers(OfferedFile offer) -> {
@@ -124,7 +117,7 @@ final class ImageDraft {
 
   private void impossible(
       DesiredImage image, String volume, @Nullable ImagePlace place, String problem) {
-    obstacles.add(new Obstacle(null, image.subject(), image.subject() + ": " + problem));
+    obstacles.add(new Obstacle(null, image.subject(), problem));
     states.add(
         new ImageState(
             image.os(),

@@ -14,7 +14,7 @@ import pivm.engine.model.manifest.DesiredImages;
  * The storages on which an entry's image must be present.
  *
  * @param problems the reasons why the image can't be stored as declared, each with a suggested fix
- * @param unknown storages that can't be read at the moment
+ * @param unknown the image on each storage that can't be read at the moment
  */
 public record ImagePlaces(
     List<ImagePlace> places, List<String> problems, List<UnreadPart> unknown) {
@@ -77,7 +77,9 @@ public record ImagePlaces(
             List.of(new ImagePlace(storage.id(), node, true)), List.of(), List.of());
       }
     }
-    var nowhere = new UnreadPart("storage " + storage.id(), "no node with this storage is online");
+    var nowhere =
+        new UnreadPart(
+            image.subject() + " on storage " + storage.id(), "no node with this storage is online");
     return new ImagePlaces(List.of(), List.of(), List.of(nowhere));
   }
 
@@ -113,9 +115,12 @@ public record ImagePlaces(
                 + node
                 + "; choose another node or storage");
       } else if (!inventory.online(node)) {
-        unknown.add(UnreadPart.offline("node " + node, "it is offline"));
+        unknown.add(UnreadPart.offline(image.subject() + " on " + node, "it is offline"));
       } else if (!reachable(storage, node, inventory)) {
-        unknown.add(new UnreadPart("storage " + storage.id() + " on " + node, "it is not active"));
+        unknown.add(
+            new UnreadPart(
+                image.subject() + " on storage " + storage.id() + " on " + node,
+                "it is not active"));
       } else {
         places.add(new ImagePlace(storage.id(), node, false));
       }

@@ -199,7 +199,7 @@ record NodePlan(
       return switch (name) {
         case "dns" -> "name servers";
         case "hosts" -> "hosts file";
-        default -> "interface " + name;
+        default -> NetworkOperation.interfaceSubject(name);
       };
     }
 

@@ -8,8 +8,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.PendingChange;
@@ -44,7 +44,7 @@ final class StoppedGuests {
                     + " would lose a device: "
                     + warning
                     + "; or restart it yourself first",
-                CommandAdvice.guest(": ", "reboot", guest.vmid())));
+                Advice.guest(": ", "reboot", guest.vmid())));
       }
     }
     return losses;

@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -50,7 +51,7 @@ public final class RehearsalPlanner {
   private final Map<Integer, RehearsalOperation.Trial> trials;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
-  private final SortedMap<Integer, String> left = new TreeMap<>();
+  private final SortedMap<Integer, Obstacle> left = new TreeMap<>();
   private final List<String> remarks = new ArrayList<>();
   private final List<Placed> placed = new ArrayList<>();
   private int nextCopy;
@@ -86,7 +87,7 @@ public final class RehearsalPlanner {
     List<ObservedGuest> guests = new ArrayList<>();
     for (int vmid : vmids) {
       if (guests.size() < most) {
-        String problem = problem(vmid);
+        Obstacle problem = problem(vmid);
         if (problem == null) {
           guests.add(Objects.requireNonNull(seen.guest(vmid)));
         } else {
@@ -99,7 +100,7 @@ public final class RehearsalPlanner {
     placed.forEach(one -> add(one, first));
     List<Obstacle> obstacles = new ArrayList<>();
     if (named) {
-      left.forEach((vmid, why) -> obstacles.add(new Obstacle(vmid, subject(vmid), why)));
+      obstacles.addAll(left.values());
       left.clear();
     }
     return Planner.assemble(changes, steps, obstacles, seen.unknown(), new TreeMap<>(), List.of());
@@ -107,7 +108,9 @@ public final class RehearsalPlanner {
 
   /** Returns why each guest was skipped, by VMID, except for guests that the user named. */
   public SortedMap<Integer, String> leftOut() {
-    return new TreeMap<>(left);
+    var reasons = new TreeMap<Integer, String>();
+    left.forEach((vmid, why) -> reasons.put(vmid, why.message()));
+    return reasons;
   }
 
   /** Returns remarks about guests that are tagged as copies but won't be removed. */
@@ -160,17 +163,27 @@ public final class RehearsalPlanner {
   }
 
   /** Returns why a guest can't be rehearsed together with its dependencies; null if it can. */
-  private @Nullable String problem(int vmid) {
-    String own = ownProblem(vmid);
+  private @Nullable Obstacle problem(int vmid) {
+    Obstacle own = ownProblem(vmid);
     if (own != null) {
       return own;
     }
     for (int needed : order.needs(vmid)) {
-      String problem = ownProblem(needed);
+      Obstacle problem = ownProblem(needed);
       if (problem != null) {
-        return "it needs " + subject(needed) + ", and " + problem;
+        return obstacle(vmid, "it needs " + subject(needed) + ", and " + problem.finding())
+            .advising(problem.advice());
       }
     }
+    String problem = placementProblem(vmid);
+    return problem == null ? null : obstacle(vmid, problem);
+  }
+
+  private Obstacle obstacle(int vmid, String finding) {
+    return new Obstacle(vmid, subject(vmid), finding);
+  }
+
+  private @Nullable String placementProblem(int vmid) {
     RehearsalGroup group =
         RehearsalGroup.of(
                 List.of(Objects.requireNonNull(seen.guest(vmid))),
@@ -191,27 +204,32 @@ public final class RehearsalPlanner {
         : unfit(group, nodes.getFirst());
   }
 
-  private @Nullable String ownProblem(int vmid) {
+  private @Nullable Obstacle ownProblem(int vmid) {
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null || guest.template() || guest.rehearsalCopy()) {
-      return guest == null ? "it doesn't exist" : "it is a template or a rehearsal copy";
+      return obstacle(
+          vmid, guest == null ? "it doesn't exist" : "it is a template or a rehearsal copy");
     }
     if (backup(guest) == null) {
-      return "no backup of it was found; create one: pivm guest backup " + vmid;
+      return obstacle(vmid, "no backup of it was found")
+          .advising(Advice.command("create one", "pivm guest backup " + vmid));
     }
     GuestConfig config = guest.config();
     if (config == null) {
-      return "its configuration can't be read";
+      return obstacle(vmid, "its configuration can't be read");
     }
     if (guest.type() == GuestType.LXC
         && !BooleanText.isOn(config.value("unprivileged"))
         && !seen.rights().has("/", "Sys.Modify")) {
-      return "restoring a privileged container needs Sys.Modify on /; add --via cli";
+      return obstacle(
+          vmid, "restoring a privileged container needs Sys.Modify on /; add --via cli");
     }
     SortedSet<String> keys = GuestCopy.hostKeys(config);
     return keys.isEmpty() || seen.rights().everything()
         ? null
-        : "only root can restore and remove " + SpelledNumbers.list(keys) + "; add --via cli";
+        : obstacle(
+            vmid,
+            "only root can restore and remove " + SpelledNumbers.list(keys) + "; add --via cli");
   }
 
   private @Nullable FoundBackup backup(ObservedGuest guest) {

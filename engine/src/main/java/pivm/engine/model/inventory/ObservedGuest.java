@@ -135,7 +135,7 @@ public record ObservedGuest(
 
   /** The guest's description in messages: {@code lxc 210 proxy-01}. */
   public String subject() {
-    return type.manifestName() + " " + vmid + (name.isEmpty() ? "" : " " + name);
+    return new GuestSubject(type, vmid, name).text();
   }
 
   public ObservedGuest withConfig(@Nullable GuestConfig read) {

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -291,6 +292,6 @@ public record DesiredGuest(
 
   /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */
   public String subject() {
-    return type.manifestName() + " " + vmid + (hostname == null ? "" : " " + hostname);
+    return new GuestSubject(type, vmid, hostname == null ? "" : hostname).text();
   }
 }

@@ -11,4 +11,9 @@ public record Place(String file, int line, int column) {
   public String toString() {
     return file + ":" + line + ":" + column;
   }
+
+  /** Removes the places that a message gives in parentheses. */
+  public static String removeFrom(String message) {
+    return message.replaceAll(" \\([^()]*:\\d+:\\d+\\)", "");
+  }
 }

@@ -139,7 +139,10 @@ public sealed interface MaintenanceOperation extends Work {
           "taken out of service",
           List.of(new DestructiveAction(DestructiveAction.Kind.SHUTDOWN, words)),
           new UndoRemainder(
-              subject(), "it stays out of service", "pivm node maintenance " + node + " --end"),
+              subject(),
+              "it stays out of service",
+              "pivm node maintenance " + node + " --end",
+              node),
           Set.of());
     }
 

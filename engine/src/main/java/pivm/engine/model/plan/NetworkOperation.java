@@ -147,6 +147,17 @@ public sealed interface NetworkOperation extends Work {
     }
   }
 
+  /** Returns the subject of a change to an interface. */
+  static String interfaceSubject(String name) {
+    return "interface " + name;
+  }
+
+  /** Returns the name in an {@link #interfaceSubject}; other subjects are returned unchanged. */
+  static String interfaceName(String subject) {
+    String noun = interfaceSubject("");
+    return subject.startsWith(noun) ? subject.substring(noun.length()) : subject;
+  }
+
   /**
    * Writes the DNS servers or the hosts file. The change takes effect immediately.
    *

@@ -136,8 +136,7 @@ public final class PreflightReader {
   private Reading<List<String>> addresses(ObservedGuest guest) {
     Reply answer = ask(AddressReader.question(guest));
     if (answer.refusal() != null) {
-      return Reading.unreadable(
-          "addresses of " + guest.subject() + " can't be read: " + answer.refusal());
+      return Reading.unreadable("addresses", guest.subject(), answer.refusal());
     }
     return Reading.of(AddressReader.addresses(guest.type(), answer.data()));
   }
@@ -149,8 +148,7 @@ public final class PreflightReader {
     }
     Reply answer = ask(ApiCall.get(path(guest) + "/snapshot"));
     if (answer.refusal() != null) {
-      return Reading.unreadable(
-          "snapshots of " + guest.subject() + " can't be read: " + answer.refusal());
+      return Reading.unreadable("snapshots", guest.subject(), answer.refusal());
     }
     var names = new TreeSet<String>();
     for (Json.Obj one : answer.data().objects()) {
@@ -165,8 +163,8 @@ public final class PreflightReader {
 
     static Services unreadable(ObservedGuest guest, String reason) {
       return new Services(
-          Reading.unreadable("services of " + guest.subject() + " can't be read: " + reason),
-          Reading.unreadable("ports of " + guest.subject() + " can't be read: " + reason));
+          Reading.unreadable("services", guest.subject(), reason),
+          Reading.unreadable("ports", guest.subject(), reason));
     }
   }
 
@@ -189,9 +187,7 @@ public final class PreflightReader {
     return new Services(
         names == null
             ? Reading.unreadable(
-                "services of "
-                    + guest.subject()
-                    + " can't be read: it doesn't use systemd, OpenRC or s6")
+                "services", guest.subject(), "it doesn't use systemd, OpenRC or s6")
             : Reading.of(names),
         Reading.of(listing.ports()));
   }

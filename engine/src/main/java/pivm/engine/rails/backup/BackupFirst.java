@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
@@ -53,13 +54,13 @@ public final class BackupFirst {
         || (!whole && !deletesDisk(steps))) {
       return null;
     }
-    String left = whole ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
+    FallbackBackup.None left = whole ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
     LastBackup backup =
         LastBackup.before(
             "it was destroyed", guest, ServedStorages.of(guest, request), request.policy());
     Operation.Backup operation = backup.operation();
     if (left != null || operation == null) {
-      return new Offer("", left != null ? left : backup.refusal());
+      return new Offer("", left != null ? left.reason() : backup.refusal());
     }
     List<String> lacks = whole ? lacks(guest) : List.of();
     return new Offer(
@@ -137,10 +138,10 @@ public final class BackupFirst {
     if (operation == null) {
       made.blocked(
           first,
-          guest.subject()
-              + " may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
-              + backup.refusal()
-              + "; to decide again, withdraw that approval: pivm approve");
+          guest.subject(),
+          "may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
+              + backup.refusal(),
+          Advice.of("to decide again, withdraw that approval: pivm approve"));
       return;
     }
     Step saved = made.step("backup", operation, first, first.after());

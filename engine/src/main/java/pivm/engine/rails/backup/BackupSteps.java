@@ -97,7 +97,7 @@ final class BackupSteps {
             // is removed.
             new Protection(Means.NEW_BACKUP, why + "; it" + how + edit.hint()));
       }
-      case FallbackBackup.None none -> unprotected(why, none.reason());
+      case FallbackBackup.None none -> unprotected(why, none);
     }
   }
 
@@ -147,7 +147,7 @@ final class BackupSteps {
             + ", which PIVM made for an earlier change, is removed";
   }
 
-  private void unprotected(String why, String reason) {
+  private void unprotected(String why, FallbackBackup.None none) {
     DesiredGuest entry = request.entry(vmid);
     boolean accepted =
         changes.stream()
@@ -161,7 +161,7 @@ final class BackupSteps {
               + "unavailable-accepted): "
               + why
               + ", and "
-              + reason;
+              + none.reason();
       Question consent =
           Question.standing(
               request.subject(vmid),
@@ -178,18 +178,16 @@ final class BackupSteps {
     changes.forEach(step ->
         made.blocked(
             step,
-            vmid
-                + " can't be protected: "
-                + why
-                + ", and "
-                + reason
-                + (wanted
-                    ? "; the change was only approved on condition that a backup is made first"
-                    : "; add a storage for backups, or accept the risk with \"snapshot\": "
-                        + "\"unavailable-accepted\" in its entry"
-                        + (request.actor() instanceof Actor.Assistant
-                            ? ", which a person has to approve"
-                            : ""))));
+            vmid + " can't be protected: " + why + ", and " + none.finding(),
+            none.advice()
+                .and(
+                    wanted
+                        ? "the change was only approved on condition that a backup is made first"
+                        : "add a storage for backups, or accept the risk with \"snapshot\": "
+                            + "\"unavailable-accepted\" in its entry"
+                            + (request.actor() instanceof Actor.Assistant
+                                ? ", which a person has to approve"
+                                : ""))));
   }
 
   private String meaning() {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ReviewRequest;
@@ -46,7 +47,15 @@ sealed interface FallbackBackup {
       implements FallbackBackup {}
 
   /** No backup is possible. */
-  record None(String reason) implements FallbackBackup {}
+  record None(String finding, Advice advice) implements FallbackBackup {
+    None(String finding) {
+      this(finding, Advice.NONE);
+    }
+
+    String reason() {
+      return advice.after(finding);
+    }
+  }
 
   /**
    * Chooses the backup for a change.
@@ -56,9 +65,9 @@ sealed interface FallbackBackup {
    */
   static FallbackBackup choose(
       ObservedGuest guest, SortedSet<String> touched, String meaning, ReviewRequest request) {
-    String left = leftOut(touched, guest);
+    None left = leftOut(touched, guest);
     if (left != null) {
-      return new None(left);
+      return left;
     }
     if (BackupFirst.isAsked(guest.vmid(), request)) {
       String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
@@ -76,21 +85,22 @@ sealed interface FallbackBackup {
   }
 
   /** Returns why a backup would not include the changed disks; null if it would. */
-  static @Nullable String leftOut(SortedSet<String> touched, ObservedGuest guest) {
+  static @Nullable None leftOut(SortedSet<String> touched, ObservedGuest guest) {
     List<GuestDisk> disks = GuestDisk.of(guest);
     GuestConfig config = guest.config();
     for (String key : touched) {
       // If the unused disk isn't in the config yet, the disk is still attached when the backup is
       // made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
-        return key
-            + " is not covered by any snapshot or backup; to protect the disk, attach it to the guest first";
+        return new None(
+            key + " is not covered by any snapshot or backup",
+            Advice.of("to protect the disk, attach it to the guest first"));
       }
       for (GuestDisk disk : disks) {
         if (disk.key().equals(key) && !disk.inBackup()) {
           return disk.isPath()
-              ? key + " is a path on the host, which backups don't include"
-              : key + " is excluded from backups; set backup=1 on it";
+              ? new None(key + " is a path on the host, which backups don't include")
+              : new None(key + " is excluded from backups", Advice.of("set backup=1 on it"));
         }
       }
     }

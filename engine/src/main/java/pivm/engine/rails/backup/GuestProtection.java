@@ -8,6 +8,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -88,15 +89,15 @@ public final class GuestProtection {
 
   private void unread(ObservedGuest of, List<Step> moves) {
     String path = "/vms/" + vmid;
-    String advice =
+    Advice advice =
         request.inventory().rights().has(path, "VM.Audit")
-            ? "try again when " + of.node() + " responds: pivm health"
-            : "this requires VM.Audit on " + path;
+            ? Advice.command("try again when " + of.node() + " responds", "pivm health")
+            : Advice.of("this requires VM.Audit on " + path);
     String unread = "the snapshots of " + of.subject() + " could not be read";
-    changes.forEach(step -> made.blocked(step, unread + ", so it can't be protected; " + advice));
+    changes.forEach(step -> made.blocked(step, unread + ", so it can't be protected", advice));
     for (Step move : moves) {
       if (SnapshotRail.refusesToMove(of, running(move), request.inventory())) {
-        made.blocked(move, unread + ", and one of them could prevent the migration; " + advice);
+        made.blocked(move, unread + ", and one of them could prevent the migration", advice);
       }
     }
   }
@@ -142,16 +143,14 @@ public final class GuestProtection {
     if (!others.isEmpty()) {
       made.blocked(
           move,
-          of.subject()
-              + " cannot be moved: its snapshot "
+          of.subject(),
+          "cannot be moved: its snapshot "
               + SpelledNumbers.list(others)
               + " uses a disk or CD-ROM image that only exists on "
               + of.node()
-              + " and that Proxmox can't move; remove it first: pivm snapshot "
-              + vmid
-              + " "
-              + others.getFirst()
-              + " --delete");
+              + " and that Proxmox can't move",
+          Advice.of(
+              "remove it first: pivm snapshot " + vmid + " " + others.getFirst() + " --delete"));
       return;
     }
     boolean hinders = taken ? snapshotPreventsMove(of, running(move)) : !hinder.isEmpty();
@@ -219,7 +218,8 @@ public final class GuestProtection {
                   + of.subject()
                   + " has the snapshot "
                   + SpelledNumbers.list(others)
-                  + ", which PIVM did not create; remove the snapshot first"));
+                  + ", which PIVM did not create",
+              Advice.of("remove the snapshot first")));
       return;
     }
     new BackupSteps(of, changes, request, made)

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -150,7 +151,11 @@ public final class GuestSafeguards {
     verdicts.add(Verdict.confirm(Rail.SNAPSHOT, step.id(), message));
   }
 
-  void blocked(Step step, String message) {
-    verdicts.add(Verdict.blocked(Rail.SNAPSHOT, step.id(), message));
+  void blocked(Step step, String finding, Advice advice) {
+    blocked(step, "", finding, advice);
+  }
+
+  void blocked(Step step, String subject, String finding, Advice advice) {
+    verdicts.add(Verdict.blocked(Rail.SNAPSHOT, step.id(), subject, finding).advising(advice));
   }
 }

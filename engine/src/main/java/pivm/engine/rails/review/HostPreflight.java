@@ -89,7 +89,7 @@ public record HostPreflight(
       Preflight.Reading<T> reading, java.util.function.Function<T, String> words) {
     return switch (reading) {
       case Preflight.Reading.Known<T>(T value) -> words.apply(value);
-      case Preflight.Reading.Unreadable<T>(String reason) -> "not known: " + reason;
+      case Preflight.Reading.Unreadable<T>(String reason, _) -> "not known: " + reason;
     };
   }
 }

@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
@@ -25,6 +26,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.GuestSafeguards;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
@@ -115,10 +117,10 @@ final class PlanReview {
 
   private static Verdict onlyLooks(@Nullable String identity) {
     return Verdict.blocked(
-        Rail.TOKEN,
-        null,
-        (identity == null ? "the connected token" : identity)
-            + " is read-only; to apply this, set PIVM_TOKEN to the read-write token");
+            Rail.TOKEN,
+            null,
+            (identity == null ? "the connected token" : identity) + " is read-only")
+        .advising("to apply this, set PIVM_TOKEN to the read-write token");
   }
 
   /**
@@ -136,8 +138,9 @@ final class PlanReview {
     verdicts.stream().filter(Verdict::isBlocked).forEach(one -> block(one.step()));
     for (Obstacle obstacle : plan.obstacles()) {
       verdicts.add(
-          Verdict.blocked(Rail.PLAN, null, obstacle.withoutAdvice().sentence())
-              .advising(obstacle.advice()));
+          Verdict.blocked(Rail.PLAN, null, obstacle.advising(Advice.NONE).sentence())
+              .advising(obstacle.advice())
+              .with(new VerdictDetail.Unplanned(obstacle)));
     }
     plan.steps().stream()
         .filter(step -> left.contains(whole(step)))
@@ -247,8 +250,8 @@ final class PlanReview {
               Verdict.blocked(
                   Rail.PLAN,
                   stop.id(),
-                  request.subject(stop.vmid())
-                      + " won't be stopped, because "
+                  request.subject(stop.vmid()),
+                  "won't be stopped, because "
                       + start.id()
                       + ", which would start it again, is blocked"));
           found = true;

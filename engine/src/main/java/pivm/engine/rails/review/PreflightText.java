@@ -86,13 +86,13 @@ public final class PreflightText {
   private static String words(Preflight.Reading<List<String>> reading, String none) {
     return switch (reading) {
       case Preflight.Reading.Known(var all) -> all.isEmpty() ? none : String.join(", ", all);
-      case Preflight.Reading.Unreadable(var reason) -> reason;
+      case Preflight.Reading.Unreadable(var reason, _) -> reason;
     };
   }
 
   private static String backup(Preflight check, Instant now) {
     return switch (check.backup()) {
-      case Preflight.Reading.Unreadable(var reason) -> reason;
+      case Preflight.Reading.Unreadable(var reason, _) -> reason;
       case Preflight.Reading.Known(var all) -> {
         Preflight.Backup last = youngest(all);
         yield last == null
@@ -176,7 +176,7 @@ public final class PreflightText {
   private static <T> Json reading(Preflight.Reading<List<T>> reading, Function<T, Json> each) {
     return switch (reading) {
       case Preflight.Reading.Known(var all) -> Json.array(all.stream().map(each).toList());
-      case Preflight.Reading.Unreadable(var reason) ->
+      case Preflight.Reading.Unreadable(var reason, _) ->
           Json.object().put("unreadable", reason).build();
     };
   }

@@ -121,15 +121,10 @@ public final class RailChecks {
     if (first.step() == null) {
       return first.rail() == Rail.PLAN
           ? CountedNouns.of(verdicts.size(), "declared thing") + " can’t be planned"
-          : reason(first);
+          : first.summary();
     }
     boolean seen = verdicts.stream().allMatch(this::isSeen);
-    return names.size() == 1 && seen ? some(names) + ": " + reason(first) : some(names);
-  }
-
-  /** Removes the suggested solution, which is shown next to the change. */
-  private static String reason(Verdict verdict) {
-    return verdict.message().replaceFirst("(?s); .*", "");
+    return names.size() == 1 && seen ? some(names) + ": " + first.summary() : some(names);
   }
 
   private boolean isSeen(Verdict verdict) {
@@ -215,7 +210,7 @@ public final class RailChecks {
             add(
                 Rail.QUORUM,
                 cluster.name() != null || cluster.quorate() != null,
-                reason(verdict)
+                verdict.summary()
                     + (known > 1 ? "; " + online + " of " + known + " nodes are online" : "")));
   }
 
@@ -226,7 +221,7 @@ public final class RailChecks {
         apart.isEmpty(),
         apart.isEmpty()
             ? "no other manager can change the cluster at the same time"
-            : reason(apart.getFirst()));
+            : apart.getFirst().summary());
   }
 
   /** Adds a summary stating that the new guests' VMIDs are free. */

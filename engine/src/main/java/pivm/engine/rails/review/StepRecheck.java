@@ -90,11 +90,12 @@ final class StepRecheck {
     if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
       worse.add(
           Verdict.blocked(
-              Rail.WINDOW,
-              step.id(),
-              work.subject()
-                  + " may only start in the maintenance window, which "
-                  + WindowRail.closed(facts.window(), Duration.ZERO)));
+                  Rail.WINDOW,
+                  step.id(),
+                  work.subject(),
+                  "may only start in the maintenance window, which "
+                      + WindowRail.closed(facts.window(), Duration.ZERO))
+              .advising(WindowRail.advice(facts.window())));
     }
   }
 

@@ -57,25 +57,26 @@ public final class AddressRail implements RailRule {
       AddressUse.Holder other,
       ProjectedCluster before) {
     return Verdict.blocked(
-        Rail.ADDRESSES,
-        step.id(),
-        card
-            + " of "
-            + before.subject(step)
-            + " would get the "
-            + address.kind()
-            + " address "
-            + address.text()
-            + ", which "
-            + other.card()
-            + " of "
-            + other.guest().subject()
-            + " on "
-            + other.guest().node()
-            + " has on "
-            + address.segment()
-            + (address.kind().equals("MAC")
-                ? "; remove the address to let Proxmox choose one"
-                : "; use a unique address"));
+            Rail.ADDRESSES,
+            step.id(),
+            card
+                + " of "
+                + before.subject(step)
+                + " would get the "
+                + address.kind()
+                + " address "
+                + address.text()
+                + ", which "
+                + other.card()
+                + " of "
+                + other.guest().subject()
+                + " on "
+                + other.guest().node()
+                + " has on "
+                + address.segment())
+        .advising(
+            address.kind().equals("MAC")
+                ? "remove the address to let Proxmox choose one"
+                : "use a unique address");
   }
 }

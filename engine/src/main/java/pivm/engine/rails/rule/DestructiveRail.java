@@ -40,9 +40,9 @@ public final class DestructiveRail implements RailRule {
 
   @Override
   public List<Verdict> judge(Step step, ProjectedCluster before) {
-    String shared = step.onGuest() ? SharedVolumes.hindrance(step, before) : null;
+    Verdict shared = step.onGuest() ? SharedVolumes.hindrance(step, before) : null;
     if (shared != null) {
-      return List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), shared));
+      return List.of(shared);
     }
     List<DestructiveAction> actions = DestructiveActions.of(step, before);
     boolean byAssistant = before.request().actor() instanceof Actor.Assistant;
@@ -55,9 +55,9 @@ public final class DestructiveRail implements RailRule {
           Verdict.allowed(
               Rail.DESTRUCTIVE, step.id(), made.subject() + " only exists during this run"));
     }
-    String hindrance = hindrance(step, actions, before);
+    Verdict hindrance = hindrance(step, actions, before);
     if (hindrance != null) {
-      return List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), hindrance));
+      return List.of(hindrance);
     }
     Question consent = standing(step, actions, before);
     List<String> unchecked = step.onGuest() ? unchecked(step, before) : List.of();
@@ -97,7 +97,7 @@ public final class DestructiveRail implements RailRule {
     return actions.stream().map(DestructiveAction::words).collect(Collectors.joining(" and "));
   }
 
-  private static @Nullable String hindrance(
+  private static @Nullable Verdict hindrance(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
     boolean destroys = step.operation().destroysGuest();
@@ -105,25 +105,33 @@ public final class DestructiveRail implements RailRule {
         destroys
             || actions.stream().anyMatch(one -> one.kind() == DestructiveAction.Kind.DELETE_VOLUME);
     if (removes && guest != null && guest.protection()) {
-      return guest.subject()
-          + " is protected (protection: 1); set \"protection\": 0 and apply that first";
+      return Verdict.blocked(
+              Rail.DESTRUCTIVE, step.id(), guest.subject(), "is protected (protection: 1)")
+          .advising("set \"protection\": 0 and apply that first");
     }
     if (destroys) {
       SortedSet<Integer> clones = DependentGuests.linkedClones(step.vmid(), before.inventory());
       clones.removeIf(vmid -> before.guest(vmid) == null);
       if (!clones.isEmpty()) {
-        return before.subject(step)
-            + " is the base of the linked clone"
-            + (clones.size() == 1 ? " " : "s ")
-            + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList())
-            + "; destroy the clones first, or turn their disks into full copies";
+        return Verdict.blocked(
+                Rail.DESTRUCTIVE,
+                step.id(),
+                before.subject(step),
+                "is the base of the linked clone"
+                    + (clones.size() == 1 ? " " : "s ")
+                    + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList()))
+            .advising("destroy the clones first, or turn their disks into full copies");
       }
       if (before.request().policy().requireBackupBeforeDestroy()
           && backupAge(step.vmid(), before.request()) == null) {
-        return before.subject(step)
-            + " has no backup newer than "
-            + SpelledNumbers.age(before.request().policy().recentBackup())
-            + ", but rails.requireBackupBeforeDestroy requires one; back it up first";
+        return Verdict.blocked(
+                Rail.DESTRUCTIVE,
+                step.id(),
+                before.subject(step),
+                "has no backup newer than "
+                    + SpelledNumbers.age(before.request().policy().recentBackup())
+                    + ", but rails.requireBackupBeforeDestroy requires one")
+            .advising("back it up first");
       }
     }
     return null;
@@ -183,7 +191,7 @@ public final class DestructiveRail implements RailRule {
     if (preflight == null) {
       return List.of("no pre-flight check was run, so this needs a person's approval");
     }
-    return preflight.services() instanceof Preflight.Reading.Unreadable(String reason)
+    return preflight.services() instanceof Preflight.Reading.Unreadable(String reason, _)
             && !preflight.complete()
         ? List.of(reason + ", so this needs a person's approval")
         : List.of();

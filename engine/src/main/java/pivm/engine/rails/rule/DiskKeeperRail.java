@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -25,12 +26,11 @@ public final class DiskKeeperRail implements RailRule {
     }
     return List.of(
         Verdict.blocked(
-            Rail.DECISION,
-            step.id(),
-            before.subject(step)
-                + " was only partly re-created, and its data disks are in "
-                + keeper.subject()
-                + "; finish the re-creation first: pivm guest recreate "
-                + vmid));
+                Rail.DECISION,
+                step.id(),
+                before.subject(step),
+                "was only partly re-created, and its data disks are in " + keeper.subject())
+            .advising(
+                Advice.command("finish the re-creation first", "pivm guest recreate " + vmid)));
   }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -61,11 +62,8 @@ public final class ExistenceRail implements RailRule {
     }
     if (source.type() != clone.type()) {
       return blocked(
-          step,
-          source.subject()
-              + " can't be cloned as a "
-              + clone.type().manifestName()
-              + "; use a guest of the same type");
+              step, source.subject() + " can't be cloned as a " + clone.type().manifestName())
+          .advising("use a guest of the same type");
     }
     return free(
         step, clone.target() == null ? source.node() : clone.target(), clone.name(), before);
@@ -82,52 +80,50 @@ public final class ExistenceRail implements RailRule {
   private static List<Verdict> present(Step step, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
     if (guest == null) {
-      return List.of(blocked(step, before.subject(step) + " no longer exists; plan again"));
+      return List.of(
+          Verdict.blocked(Rail.EXISTENCE, step.id(), before.subject(step), "no longer exists")
+              .advising("plan again"));
     }
     return guest.type() == type(step.operation())
         ? List.of()
         : List.of(
-            blocked(
-                step,
-                guest.subject()
-                    + " is not the type of guest that the plan expects, so it is left unchanged"));
+            Verdict.blocked(
+                Rail.EXISTENCE,
+                step.id(),
+                guest.subject(),
+                "is not the type of guest that the plan expects, so it is left unchanged"));
   }
 
   private static Verdict free(Step step, String node, String name, ProjectedCluster before) {
     ProjectedGuest taken = before.guest(step.vmid());
     if (taken != null) {
+      String adopt = "pivm import " + step.vmid();
       return blocked(
-          step,
-          step.vmid()
-              + " already exists: "
-              + taken.subject()
-              + " on "
-              + taken.node()
-              + (taken.template() ? ", a template" : "")
-              + ". Use another VMID, or pivm import "
-              + step.vmid());
+              step,
+              step.vmid()
+                  + " already exists: "
+                  + taken.subject()
+                  + " on "
+                  + taken.node()
+                  + (taken.template() ? ", a template" : ""))
+          .advising(Advice.inline(". Use another VMID, or " + adopt, adopt));
     }
     String claim = before.inventory().cluster().claims().get(step.vmid());
     if (claim != null && !returnsToItsJobs(step)) {
-      return blocked(
-          step,
-          step.vmid()
-              + " is not free: "
-              + claim
-              + " refers to it; remove that reference or choose another id");
+      return blocked(step, step.vmid() + " is not free: " + claim + " refers to it")
+          .advising("remove that reference or choose another id");
     }
     for (ProjectedGuest other : before.guests()) {
       if (!name.isEmpty() && other.name().equalsIgnoreCase(name)) {
         return blocked(
-            step,
-            "the name "
-                + name.toLowerCase(Locale.ROOT)
-                + " is in use by "
-                + other.subject()
-                + " on "
-                + other.node()
-                + "; choose another name for "
-                + step.vmid());
+                step,
+                "the name "
+                    + name.toLowerCase(Locale.ROOT)
+                    + " is in use by "
+                    + other.subject()
+                    + " on "
+                    + other.node())
+            .advising("choose another name for " + step.vmid());
       }
     }
     return storages(step, node, before);
@@ -161,22 +157,23 @@ public final class ExistenceRail implements RailRule {
       }
       String left = volumes == null ? null : leftOver(volumes, step.vmid());
       if (left != null && !before.wasDestroyed(step.vmid())) {
+        String recreate = "pivm guest recreate " + step.vmid();
+        String remove = "pivm guest remove " + step.vmid();
         String what = "not free: " + left + " is left over on " + storage.id();
         return before.request().named().contains(step.vmid())
             ? allowed(step, what + "; the volume stays there and isn't used", false)
-            : Verdict.blocked(
-                Rail.DECISION,
-                step.id(),
-                step.vmid()
-                    + " is "
-                    + what
-                    + "; inspect it, then remove it (pvesm free "
-                    + left
-                    + "), create the guest and keep the volume (pivm guest recreate "
-                    + step.vmid()
-                    + "), or remove the guest from the manifest (pivm guest remove "
-                    + step.vmid()
-                    + ")");
+            : Verdict.blocked(Rail.DECISION, step.id(), step.vmid() + " is " + what)
+                .advising(
+                    Advice.of(
+                        "inspect it, then remove it (pvesm free "
+                            + left
+                            + "), create the guest and keep the volume ("
+                            + recreate
+                            + "), or remove the guest from the manifest ("
+                            + remove
+                            + ")",
+                        recreate,
+                        remove));
       }
     }
     return allowed(

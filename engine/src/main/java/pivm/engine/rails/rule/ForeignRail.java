@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
@@ -23,18 +24,17 @@ public final class ForeignRail implements RailRule {
         CountedNouns.of(foreign.size(), "guest")
             + (foreign.size() == 1 ? " is" : " are")
             + " not in any manifest and won't be changed: "
-            + some(foreign)
-            + "; pivm import adopts "
-            + (foreign.size() == 1 ? "it" : "them");
+            + some(foreign);
+    String advice = "pivm import adopts " + (foreign.size() == 1 ? "it" : "them");
     return switch (start.request().policy().foreign()) {
       case IGNORE -> List.of();
-      case WARN -> List.of(Verdict.allowed(Rail.FOREIGN, null, message));
+      case WARN -> List.of(Verdict.allowed(Rail.FOREIGN, null, message).advising(advice));
       case BLOCK ->
           start.plan().steps().isEmpty()
-              ? List.of(Verdict.allowed(Rail.FOREIGN, null, message))
+              ? List.of(Verdict.allowed(Rail.FOREIGN, null, message).advising(advice))
               : List.of(
-                  Verdict.blocked(
-                      Rail.FOREIGN, null, message + ", as rails.foreign: block requires"));
+                  Verdict.blocked(Rail.FOREIGN, null, message)
+                      .advising(advice + ", as rails.foreign: block requires"));
     };
   }
 
@@ -56,11 +56,10 @@ public final class ForeignRail implements RailRule {
     }
     return List.of(
         Verdict.blocked(
-            Rail.FOREIGN,
-            step.id(),
-            guest.subject()
-                + " is not in any manifest, so it is left unchanged; import it first: pivm"
-                + " import "
-                + step.vmid()));
+                Rail.FOREIGN,
+                step.id(),
+                guest.subject(),
+                "is not in any manifest, so it is left unchanged")
+            .advising(Advice.command("import it first", "pivm import " + step.vmid())));
   }
 }

@@ -2,7 +2,7 @@ package pivm.engine.rails.rule;
 
 import java.util.List;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.plan.CommandAdvice;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
@@ -32,7 +32,7 @@ public final class HoldRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(Rail.HOLD, step.id(), hold.sentence(before.subject(step)))
-            .advising(CommandAdvice.guest(". Release it: ", "release", step.vmid())));
+        Verdict.blocked(Rail.HOLD, step.id(), before.subject(step), hold.finding())
+            .advising(Advice.guest(". Release it: ", "release", step.vmid())));
   }
 }

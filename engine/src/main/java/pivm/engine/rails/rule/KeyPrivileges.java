@@ -23,9 +23,11 @@ import pivm.proxmox.schema.KeyAuthority;
  * The privileges needed to set the config keys in a step.
  *
  * @param requirements privileges
- * @param rootOnly messages about keys that only root can set
+ * @param rootOnly the keys that only root can set
  */
-record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnly) {
+record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootOnly) {
+  /** The reason why only root can set a key, and what to do instead. */
+  record RootOnly(String finding, String advice) {}
 
   static KeyPrivileges of(Step step, ProjectedCluster before) {
     var rights = new KeyPrivileges(new ArrayList<>(), new ArrayList<>());
@@ -96,7 +98,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnl
           KeyPermissions.of(operation.type(), operation.vmid(), unprivileged)
               .toChange(key, from, to);
       if (needed.rootOnly() != null) {
-        rootOnly.add(name + ": " + needed.rootOnly() + "; " + wayOut(operation.type(), key));
+        rootOnly.add(new RootOnly(name + ": " + needed.rootOnly(), wayOut(operation.type(), key)));
       }
       needed.needs().forEach(need -> requirements.add(requirement(need, name, guest, pool)));
     } catch (PropertyString.Malformed malformed) {

@@ -32,23 +32,18 @@ public final class LockRail implements RailRule {
       return step.operation() instanceof Operation.Start
           ? List.of()
           : List.of(
-              Verdict.blocked(
-                  Rail.LOCK,
-                  step.id(),
-                  guest.subject() + " is suspended to disk; start it, then try again"));
+              Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), "is suspended to disk")
+                  .advising("start it, then try again"));
     }
     String bound = SpelledNumbers.age(before.request().policy().lockWait());
     return List.of(
         waited
             ? Verdict.blocked(
-                Rail.LOCK,
-                step.id(),
-                guest.subject()
-                    + " is still locked ("
-                    + lock
-                    + ") after "
-                    + bound
-                    + " and was skipped; try again once it is unlocked")
+                    Rail.LOCK,
+                    step.id(),
+                    guest.subject(),
+                    "is still locked (" + lock + ") after " + bound + " and was skipped")
+                .advising("try again once it is unlocked")
             : Verdict.allowed(
                 Rail.LOCK,
                 step.id(),

@@ -72,7 +72,7 @@ public final class MemoryLedger {
     }
     long promised = known.promised(policy.ramBasis()) + inFlight(known, begun);
     if (claim.bytes() > 0 && !known.holds(promised + claim.bytes(), policy)) {
-      return RamRail.refusal(known, promised, claim.bytes(), policy);
+      return RamRail.refusal(claim.step(), known, promised, claim.bytes(), policy).message();
     }
     byNode.computeIfAbsent(claim.node(), _ -> new ArrayList<>()).add(new Reservation(claim));
     return null;

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.ProjectedCluster;
@@ -44,18 +45,27 @@ public final class MissingGuestRail implements RailRule {
         ? List.of()
         : List.of(
             Verdict.blocked(
-                Rail.DECISION,
-                step.id(),
-                before.subject(step)
-                    + " no longer exists ("
-                    + trace
-                    + "), so you have to decide what to do: "
-                    + (backup == null ? "" : "restore it (pivm guest restore " + vmid + "), ")
-                    + "re-create it empty (pivm guest recreate "
-                    + vmid
-                    + "), or remove it from the manifest (pivm guest remove "
-                    + vmid
-                    + ")"));
+                    Rail.DECISION,
+                    step.id(),
+                    before.subject(step),
+                    "no longer exists (" + trace + ")")
+                .advising(choices(vmid, backup != null)));
+  }
+
+  private static Advice choices(int vmid, boolean hasBackup) {
+    String restore = "pivm guest restore " + vmid;
+    String recreate = "pivm guest recreate " + vmid;
+    String remove = "pivm guest remove " + vmid;
+    return new Advice(
+        Advice.Kind.INLINE,
+        ", so you have to decide what to do: "
+            + (hasBackup ? "restore it (" + restore + "), " : "")
+            + "re-create it empty ("
+            + recreate
+            + "), or remove it from the manifest ("
+            + remove
+            + ")",
+        hasBackup ? List.of(restore, recreate, remove) : List.of(recreate, remove));
   }
 
   private static @Nullable String trace(

@@ -55,15 +55,16 @@ public final class NamingRail implements RailRule {
     } else if (before.inventory().cluster().forbiddenTags()) {
       verdicts.add(
           blocked(
-              step,
-              name
-                  + " must have the tag "
-                  + AutoName.TAG
-                  + ", which the datacenter's user-tag-access setting forbids; allow the tag in that setting"));
+                  step,
+                  name
+                      + " must have the tag "
+                      + AutoName.TAG
+                      + ", which the datacenter's user-tag-access setting forbids")
+              .advising("allow the tag in that setting"));
     } else if (!tags.contains(AutoName.TAG)) {
       verdicts.add(
-          blocked(
-              step, name + " must have the tag " + AutoName.TAG + "; add it to the entry's tags"));
+          blocked(step, name + " must have the tag " + AutoName.TAG)
+              .advising("add it to the entry's tags"));
     } else {
       verdicts.add(
           Verdict.allowed(
@@ -89,9 +90,9 @@ public final class NamingRail implements RailRule {
                 && !tags(configure.set().get("tags")).contains(AutoName.TAG));
     if (untags) {
       verdicts.add(
-          blocked(
-              step,
-              before.subject(step) + " must keep the tag " + AutoName.TAG + "; don't remove it"));
+          Verdict.blocked(
+                  Rail.NAMING, step.id(), before.subject(step), "must keep the tag " + AutoName.TAG)
+              .advising("don't remove it"));
     }
     return verdicts;
   }

@@ -2,6 +2,7 @@ package pivm.engine.rails.rule;
 
 import java.util.List;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
@@ -19,12 +20,17 @@ public final class OtherManagersRail implements RailRule {
     }
     return List.of(
         Verdict.allowed(
-            Rail.MANAGERS,
-            null,
-            "PIVM can't lock out other managers of this cluster, because that requires"
-                + " Pool.Allocate and Pool.Audit on "
-                + POOLS
-                + "; grant them: "
-                + start.request().grant().command(POOLS, List.of("Pool.Allocate", "Pool.Audit"))));
+                Rail.MANAGERS,
+                null,
+                "PIVM can't lock out other managers of this cluster, because that requires"
+                    + " Pool.Allocate and Pool.Audit on "
+                    + POOLS)
+            .advising(
+                Advice.command(
+                    "grant them",
+                    start
+                        .request()
+                        .grant()
+                        .command(POOLS, List.of("Pool.Allocate", "Pool.Audit")))));
   }
 }

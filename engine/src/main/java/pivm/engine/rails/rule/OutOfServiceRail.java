@@ -27,8 +27,8 @@ public final class OutOfServiceRail implements RailRule {
         Verdict.blocked(
             Rail.MAINTENANCE,
             step.id(),
-            before.subject(step)
-                + " is waiting for "
+            before.subject(step),
+            "is waiting for "
                 + node
                 + ", which is out of service. To bring it back: pivm node maintenance "
                 + node

@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -31,35 +32,38 @@ public final class QuorumRail implements RailRule {
     if (quorate == null && cluster.name() != null) {
       return List.of(
           Verdict.blocked(
-              Rail.QUORUM,
-              null,
-              "the quorum status of the cluster "
-                  + cluster.name()
-                  + " could not be read, so nothing is changed; to check, run on a node: pvecm status"));
+                  Rail.QUORUM,
+                  null,
+                  "the quorum status of the cluster "
+                      + cluster.name()
+                      + " could not be read, so nothing is changed")
+              .advising(Advice.command("to check, run on a node", "pvecm status")));
     }
     if (quorate != null && !quorate) {
       return List.of(
           Verdict.blocked(
-              Rail.QUORUM,
-              null,
-              "the cluster "
-                  + (cluster.name() == null ? "" : cluster.name() + " ")
-                  + "has no quorum: nothing can be changed until enough of its nodes are back; to check, run on a node that is up: pvecm status"));
+                  Rail.QUORUM,
+                  null,
+                  "the cluster "
+                      + (cluster.name() == null ? "" : cluster.name() + " ")
+                      + "has no quorum: nothing can be changed until enough of its nodes are back")
+              .advising(Advice.command("to check, run on a node that is up", "pvecm status")));
     }
-    return List.of(Verdict.allowed(Rail.QUORUM, null, known(cluster)));
+    return List.of(known(cluster));
   }
 
   /**
    * Describes the quorum. If the token can't read the cluster's status, the quorum is unknown;
    * Proxmox itself still refuses changes when there is no quorum.
    */
-  private static String known(Cluster cluster) {
+  private static Verdict known(Cluster cluster) {
     if (cluster.name() != null) {
-      return "the cluster " + cluster.name() + " has quorum";
+      return Verdict.allowed(Rail.QUORUM, null, "the cluster " + cluster.name() + " has quorum");
     }
     return cluster.quorate() == null
-        ? "the quorum status could not be read; without quorum, Proxmox rejects all changes"
-        : "a single node doesn't need quorum";
+        ? Verdict.allowed(Rail.QUORUM, null, "the quorum status could not be read")
+            .advising("without quorum, Proxmox rejects all changes")
+        : Verdict.allowed(Rail.QUORUM, null, "a single node doesn't need quorum");
   }
 
   @Override
@@ -89,8 +93,8 @@ public final class QuorumRail implements RailRule {
           Verdict.blocked(
               Rail.QUORUM,
               step.id(),
-              before.subject(step)
-                  + " can't be changed: the node "
+              before.subject(step),
+              "can't be changed: the node "
                   + node
                   + (before.inventory().node(node) == null ? " is not known" : " is offline")));
     }

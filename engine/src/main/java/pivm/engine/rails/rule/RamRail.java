@@ -25,14 +25,14 @@ public final class RamRail implements RailRule {
     if (bytes == null) {
       return List.of(
           Verdict.blocked(
-              Rail.RAM,
-              step.id(),
-              "the memory that "
-                  + before.subject(step)
-                  + " would need on "
-                  + effect.node()
-                  + " is unknown, so PIVM can't check that it fits; grant VM.Audit to read its"
-                  + " configuration"));
+                  Rail.RAM,
+                  step.id(),
+                  "the memory that "
+                      + before.subject(step)
+                      + " would need on "
+                      + effect.node()
+                      + " is unknown, so PIVM can't check that it fits")
+              .advising("grant VM.Audit to read its configuration"));
     }
     return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect.node(), bytes, before));
   }
@@ -52,15 +52,15 @@ public final class RamRail implements RailRule {
         ? List.of()
         : List.of(
             Verdict.blocked(
-                Rail.RAM,
-                step.id(),
-                "with "
-                    + SpelledNumbers.memory(wanted)
-                    + " of memory, it could not be restarted: "
-                    + node
-                    + " has "
-                    + SpelledNumbers.memory(memory.total())
-                    + "; give the guest less memory, or move it to a larger node"));
+                    Rail.RAM,
+                    step.id(),
+                    "with "
+                        + SpelledNumbers.memory(wanted)
+                        + " of memory, it could not be restarted: "
+                        + node
+                        + " has "
+                        + SpelledNumbers.memory(memory.total()))
+                .advising("give the guest less memory, or move it to a larger node"));
   }
 
   /** Returns the node that the guest will be on after the plan has run. */
@@ -94,8 +94,7 @@ public final class RamRail implements RailRule {
                         + SpelledNumbers.memory(credit)
                         + " has been freed on that node")
                 .with(new VerdictDetail.Headroom(node))
-            : Verdict.blocked(
-                Rail.RAM, step.id(), refusal(memory, promised - credit, bytes, policy));
+            : refusal(step.id(), memory, promised - credit, bytes, policy);
       }
     };
   }
@@ -147,24 +146,30 @@ public final class RamRail implements RailRule {
     return "nothing can be allocated on " + memory.node() + reason;
   }
 
-  static String refusal(NodeMemory.Known memory, long promised, long bytes, RailPolicy policy) {
+  static Verdict refusal(
+      String step, NodeMemory.Known memory, long promised, long bytes, RailPolicy policy) {
     long after = promised + bytes;
     long limit = memory.total() * (100L - policy.ramHeadroomPercent()) / 100;
-    return SpelledNumbers.memory(bytes)
-        + " more would leave "
-        + memory.node()
-        + " "
-        + Math.max(0, SpelledNumbers.percent(memory.total() - after, memory.total()))
-        + " % free of "
-        + SpelledNumbers.memory(memory.total())
-        + " (at least "
-        + policy.ramHeadroomPercent()
-        + " % must stay free"
-        + basis(policy)
-        + "): "
-        + SpelledNumbers.memory(promised)
-        + " is already allocated; another "
-        + SpelledNumbers.memory(after - limit)
-        + " is needed; give the guest less memory, choose another node, or stop other guests on this node";
+    return Verdict.blocked(
+            Rail.RAM,
+            step,
+            SpelledNumbers.memory(bytes)
+                + " more would leave "
+                + memory.node()
+                + " "
+                + Math.max(0, SpelledNumbers.percent(memory.total() - after, memory.total()))
+                + " % free of "
+                + SpelledNumbers.memory(memory.total())
+                + " (at least "
+                + policy.ramHeadroomPercent()
+                + " % must stay free"
+                + basis(policy)
+                + "): "
+                + SpelledNumbers.memory(promised)
+                + " is already allocated")
+        .advising(
+            "another "
+                + SpelledNumbers.memory(after - limit)
+                + " is needed; give the guest less memory, choose another node, or stop other guests on this node");
   }
 }

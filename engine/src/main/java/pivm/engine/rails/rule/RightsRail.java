@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.plan.CommandAdvice;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
@@ -61,13 +61,11 @@ public final class RightsRail implements RailRule {
         && !before.request().access().shells().contains(node)) {
       verdicts.add(
           Verdict.blocked(
-              Rail.RIGHTS,
-              step.id(),
-              work.subject()
-                  + " needs a root shell on "
-                  + node
-                  + ", which isn't available from here; run this as root on a node of the"
-                  + " cluster"));
+                  Rail.RIGHTS,
+                  step.id(),
+                  work.subject(),
+                  "needs a root shell on " + node + ", which isn't available from here")
+              .advising("run this as root on a node of the cluster"));
     }
     AccessRights rights = before.inventory().rights();
     if (rights.everything()) {
@@ -83,7 +81,9 @@ public final class RightsRail implements RailRule {
         missing.add(one);
       }
     }
-    keys.rootOnly().forEach(why -> verdicts.add(Verdict.blocked(Rail.RIGHTS, step.id(), why)));
+    for (KeyPrivileges.RootOnly key : keys.rootOnly()) {
+      verdicts.add(Verdict.blocked(Rail.RIGHTS, step.id(), key.finding()).advising(key.advice()));
+    }
     Map<String, List<RequiredPrivileges>> byPath = new LinkedHashMap<>();
     missing.forEach(one ->
         byPath
@@ -104,7 +104,7 @@ public final class RightsRail implements RailRule {
    */
   public String grant(Collection<Verdict> verdicts, ReviewRequest request) {
     var missing = new TreeMap<String, SortedSet<String>>();
-    var single = new HashSet<@Nullable CommandAdvice>();
+    var single = new HashSet<Advice>();
     for (Verdict verdict : verdicts) {
       if (verdict.rail() == Rail.RIGHTS && lacking.containsKey(verdict)) {
         for (RequiredPrivileges one : lacking.get(verdict)) {
@@ -166,16 +166,10 @@ public final class RightsRail implements RailRule {
             .toList();
     List<String> privileges =
         missing.stream().map(one -> one.privileges().getFirst()).distinct().toList();
-    return new Verdict(
-        rail,
-        step,
-        Verdict.Result.BLOCKED,
-        String.join(", ", uses),
-        new CommandAdvice(
-            CommandAdvice.Purpose.GRANT,
-            privileges.size() == 1 ? "; grant it: " : "; grant them: ",
-            before.request().grant().command(path, privileges)),
-        null,
-        null);
+    return Verdict.blocked(rail, step, String.join(", ", uses))
+        .advising(
+            Advice.grant(
+                privileges.size() == 1 ? "grant it" : "grant them",
+                before.request().grant().command(path, privileges)));
   }
 }

@@ -10,7 +10,9 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -44,7 +46,7 @@ public final class SharedVolumes {
   }
 
   /** Returns the reason why a step would harm another guest; null if no problem is known. */
-  static @Nullable String hindrance(Step step, ProjectedCluster before) {
+  static @Nullable Verdict hindrance(Step step, ProjectedCluster before) {
     VolumeUses uses = before.inventory().uses();
     if (uses == null || !concern(step.operation())) {
       return null;
@@ -57,19 +59,22 @@ public final class SharedVolumes {
       return null;
     }
     Use first = harmed.getFirst();
-    return first.volume()
-        + " of "
-        + before.subject(step)
-        + " is also "
-        + SpelledNumbers.list(
-            harmed.stream()
-                .filter(use -> use.names(first.volume()))
-                .map(Use::place)
-                .distinct()
-                .toList())
-        + ", which would "
-        + harm(step.operation())
-        + "; detach the volume from the other guest first";
+    return Verdict.blocked(
+            Rail.DESTRUCTIVE,
+            step.id(),
+            first.volume()
+                + " of "
+                + before.subject(step)
+                + " is also "
+                + SpelledNumbers.list(
+                    harmed.stream()
+                        .filter(use -> use.names(first.volume()))
+                        .map(Use::place)
+                        .distinct()
+                        .toList())
+                + ", which would "
+                + harm(step.operation()))
+        .advising("detach the volume from the other guest first");
   }
 
   private static String harm(Operation operation) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Operation;
@@ -27,8 +27,8 @@ public final class WindowRail implements RailRule {
     ReviewRequest request = before.request();
     if (putOff(step, request)) {
       return List.of(
-          Verdict.blocked(Rail.WINDOW, step.id(), before.subject(step) + " needs a restart later")
-              .advising(CommandAdvice.guest(": ", "reboot", step.vmid())));
+          Verdict.blocked(Rail.WINDOW, step.id(), before.subject(step), "needs a restart later")
+              .advising(Advice.guest(": ", "reboot", step.vmid())));
     }
     DesiredGuest entry = request.entry(step.vmid());
     boolean declared = entry != null && entry.restart() == DesiredGuest.Restart.WINDOW;
@@ -47,12 +47,13 @@ public final class WindowRail implements RailRule {
     }
     return List.of(
         Verdict.blocked(
-            Rail.WINDOW,
-            step.id(),
-            before.subject(step)
-                + (approved ? " restarts" : " may only restart")
-                + " in the maintenance window, which "
-                + closed(window, takes)));
+                Rail.WINDOW,
+                step.id(),
+                before.subject(step),
+                (approved ? "restarts" : "may only restart")
+                    + " in the maintenance window, which "
+                    + closed(window, takes))
+            .advising(advice(window)));
   }
 
   private static boolean putOff(Step step, ReviewRequest request) {
@@ -109,9 +110,17 @@ public final class WindowRail implements RailRule {
       return "closes in "
           + CountedNouns.of(window.left().toSeconds(), "second")
           + ", but the step may take "
-          + takes.toSeconds()
-          + (opens == null ? "" : "; the next one opens at " + opens);
+          + takes.toSeconds();
     }
-    return opens == null ? "is not open; set rails.maintenanceWindow" : "opens at " + opens;
+    return opens == null ? "is not open" : "opens at " + opens;
+  }
+
+  /** Returns the clause that follows {@link #closed}. */
+  public static Advice advice(WindowState window) {
+    Instant opens = window.opens();
+    if (window.open()) {
+      return opens == null ? Advice.NONE : Advice.of("the next one opens at " + opens);
+    }
+    return opens == null ? Advice.of("set rails.maintenanceWindow") : Advice.NONE;
   }
 }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
@@ -89,7 +90,14 @@ final class RecordForm {
     String approver =
         stored.approver() == null && named.find() ? named.group(1) : stored.approver();
     return new Verdict(
-        stored.rail(), stored.step(), stored.result(), stored.message(), null, null, approver);
+        stored.rail(),
+        stored.step(),
+        stored.result(),
+        "",
+        stored.message(),
+        Advice.NONE,
+        null,
+        approver);
   }
 
   /** The format in which journals store a verdict, including its complete message. */

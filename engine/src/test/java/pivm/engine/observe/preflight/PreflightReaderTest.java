@@ -219,7 +219,7 @@ class PreflightReaderTest {
         assertThat(all).allMatch(Preflight.Backup::certain);
         yield all.stream().map(Preflight.Backup::volume).toList();
       }
-      case Preflight.Reading.Unreadable(var reason) -> List.of(reason);
+      case Preflight.Reading.Unreadable(var reason, _) -> List.of(reason);
     };
   }
 

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.World;
+import pivm.engine.rails.review.RailChecks;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
@@ -63,6 +64,15 @@ class RamRailTest extends RamRailFixture {
     ReviewedPlan reviewed = world.create(210, "pve-01", 10 * 1024).review();
     assertThat(reviewed.blocked()).isFalse();
     assertThat(said(reviewed, Rail.RAM, "210/start")).contains("rails.ramBasis is set to 'used'");
+
+    World full = world(90);
+    full.policy = policy(20, RailPolicy.RamBasis.USED);
+    assertThat(
+            RailChecks.of(full.create(210, "pve-01", 1024).review(), _ -> true, _ -> true)
+                .getFirst()
+                .text())
+        .contains("rails.ramBasis is set to 'used')")
+        .endsWith("is already allocated");
   }
 
   @Test

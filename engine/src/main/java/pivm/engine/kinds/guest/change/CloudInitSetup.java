@@ -56,8 +56,7 @@ public final class CloudInitSetup {
       problem = here.noStorage();
     }
     if (problem != null || storage == null) {
-      String message = guest.subject() + ": " + problem;
-      obstacles.add(new Obstacle(guest.vmid(), guest.subject(), message));
+      obstacles.add(new Obstacle(guest.vmid(), guest.subject(), String.valueOf(problem)));
       return;
     }
     var operation =

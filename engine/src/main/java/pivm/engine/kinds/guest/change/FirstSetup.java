@@ -41,8 +41,7 @@ public final class FirstSetup {
           new Obstacle(
               guest.vmid(),
               guest.subject(),
-              guest.subject()
-                  + ": its setup.script "
+              "its setup.script "
                   + setup.script()
                   + " can't be read; create the file, or remove the script from the entry"));
       return;

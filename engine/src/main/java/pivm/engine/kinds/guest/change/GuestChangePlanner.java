@@ -81,8 +81,7 @@ public final class GuestChangePlanner {
             .differences();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Impossible(String _, String message)) {
-        obstacles.add(
-            new Obstacle(desired.vmid(), desired.subject(), desired.subject() + ": " + message));
+        obstacles.add(new Obstacle(desired.vmid(), desired.subject(), message));
       }
     }
     var protection = new DiskProtection(desired, config);
@@ -119,8 +118,7 @@ public final class GuestChangePlanner {
         && !name.isEmpty()
         && !declared.equalsIgnoreCase(name)
         && !options.before().isNamed(desired.vmid(), name)) {
-      return desired.subject()
-          + ": VMID "
+      return "VMID "
           + desired.vmid()
           + " is taken by '"
           + name
@@ -130,8 +128,7 @@ public final class GuestChangePlanner {
     }
     if (observed.template()
         && (desired.power() == Power.RUNNING || desired.power() == Power.STOPPED)) {
-      return desired.subject()
-          + ": it is a template, which can't be started or stopped; declare \"state\":"
+      return "it is a template, which can't be started or stopped; declare \"state\":"
           + " \"template\" or"
           + " leave state out";
     }

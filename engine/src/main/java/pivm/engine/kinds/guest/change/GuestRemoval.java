@@ -31,8 +31,7 @@ public final class GuestRemoval {
       return GuestPlan.obstacle(
           guest.vmid(),
           guest.subject(),
-          guest.subject()
-              + ": the guest with this VMID is named '"
+          "the guest with this VMID is named '"
               + name
               + "', so it is not the one marked as absent; correct the hostname or vmid in the"
               + " manifest");

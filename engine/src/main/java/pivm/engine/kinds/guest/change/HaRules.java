@@ -34,8 +34,7 @@ final class HaRules {
             new Obstacle(
                 desired.vmid(),
                 desired.subject(),
-                desired.subject()
-                    + ": the HA rule '"
+                "the HA rule '"
                     + name
                     + "' doesn't exist, or PIVM can't see it; create it under Datacenter >"
                     + " HA > Affinity Rules"));

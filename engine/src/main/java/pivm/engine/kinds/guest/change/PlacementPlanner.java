@@ -154,8 +154,7 @@ public final class PlacementPlanner {
           new Obstacle(
               desired.vmid(),
               desired.subject(),
-              desired.subject()
-                  + ": the pool '"
+              "the pool '"
                   + wanted
                   + "' doesn't exist, or PIVM can't see it; create it with 'pvesh create"
                   + " /pools --poolid "

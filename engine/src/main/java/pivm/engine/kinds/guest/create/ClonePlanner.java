@@ -57,7 +57,7 @@ final class ClonePlanner {
     String problem = problem();
     return problem == null
         ? List.of()
-        : List.of(new Obstacle(guest.vmid(), guest.subject(), guest.subject() + ": " + problem));
+        : List.of(new Obstacle(guest.vmid(), guest.subject(), problem));
   }
 
   private @Nullable String problem() {
@@ -251,8 +251,7 @@ final class ClonePlanner {
         }
         case KeyDifference.Delete change -> delete.add(change.key());
         case KeyDifference.Impossible(String _, String message) ->
-            obstacles.add(
-                new Obstacle(guest.vmid(), guest.subject(), guest.subject() + ": " + message));
+            obstacles.add(new Obstacle(guest.vmid(), guest.subject(), message));
         // The clone inherits its undeclared settings from the template. Since nobody added them
         // later, they are not reported.
         case KeyDifference.Reported _ -> {

@@ -36,8 +36,7 @@ final class MemoryHotplug {
         : GuestPlan.obstacle(
             guest.vmid(),
             guest.subject(),
-            guest.subject()
-                + ": its hotplug setting includes memory, "
+            "its hotplug setting includes memory, "
                 + lack
                 + "; with its current settings, Proxmox would refuse to start the VM or to change its memory; declare"
                 + " the required settings, or remove memory from hotplug");

@@ -89,8 +89,7 @@ final class NodeChoice {
           GuestPlan.obstacle(
               guest.vmid(),
               guest.subject(),
-              guest.subject()
-                  + ": there is no node '"
+              "there is no node '"
                   + name
                   + "'; the cluster has "
                   + String.join(", ", inventory.nodes().keySet()));

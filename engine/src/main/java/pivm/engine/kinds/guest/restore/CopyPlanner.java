@@ -42,7 +42,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     GuestType known = original.type(desired, inventory);
     FoundBackup found = FoundBackup.of(vmid, known, choices, choices.node(), inventory);
     if (found == null) {
-      return original.refused(original.missing(known, inventory), desired, inventory);
+      return original.withoutBackup(known, desired, inventory);
     }
     ObservedGuest old = inventory.guest(vmid);
     if (old != null && choices.node() == null) {

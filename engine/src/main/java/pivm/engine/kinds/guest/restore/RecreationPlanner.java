@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -72,13 +73,14 @@ public final class RecreationPlanner {
     DesiredGuest entry = desired.guest(vmid);
     if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {
       return refused(
-          "it is not in any manifest; restore it from a backup: pivm guest restore " + vmid);
+          "it is not in any manifest",
+          Advice.command("restore it from a backup", "pivm guest restore " + vmid));
     }
     if (entry.origin() instanceof Origin.Existing) {
       return refused(
-          "its entry has no template to create it from; add one, or restore the guest from a backup:"
-              + " pivm guest restore "
-              + vmid);
+          "its entry has no template to create it from",
+          Advice.command(
+              "add one, or restore the guest from a backup", "pivm guest restore " + vmid));
     }
     ObservedGuest old = inventory.guest(vmid);
     if (old != null && old.type() != entry.type()) {
@@ -147,6 +149,10 @@ public final class RecreationPlanner {
   }
 
   private Plan refused(String why) {
+    return refused(why, Advice.NONE);
+  }
+
+  private Plan refused(String why, Advice advice) {
     DesiredGuest entry = desired.guest(vmid);
     ObservedGuest guest = inventory.guest(vmid);
     String subject =
@@ -154,7 +160,7 @@ public final class RecreationPlanner {
     return Planner.assemble(
         List.of(),
         List.of(),
-        List.of(new Obstacle(vmid, subject, why)),
+        List.of(new Obstacle(vmid, subject, why, advice)),
         inventory.unknown(),
         new TreeMap<>(),
         List.of());

@@ -17,6 +17,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -61,7 +62,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     String at = choices.node() != null || old == null ? choices.node() : old.node();
     FoundBackup found = FoundBackup.of(vmid, type, choices, at, inventory);
     if (found == null) {
-      return refused(missing(type, inventory), desired, inventory);
+      return withoutBackup(type, desired, inventory);
     }
     GuestType kind = type(type, found);
     String backedUp = found.volume().id();
@@ -188,33 +189,45 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     return old != null ? old.subject() : entry != null ? entry.subject() : "guest " + vmid;
   }
 
-  /** Explains why no backup matches the options. */
-  String missing(@Nullable GuestType type, Inventory inventory) {
+  /** Returns a plan that explains why no backup matches the options. */
+  Plan withoutBackup(@Nullable GuestType type, DesiredState desired, Inventory inventory) {
+    return refused(missing(type, subject(desired, inventory), inventory), inventory);
+  }
+
+  private Obstacle missing(@Nullable GuestType type, String subject, Inventory inventory) {
     String node = choices.node();
     if (node != null && !inventory.online(node)) {
-      return inventory.node(node) != null
-          ? node + " is offline"
-          : "there is no node "
-              + node
-              + "; the cluster has "
-              + String.join(", ", inventory.nodes().keySet());
+      return new Obstacle(
+          vmid,
+          subject,
+          inventory.node(node) != null
+              ? node + " is offline"
+              : "there is no node "
+                  + node
+                  + "; the cluster has "
+                  + String.join(", ", inventory.nodes().keySet()));
     }
     FoundBackup elsewhere = FoundBackup.of(vmid, type, choices, null, inventory);
     if (elsewhere != null && node != null) {
-      return node
-          + " can't read "
-          + elsewhere.volume().id()
-          + "; restore it on "
-          + elsewhere.node();
+      return new Obstacle(
+          vmid,
+          subject,
+          node + " can't read " + elsewhere.volume().id() + "; restore it on " + elsewhere.node());
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
-      return "it has no backup from that date or earlier; to list its backups: pivm guest show "
-          + vmid;
+      return new Obstacle(
+          vmid,
+          subject,
+          "it has no backup from that date or earlier",
+          Advice.command("to list its backups", "pivm guest show " + vmid));
     }
-    return choices.backup() == null
-        ? "no backup of it was found on any visible storage; choose one with --backup"
-        : "its backup " + choices.backup() + " was not found on any visible storage";
+    return new Obstacle(
+        vmid,
+        subject,
+        choices.backup() == null
+            ? "no backup of it was found on any visible storage; choose one with --backup"
+            : "its backup " + choices.backup() + " was not found on any visible storage");
   }
 
   Plan refused(String why, DesiredState desired, Inventory inventory) {
@@ -222,13 +235,12 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   }
 
   static Plan refused(int vmid, String subject, String why, Inventory inventory) {
+    return refused(new Obstacle(vmid, subject, why), inventory);
+  }
+
+  private static Plan refused(Obstacle obstacle, Inventory inventory) {
     return Planner.assemble(
-        List.of(),
-        List.of(),
-        List.of(new Obstacle(vmid, subject, why)),
-        inventory.unknown(),
-        new TreeMap<>(),
-        List.of());
+        List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
   }
 
   /** Proxmox restores each disk of a VM to its original storage. */
