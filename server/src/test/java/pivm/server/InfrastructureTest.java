@@ -73,9 +73,11 @@ class InfrastructureTest {
   @Test
   void updatesTellWhatWaitsAndNobodySeesNodesThatAreNotTheirs() throws Exception {
     try (var site = new Site(folder, "", small().withSpeed(100), false)) {
+      site.updated(100);
       Visitor root = site.root();
       assertThat(root.get("/updates").body())
-          .contains("pve-1", "Never updated by PIVM", "Update nodes now");
+          .contains("pve-1", "Never updated by PIVM", "Update nodes now")
+          .contains("<a href=\"/guests/100\"><strong>ct100</strong></a>");
       site.simulation
           .cluster()
           .change(cluster -> {

@@ -12,6 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.ApiCall;
@@ -78,7 +79,7 @@ final class UpdateApi implements ManagedKinds.Source {
         next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), now),
         manager.declared().of(ResourceKinds.HOST_UPDATES).hold(),
         nodes,
-        containers(manager, now));
+        containers(manager, inventory, now));
   }
 
   private static @Nullable Instant next(String schedule, Instant now) {
@@ -112,13 +113,15 @@ final class UpdateApi implements ManagedKinds.Source {
         at == null ? null : Instant.parse(at));
   }
 
-  private static List<Result> containers(ClusterManager manager, Instant now) {
+  private static List<Result> containers(ClusterManager manager, Inventory inventory, Instant now) {
     List<Result> results = new ArrayList<>();
     for (Json.Obj one : manager.containerUpdates().last(null, now).objects()) {
+      int vmid = (int) one.integer("vmid", 0);
+      ObservedGuest guest = inventory.guest(vmid);
       results.add(
           new Result(
-              (int) one.integer("vmid", 0),
-              one.text("subject", ""),
+              vmid,
+              guest == null || guest.name().isEmpty() ? one.text("subject", "") : guest.name(),
               one.text("node", ""),
               one.flag("good"),
               one.text("summary", ""),

@@ -109,7 +109,7 @@ public final class UpdatesPage {
             + " class=\"soft\">{}</span><span>{} <span class=\"soft\">{}</span></span>{}</li>",
         one.good() ? Icons.icon("ok", "calm") : Icons.icon("no", "loss"),
         one.vmid(),
-        one.name().replaceFirst("^lxc \\d+ ?", ""),
+        one.name(),
         one.node(),
         one.what(),
         MomentText.past(one.at()),
