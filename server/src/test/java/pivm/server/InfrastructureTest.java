@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.network.live.NetworkConfirmation;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.rails.Actor;
+import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
 
@@ -73,7 +79,14 @@ class InfrastructureTest {
   @Test
   void updatesTellWhatWaitsAndNobodySeesNodesThatAreNotTheirs() throws Exception {
     try (var site = new Site(folder, "", small().withSpeed(100), false)) {
-      site.updated(100);
+      var caller = new ManagerCaller(new Actor.Timer("test"), "test", NetworkConfirmation.NOBODY);
+      try (var manager = ClusterManager.open(site.workspace(Map.of()), caller)) {
+        Json.Obj result = Json.object().put("subject", "lxc 100").put("good", true).build();
+        manager
+            .context()
+            .store()
+            .change("updates/containers", all -> all.asObject().with("100", result));
+      }
       Visitor root = site.root();
       assertThat(root.get("/updates").body())
           .contains("pve-1", "Never updated by PIVM", "Update nodes now")

@@ -182,15 +182,6 @@ final class Site implements AutoCloseable {
     desk.proposeBy(new GitProposals(agent, "test", TimeSource.system()));
   }
 
-  /** Stores the result of an earlier update of a container. */
-  void updated(int vmid) throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
-      Json.Obj result = Json.object().put("subject", "lxc " + vmid).put("good", true).build();
-      Json.Obj all = Json.object().put(Integer.toString(vmid), result).build();
-      manager.context().store().change("updates/containers", _ -> all);
-    }
-  }
-
   /** As if Proxmox's records told who has changed something by hand. */
   void changedBy(String user) throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {

@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.FoundBackup;
-import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -32,8 +31,6 @@ import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.BooleanText;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans rehearsals. The plan first removes any copies that earlier rehearsals left behind. Free of
@@ -214,22 +211,8 @@ public final class RehearsalPlanner {
       return obstacle(vmid, "no backup of it was found")
           .advising(Advice.command("create one", "pivm guest backup " + vmid));
     }
-    GuestConfig config = guest.config();
-    if (config == null) {
-      return obstacle(vmid, "its configuration can't be read");
-    }
-    if (guest.type() == GuestType.LXC
-        && !BooleanText.isOn(config.value("unprivileged"))
-        && !seen.rights().has("/", "Sys.Modify")) {
-      return obstacle(
-          vmid, "restoring a privileged container needs Sys.Modify on /; add --via cli");
-    }
-    SortedSet<String> keys = GuestCopy.hostKeys(config);
-    return keys.isEmpty() || seen.rights().everything()
-        ? null
-        : obstacle(
-            vmid,
-            "only root can restore and remove " + SpelledNumbers.list(keys) + "; add --via cli");
+    String problem = RestoreProblems.of(guest, seen);
+    return problem == null ? null : obstacle(vmid, problem);
   }
 
   private @Nullable FoundBackup backup(ObservedGuest guest) {

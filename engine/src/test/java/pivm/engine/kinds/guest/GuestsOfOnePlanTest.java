@@ -73,7 +73,7 @@ class GuestsOfOnePlanTest {
 
     assertThat(plan.steps()).isEmpty();
     assertThat(plan.obstacles()).hasSize(1);
-    assertThat(plan.obstacles().getFirst().message()).contains("vm 900 base", "nowhere");
+    assertThat(plan.obstacles().getFirst().sentence()).contains("vm 900 base", "nowhere");
     assertThat(plan.unknown()).hasSize(1);
   }
 

@@ -60,7 +60,7 @@ final class GuestAdoptionTest {
     assertThat(world.plan(text).obstacles())
         .singleElement()
         .satisfies(obstacle ->
-            assertThat(obstacle.message())
+            assertThat(obstacle.sentence())
                 .contains("lxc 210", "ostype is 'redhat9'", "guests.json:", "already has it"));
   }
 

@@ -19,7 +19,8 @@ class StorageChecksTest {
   private static final String OTHER = "local:vztmpl/alpine.tar.xz";
 
   private static String refused(PlanningWorld world, String type, String fields) {
-    return refusal(world.plan(entry(type, fields)));
+    Plan plan = world.plan(entry(type, fields));
+    return plan.obstacles().getFirst().subject() + ": " + refusal(plan);
   }
 
   private static PlanningWorld withImages() {
@@ -61,8 +62,8 @@ class StorageChecksTest {
     Plan none = world.plan(entry("lxc", "'storage': 'local-lvm:8'"));
     assertThat(none.obstacles())
         .anyMatch(one ->
-            one.message().contains(TEMPLATE + ": the storage 'local'")
-                && one.message().endsWith("the cluster has none that PIVM can see"));
+            one.sentence().contains(TEMPLATE + ": the storage 'local'")
+                && one.sentence().endsWith("the cluster has none that PIVM can see"));
     world.storage("local-lvm", "lvmthin", false, "rootdir");
     assertThat(refused(world, "lxc", "'storage': 'local-lvm:8'"))
         .endsWith("the cluster has local-lvm");
@@ -88,7 +89,7 @@ class StorageChecksTest {
     List.of(read.split(" ")).forEach(one -> world.holds(one, volume(OTHER)));
     String fields = "'storage': 'local-lvm:8'" + (node == null ? "" : ", " + node);
     List<String> said =
-        world.plan(entry("lxc", fields)).obstacles().stream().map(one -> one.message()).toList();
+        world.plan(entry("lxc", fields)).obstacles().stream().map(one -> one.sentence()).toList();
     if (missed) {
       assertThat(said)
           .containsExactly(
