@@ -120,7 +120,6 @@ public final class SetupRecord {
   }
 
   private static void append(Path file, Entry entry) throws IOException {
-
     try (FileLines lines = FileLines.append(file)) {
       lines.write(JsonText.write(CODEC.write(new Line(Instant.now(), entry))), true);
     }

@@ -50,7 +50,6 @@ public record PlanRecord(
           .withNames(Map.of("resolved", "wish", "approver", "person", "resultText", "told"))
           .with(
               Spelling.TEXT_OR_EMPTY,
-              new Spelling<>(Json.Obj.class, json -> json, Json::asObject),
               new Spelling<>(
                   State.class,
                   state -> Json.of(state.name()),

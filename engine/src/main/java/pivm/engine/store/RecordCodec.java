@@ -30,8 +30,8 @@ import pivm.proxmox.json.Json;
 /**
  * Converts records to JSON and back. Each record component becomes a JSON member with the same
  * name; components that are null are omitted. A component can be a string, number, boolean, enum,
- * record or any type with a {@link Spelling}. It can also be a list, sorted set or map of these
- * types.
+ * record, JSON object or any type with a {@link Spelling}. It can also be a list, sorted set or map
+ * of these types.
  *
  * @param names the names of members that differ from their component: by {@code component}, or by
  *     {@code Record.component}
@@ -199,6 +199,7 @@ public record RecordCodec(
     }
     return switch (value) {
       case null -> Json.Null.NULL;
+      case Json unchanged -> unchanged;
       case Boolean flag -> Json.of(flag);
       case Number number -> Json.of(number.longValue());
       case Enum<?> constant -> Json.of(constant.name());
@@ -311,6 +312,9 @@ public record RecordCodec(
       return many.getRawType() == List.class ? all : new TreeSet<>(all);
     }
     Class<?> plain = (Class<?>) type;
+    if (plain == Json.Obj.class) {
+      return json.asObject();
+    }
     return plain.isRecord() && !json.isNull()
         ? read(plain.asSubclass(Record.class), json.asObject())
         : plain(plain, json.asText());

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -30,9 +29,6 @@ import pivm.proxmox.json.Json;
  */
 final class PatchRecords {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
-
-  private static final RecordCodec CODEC =
-      RecordCodec.COMMON.with(new Spelling<>(Json.Obj.class, form -> form, Json::asObject));
 
   private final Store store;
   private final @Nullable Path logs;
@@ -76,7 +72,7 @@ final class PatchRecords {
         new Stored(Instant.EPOCH, "", "", 0, false, "", Json.object().build());
 
     static Stored of(Json.Obj form) {
-      return CODEC.read(DEFAULTS, form);
+      return RecordCodec.COMMON.read(DEFAULTS, form);
     }
   }
 
@@ -128,7 +124,7 @@ final class PatchRecords {
   private void keep(Entry entry) {
     PatchResult result = entry.result();
     Json.Obj form =
-        CODEC.write(
+        RecordCodec.COMMON.write(
             new Stored(
                 entry.at(),
                 entry.subject(),

@@ -22,8 +22,6 @@ import pivm.proxmox.json.Json;
 final class HostRecords {
   private static final String DOCUMENT = "updates/hosts";
   private static final String NODES = "nodes";
-  private static final RecordCodec CODEC =
-      RecordCodec.COMMON.with(new RecordCodec.Spelling<>(Json.class, json -> json, json -> json));
 
   private final Store store;
 
@@ -48,7 +46,15 @@ final class HostRecords {
       boolean good,
       @Nullable String summary,
       @Nullable String reboot,
-      Json result) {}
+      Json.Obj result) {
+    Upgrade afterRestart() {
+      String changed =
+          summary == null || reboot == null
+              ? summary
+              : summary.replace(PatchResult.needed(reboot), "restarted");
+      return new Upgrade(at, seconds, good, changed, null, result);
+    }
+  }
 
   /**
    * @param open the remaining nodes of a run
@@ -97,19 +103,9 @@ final class HostRecords {
 
   /** Clears the reason for the restart. The boot id is kept until the guests are back. */
   void clearRestartReason(String node) {
-    change(
-        node,
-        Upgrade.class,
-        last ->
-            last.summary() == null || last.reboot() == null
-                ? last
-                : new Upgrade(
-                    last.at(),
-                    last.seconds(),
-                    last.good(),
-                    last.summary().replace(PatchResult.needed(last.reboot()), "restarted"),
-                    null,
-                    last.result()));
+    if (needsRestart(node)) {
+      change(node, Upgrade.class, Upgrade::afterRestart);
+    }
   }
 
   /**
@@ -119,7 +115,8 @@ final class HostRecords {
   SortedMap<String, DrainRecord> drained() {
     var drained = new TreeMap<String, DrainRecord>();
     nodes()
-        .forEach((node, form) -> drained.put(node, CODEC.read(DrainRecord.class, form.asObject())));
+        .forEach((node, form) ->
+            drained.put(node, RecordCodec.COMMON.read(DrainRecord.class, form.asObject())));
     drained.values().removeIf(drain -> !drain.isOpen());
     return drained;
   }
@@ -139,7 +136,7 @@ final class HostRecords {
   }
 
   private <T extends Record> T read(String node, Class<T> type) {
-    return CODEC.read(type, nodes(store.read(DOCUMENT)).get(node).asObject());
+    return RecordCodec.COMMON.read(type, nodes(store.read(DOCUMENT)).get(node).asObject());
   }
 
   private <T extends Record> void change(String node, Class<T> type, UnaryOperator<T> change) {
@@ -148,18 +145,20 @@ final class HostRecords {
         before -> {
           Json.Obj nodes = nodes(before);
           Json.Obj form = nodes.get(node).asObject();
-          Json.Obj changed = CODEC.writeInto(form, change.apply(CODEC.read(type, form)));
+          Json.Obj changed =
+              RecordCodec.COMMON.writeInto(form, change.apply(RecordCodec.COMMON.read(type, form)));
           return before.asObject().with(NODES, nodes.with(node, changed));
         });
   }
 
   /** The remaining nodes of a run; empty if no run is in progress. */
   List<String> open() {
-    return CODEC.read(Progress.class, store.read(DOCUMENT).asObject()).open();
+    return RecordCodec.COMMON.read(Progress.class, store.read(DOCUMENT).asObject()).open();
   }
 
   void open(List<String> nodes) {
-    store.change(DOCUMENT, before -> CODEC.writeInto(before.asObject(), new Progress(nodes)));
+    store.change(
+        DOCUMENT, before -> RecordCodec.COMMON.writeInto(before.asObject(), new Progress(nodes)));
   }
 
   /** Records that a node is finished. */
@@ -167,9 +166,10 @@ final class HostRecords {
     store.change(
         DOCUMENT,
         before -> {
-          var rest = new ArrayList<>(CODEC.read(Progress.class, before.asObject()).open());
+          var rest =
+              new ArrayList<>(RecordCodec.COMMON.read(Progress.class, before.asObject()).open());
           rest.remove(node);
-          return CODEC.writeInto(before.asObject(), new Progress(rest));
+          return RecordCodec.COMMON.writeInto(before.asObject(), new Progress(rest));
         });
   }
 }

@@ -42,7 +42,6 @@ public final class AnswerStore {
           .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
           .with(
               Spelling.TEXT_OR_EMPTY,
-              new Spelling<>(Json.Obj.class, json -> json, Json::asObject),
               Spelling.word(GuestType.class, GuestType::name),
               new Spelling<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
               new Spelling<>(BootTime.class, AnswerStore::form, AnswerStore::booted),
