@@ -20,10 +20,11 @@ final class AlikeLines {
    *
    * @param common the lines shared by all similar objects; the objects are listed after the first
    *     line
-   * @param alone the lines to use for this object if there are too few similar objects to combine
+   * @param ownLines the lines to use for this object if there are too few similar objects to
+   *     combine
    */
-  void add(String subject, List<String> common, List<String> alone) {
-    groups.computeIfAbsent(common, _ -> new ArrayList<>()).add(new Line(subject, alone));
+  void add(String subject, List<String> common, List<String> ownLines) {
+    groups.computeIfAbsent(common, _ -> new ArrayList<>()).add(new Line(subject, ownLines));
   }
 
   List<String> lines() {

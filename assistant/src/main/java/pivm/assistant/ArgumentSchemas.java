@@ -9,7 +9,7 @@ final class ArgumentSchemas {
   private static final int LONGEST = 1000;
 
   /** Returns a sentence that describes what is wrong with a value; null if the value is valid. */
-  static @Nullable String flaw(Json.Obj schema, Json value, String name) {
+  static @Nullable String validate(Json.Obj schema, Json value, String name) {
     return switch (schema.text("type", "")) {
       case "object" -> object(schema, value, name);
       case "array" -> array(schema, value, name);
@@ -45,9 +45,10 @@ final class ArgumentSchemas {
             + String.join(", ", known.members().keySet())
             + ".";
       }
-      String flaw = flaw(known.get(member.getKey()).asObject(), member.getValue(), member.getKey());
-      if (flaw != null) {
-        return flaw;
+      String error =
+          validate(known.get(member.getKey()).asObject(), member.getValue(), member.getKey());
+      if (error != null) {
+        return error;
       }
     }
     return null;
@@ -63,9 +64,9 @@ final class ArgumentSchemas {
       return name + " has " + elements.size() + " items, which is outside the allowed range.";
     }
     for (Json element : elements) {
-      String flaw = flaw(schema.get("items").asObject(), element, "an item of " + name);
-      if (flaw != null) {
-        return flaw;
+      String error = validate(schema.get("items").asObject(), element, "an item of " + name);
+      if (error != null) {
+        return error;
       }
     }
     return null;

@@ -35,7 +35,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
   /** Some clients time out after a minute, so calls must return before then. */
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   private static final int LONGEST_ERROR = 600;
 
@@ -50,11 +50,11 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
    * @param version the PIVM version to record
    */
   public AssistantTools(Workspace workspace, String version, TimeSource time) {
-    this(workspace, version, time, PATIENCE);
+    this(workspace, version, time, TIMEOUT);
   }
 
-  AssistantTools(Workspace workspace, String version, TimeSource time, Duration patience) {
-    this.calls = new LongCalls(time, patience);
+  AssistantTools(Workspace workspace, String version, TimeSource time, Duration timeout) {
+    this.calls = new LongCalls(time, timeout);
     this.workspace = workspace;
     this.version = version;
     this.time = time;
@@ -62,7 +62,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   @Override
-  public ToolAnswer call(From from, String tool, Json.Obj arguments, Progress progress)
+  public ToolAnswer call(CallOrigin from, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException {
     var callerRights = new CallerRights(UserRights.ofProxmox(), from.server(), progress);
     return call(from.client(), tool, arguments, callerRights);
@@ -83,9 +83,10 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     if (known == null) {
       return ToolAnswer.error("There is no tool " + UntrustedText.value(tool) + ".");
     }
-    String flaw = ArgumentSchemas.flaw(known.get("inputSchema").asObject(), arguments, tool);
-    if (flaw != null) {
-      return ToolAnswer.error(flaw);
+    String validationError =
+        ArgumentSchemas.validate(known.get("inputSchema").asObject(), arguments, tool);
+    if (validationError != null) {
+      return ToolAnswer.error(validationError);
     }
     if (tool.equals("read_docs")) {
       return DocsTool.answer(
@@ -95,14 +96,14 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       return call(client, tool, arguments, callerRights, time.now());
     }
     String plan = arguments.text("plan", "");
-    var progress = new CallerRights.Heard(callerRights.progress());
-    var heard = new CallerRights(callerRights.user(), callerRights.page(), progress);
+    var progress = new CallerRights.ForwardingProgress(callerRights.progress());
+    var forwardingRights = new CallerRights(callerRights.user(), callerRights.page(), progress);
     Instant begun = time.now();
     try {
       ToolAnswer answer =
           calls.answer(
               String.join(" ", tool, plan, client, callerRights.user().user()),
-              () -> call(client, tool, arguments, heard, begun));
+              () -> call(client, tool, arguments, forwardingRights, begun));
       return answer == null ? ToolPlanText.stillPlanning(plan) : answer;
     } finally {
       progress.end();
@@ -168,8 +169,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private static ToolAnswer refusal(RuntimeException why) {
     return ToolAnswer.error(
         cut(
-            why instanceof PivmException told
-                ? String.join("\n", told.lines())
+            why instanceof PivmException pivmException
+                ? String.join("\n", pivmException.lines())
                 : String.valueOf(why.getMessage())));
   }
 
@@ -178,42 +179,46 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     return shown.length() <= LONGEST_ERROR ? shown : shown.substring(0, LONGEST_ERROR) + "…";
   }
 
-  private static ToolAnswer call(ToolContext context, PlanTools plans, String tool, Json.Obj said)
+  private static ToolAnswer call(
+      ToolContext context, PlanTools plans, String tool, Json.Obj arguments)
       throws InterruptedException {
-    String cursor = said.text("cursor", "");
+    String cursor = arguments.text("cursor", "");
     return switch (tool) {
       case "cluster_status" ->
-          said.has("if_down")
-              ? new OutageTool(context).answer(said.text("if_down", ""))
-              : new StatusTool(context).answer(said.text("node", ""));
-      case "list_guests" -> new GuestListTool(context).list(said);
+          arguments.has("if_down")
+              ? new OutageTool(context).answer(arguments.text("if_down", ""))
+              : new StatusTool(context).answer(arguments.text("node", ""));
+      case "list_guests" -> new GuestListTool(context).list(arguments);
       case "show_guest" ->
-          new GuestTools(context).show(guest(context, said), said.text("part", "summary"));
+          new GuestTools(context)
+              .show(guest(context, arguments), arguments.text("part", "summary"));
       case "show_infrastructure" ->
           new InfrastructureTool(context)
-              .answer(said.text("kind", ""), said.text("id", ""), cursor);
-      case "plan_change" -> plans.change(said);
-      case "plan_task" -> plans.task(said);
-      case "apply_plan" -> plans.apply(said.text("plan", ""));
-      case "show_plan" -> plans.show(said.text("plan", ""), said.flag("wait"));
+              .answer(arguments.text("kind", ""), arguments.text("id", ""), cursor);
+      case "plan_change" -> plans.change(arguments);
+      case "plan_task" -> plans.task(arguments);
+      case "apply_plan" -> plans.apply(arguments.text("plan", ""));
+      case "show_plan" -> plans.show(arguments.text("plan", ""), arguments.flag("wait"));
       case "list_changes" ->
-          said.text("field", "").isEmpty()
+          arguments.text("field", "").isEmpty()
               ? new ChangesTool(context)
-                  .answer(said.text("since", ""), said.text("find", ""), cursor)
-              : new ChangesTool(context).reason(said.text("find", ""), said.text("field", ""));
+                  .answer(arguments.text("since", ""), arguments.text("find", ""), cursor)
+              : new ChangesTool(context)
+                  .reason(arguments.text("find", ""), arguments.text("field", ""));
       case "read_untrusted" ->
-          new UntrustedTool(context).answer(said.text("source", ""), said.text("id", ""), cursor);
+          new UntrustedTool(context)
+              .answer(arguments.text("source", ""), arguments.text("id", ""), cursor);
       default -> throw new IllegalArgumentException(tool + " has no code");
     };
   }
 
-  private static int guest(ToolContext context, Json.Obj said) {
-    if (said.has("vmid") == said.has("name")) {
+  private static int guest(ToolContext context, Json.Obj arguments) {
+    if (arguments.has("vmid") == arguments.has("name")) {
       throw new PivmException(ExitCode.WRONG_USAGE, "show_guest needs either vmid or name.");
     }
-    return said.has("vmid")
-        ? (int) said.integer("vmid", 0)
-        : context.manager().guest(said.text("name", ""));
+    return arguments.has("vmid")
+        ? (int) arguments.integer("vmid", 0)
+        : context.manager().guest(arguments.text("name", ""));
   }
 
   /** Returns the number of finished steps of a plan; -1 if this process isn't running it. */

@@ -12,11 +12,11 @@ import pivm.gitops.plan.UserRights;
 record CallerRights(UserRights user, String page, ToolCalls.Progress progress) {
 
   /** Forwards progress reports to a client until the client's call has been answered. */
-  static final class Heard implements ToolCalls.Progress {
+  static final class ForwardingProgress implements ToolCalls.Progress {
     private final ToolCalls.Progress client;
     private boolean ended;
 
-    Heard(ToolCalls.Progress client) {
+    ForwardingProgress(ToolCalls.Progress client) {
       this.client = client;
     }
 
@@ -28,8 +28,8 @@ record CallerRights(UserRights user, String page, ToolCalls.Progress progress) {
     }
 
     @Override
-    public boolean isHeard() {
-      return client.isHeard();
+    public boolean hasListener() {
+      return client.hasListener();
     }
 
     synchronized void end() {

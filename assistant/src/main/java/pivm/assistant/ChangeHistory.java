@@ -66,17 +66,17 @@ final class ChangeHistory {
   void add(ActivityEntry entry, @Nullable Run run) {
     String by = run == null ? UntrustedText.value(entry.by()) : by(run);
     String failed = entry.failed() ? " (failed)" : "";
-    String what = shown(entry.about() + " " + entry.what());
-    if (!keep(entry.at(), by, what, entry.failed())) {
+    String description = shown(entry.subject() + " " + entry.description());
+    if (!keep(entry.at(), by, description, entry.failed())) {
       return;
     }
     if (run == null) {
-      lines.add(new Line(entry.at(), by + ": " + what + failed));
+      lines.add(new Line(entry.at(), by + ": " + description + failed));
     } else {
       runs.computeIfAbsent(run.id(), _ -> new RunLine(run, entry.at(), new LinkedHashMap<>()))
           .objects()
-          .computeIfAbsent(shown(entry.what()) + failed, _ -> new TreeSet<>())
-          .add(shown(entry.about()));
+          .computeIfAbsent(shown(entry.description()) + failed, _ -> new TreeSet<>())
+          .add(shown(entry.subject()));
     }
   }
 
@@ -102,24 +102,24 @@ final class ChangeHistory {
 
   /** Adds an applied plan that only changed manifests. */
   void add(PlanRecord plan) {
-    String what = UntrustedText.change(PlanTopic.words(plan), context.seen());
-    add(plan.at(), who(plan.by(), plan.approver()), "manifests, " + what);
+    String description = UntrustedText.change(PlanTopic.words(plan), context.seen());
+    add(plan.at(), describeActors(plan.by(), plan.approver()), "manifests, " + description);
   }
 
-  private void add(Instant at, String by, String what) {
-    if (keep(at, by, what, false)) {
-      lines.add(new Line(at, by + ": " + what));
+  private void add(Instant at, String by, String description) {
+    if (keep(at, by, description, false)) {
+      lines.add(new Line(at, by + ": " + description));
     }
   }
 
-  private boolean keep(Instant at, String by, String what, boolean failed) {
-    boolean matches = (by + ": " + what).toLowerCase(Locale.ROOT).contains(find);
+  private boolean keep(Instant at, String by, String description, boolean failed) {
+    boolean matches = (by + ": " + description).toLowerCase(Locale.ROOT).contains(find);
     if (matches) {
       changes.add(
           Json.object()
               .put("at", at.toString())
               .put("by", by)
-              .put("what", what)
+              .put("what", description)
               .put("failed", failed)
               .build());
     }
@@ -151,8 +151,8 @@ final class ChangeHistory {
     SequencedMap<SortedSet<String>, List<String>> alike = new LinkedHashMap<>();
     one.objects()
         .reversed()
-        .forEach(
-            (what, objects) -> alike.computeIfAbsent(objects, _ -> new ArrayList<>()).add(what));
+        .forEach((description, objects) ->
+            alike.computeIfAbsent(objects, _ -> new ArrayList<>()).add(description));
     List<String> parts = new ArrayList<>();
     alike.forEach((objects, all) ->
         parts.add(
@@ -179,14 +179,16 @@ final class ChangeHistory {
   private String by(Run run) {
     JournalRecord.RunStarted start = run.started();
     String commit = start == null ? null : start.commit();
-    return (start == null ? "PIVM" : who(start.actor(), approvers.getOrDefault(run.id(), "")))
+    return (start == null
+            ? "PIVM"
+            : describeActors(start.actor(), approvers.getOrDefault(run.id(), "")))
         + ", run "
         + shortId(run)
         + (commit == null ? "" : " for commit " + UntrustedText.name(Commit.shortId(commit)));
   }
 
   /** Returns who requested a change, and who approved it. */
-  private static String who(String actor, String approver) {
+  private static String describeActors(String actor, String approver) {
     return UntrustedText.value(Actor.parse(actor).displayName())
         + (approver.isEmpty() ? "" : ", approved by " + UntrustedText.value(approver));
   }

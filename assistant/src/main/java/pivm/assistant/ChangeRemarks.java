@@ -29,8 +29,8 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
-import pivm.engine.report.MannerNotes;
 import pivm.engine.report.NameList;
+import pivm.engine.report.RunOptionNotes;
 import pivm.proxmox.GuestType;
 
 /**
@@ -60,11 +60,11 @@ record ChangeRemarks(PlanningResult planned) {
       if (change.action() == ChangeAction.CREATE && backup == null) {
         remarks.addAll(undeclared(vmid));
       }
-      remarks.addAll(MannerNotes.of(change, steps));
+      remarks.addAll(RunOptionNotes.of(change, steps));
       Preflight check = planned.preflights().get(vmid);
       if (check != null && change.action() == ChangeAction.DESTROY) {
         if (backup != null) {
-          remarks.add(wayBack(backup, check));
+          remarks.add(restoreHint(backup, check));
         }
         remarks.addAll(snapshots(check));
       }
@@ -122,7 +122,7 @@ record ChangeRemarks(PlanningResult planned) {
     return null;
   }
 
-  private String wayBack(String backup, Preflight check) {
+  private String restoreHint(String backup, Preflight check) {
     var dates = new DateText(ZoneId.systemDefault(), check.at(), false);
     String when =
         planned.inventory().storages().values().stream()

@@ -49,7 +49,7 @@ record ChangesTool(ToolContext context) {
             .withOwnEdits(new History(context.store()), from, context.seen());
     var runs = new TaskRuns(new History(context.store()), from);
     var history = new ChangeHistory(context, find, from);
-    for (ActivityEntry entry : all.deeds()) {
+    for (ActivityEntry entry : all.entries()) {
       Run run = runs.of(entry);
       if (run == null || !isSafetySnapshot(entry, run)) {
         history.add(entry, run);

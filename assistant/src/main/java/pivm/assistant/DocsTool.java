@@ -80,7 +80,7 @@ final class DocsTool {
   private static String form(FieldShape shape) {
     return switch (shape) {
       case FieldShape.Choice choice -> " (" + String.join("|", choice.words()) + ")";
-      case FieldShape.Whole whole -> " (" + whole.least() + " to " + whole.most() + ")";
+      case FieldShape.Whole range -> " (" + range.least() + " to " + range.most() + ")";
       case FieldShape.Flag _ -> " (true|false)";
       case FieldShape.Names _ -> " (a,b)";
       case FieldShape.Pattern pattern -> " (" + pattern.form() + ")";

@@ -26,8 +26,8 @@ import pivm.proxmox.json.Json;
  * person has merged it.
  */
 record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, TimeSource time) {
-  private static final Duration PATIENCE = Duration.ofSeconds(45);
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /**
    * Proposes an assistant's request.
@@ -62,7 +62,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
       return ToolAnswer.of(lines)
           .with(
               PlanData.with(
-                  data(proposed.kept(), "proposed", Needs.PERSON),
+                  data(proposed.planRecord(), "proposed", Needs.PERSON),
                   proposed.planned(),
                   proposed.lines()));
     } catch (PivmException refused) {
@@ -77,35 +77,36 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
    * If the git server has a web page for the proposal, a person can merge the proposal on that
    * page.
    */
-  private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
-    boolean page = needs == Needs.PERSON && kept.resultText().matches("https?://\\S+");
-    return PlanData.of(kept, state, needs, page ? kept.resultText() : "");
+  private static Json.Obj data(PlanRecord storedPlan, String state, Needs needs) {
+    boolean page = needs == Needs.PERSON && storedPlan.resultText().matches("https?://\\S+");
+    return PlanData.of(storedPlan, state, needs, page ? storedPlan.resultText() : "");
   }
 
   /** Reports whether the proposal was merged, and what the result was. */
-  ToolAnswer show(PlanRecord kept, boolean wait) throws InterruptedException {
+  ToolAnswer show(PlanRecord storedPlan, boolean wait) throws InterruptedException {
     Workspace settings = FollowedManifests.settings(context.workspace());
-    String head = "Plan " + kept.id();
+    String head = "Plan " + storedPlan.id();
     if (settings == null) {
-      return ToolAnswer.of(head + " needs: person\n" + ToolPlanText.merging(kept))
-          .with(data(kept, "proposed", Needs.PERSON));
+      return ToolAnswer.of(head + " needs: person\n" + ToolPlanText.merging(storedPlan))
+          .with(data(storedPlan, "proposed", Needs.PERSON));
     }
     var git = new GitPlanRecords(settings, records, caller, time);
-    Instant end = time.now().plus(PATIENCE);
-    SyncStatus.State state = git.merged(kept);
+    Instant end = time.now().plus(TIMEOUT);
+    SyncStatus.State state = git.merged(storedPlan);
     while (wait
         && (state == null || state == SyncStatus.State.WAITS)
-        && time.now().plus(LOOK).isBefore(end)) {
-      time.sleep(LOOK);
-      state = git.merged(kept);
+        && time.now().plus(POLL_INTERVAL).isBefore(end)) {
+      time.sleep(POLL_INTERVAL);
+      state = git.merged(storedPlan);
     }
     return state == null
-        ? ToolAnswer.of(head + " needs: person\nIt isn't merged yet. " + ToolPlanText.merging(kept))
-            .with(data(kept, "proposed", Needs.PERSON))
+        ? ToolAnswer.of(
+                head + " needs: person\nIt isn't merged yet. " + ToolPlanText.merging(storedPlan))
+            .with(data(storedPlan, "proposed", Needs.PERSON))
         : new ToolAnswer(
             head + ": merged" + words(state),
             state == SyncStatus.State.FAILED,
-            data(kept, applied(state) ? "done" : "merged", needs(state)));
+            data(storedPlan, applied(state) ? "done" : "merged", needs(state)));
   }
 
   private static boolean applied(SyncStatus.State state) {

@@ -49,12 +49,12 @@ record GuestListTool(ToolContext context) {
             + " running, "
             + (found.size() - running)
             + " stopped");
-    SequencedMap<GuestState, List<ObservedGuest>> standing = new LinkedHashMap<>();
+    SequencedMap<GuestState, List<ObservedGuest>> guestsByState = new LinkedHashMap<>();
     SequencedMap<String, List<String>> places = new TreeMap<>();
     for (ObservedGuest guest : found) {
       GuestState state = states.getOrDefault(guest.vmid(), GuestState.SYNC);
       if (state != GuestState.SYNC) {
-        standing.computeIfAbsent(state, _ -> new ArrayList<>()).add(guest);
+        guestsByState.computeIfAbsent(state, _ -> new ArrayList<>()).add(guest);
       }
       places
           .computeIfAbsent(
@@ -62,7 +62,7 @@ record GuestListTool(ToolContext context) {
               _ -> new ArrayList<>())
           .add(named(guest) + " " + gib(guest.maxMemory()));
     }
-    standing.forEach((state, guests) ->
+    guestsByState.forEach((state, guests) ->
         lines.add(state.text() + ": " + (guests.size() == found.size() ? "all" : few(guests))));
     listing
         .found()

@@ -210,13 +210,13 @@ record GuestTools(ToolContext context) {
 
   private List<String> history(int vmid) {
     List<String> lines = new ArrayList<>();
-    for (Run run : new History(context.store()).runsAbout(vmid)) {
+    for (Run run : new History(context.store()).runsAffecting(vmid)) {
       JournalRecord.RunStarted start = run.started();
       JournalRecord.RunEnded end = run.ended();
       if (start != null && lines.size() < MOST_RUNS) {
-        Collection<String> about =
+        Collection<String> guestChanges =
             start.changes().stream()
-                .filter(change -> PastChanges.isAbout(change, String.valueOf(vmid)))
+                .filter(change -> PastChanges.concerns(change, String.valueOf(vmid)))
                 .toList();
         lines.add(
             context.dates().moment(start.at())
@@ -225,7 +225,7 @@ record GuestTools(ToolContext context) {
                 + ", "
                 + (end == null ? "not ended" : end.result())
                 + ": "
-                + UntrustedText.change(String.join(", ", about), context.seen()));
+                + UntrustedText.change(String.join(", ", guestChanges), context.seen()));
       }
     }
     return lines.isEmpty()

@@ -151,9 +151,9 @@ record InfrastructureTool(ToolContext context) {
   private String nameServers(String node) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node + "/dns");
-      Json.Obj said = context.manager().connection().proxmox().call(call).asObject();
+      Json.Obj dns = context.manager().connection().proxmox().call(call).asObject();
       return Stream.of("dns1", "dns2", "dns3")
-          .map(key -> said.text(key, ""))
+          .map(key -> dns.text(key, ""))
           .filter(one -> !one.isEmpty())
           .map(UntrustedText::value)
           .collect(Collectors.joining(","));
@@ -199,15 +199,15 @@ record InfrastructureTool(ToolContext context) {
   }
 
   private List<String> containers(List<Json.Obj> data) {
-    ContainerUpdates said = context.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
+    ContainerUpdates updates = context.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of containers and VMs");
     Json.Obj settings =
         Json.object()
-            .put("schedule", said.schedule())
-            .put("reboot", said.reboot() ? "if-required" : "never")
-            .put("stopped", said.startStopped() ? "start-patch-stop" : "skip")
-            .put("parallel", said.parallel())
+            .put("schedule", updates.schedule())
+            .put("reboot", updates.reboot() ? "if-required" : "never")
+            .put("stopped", updates.startStopped() ? "start-patch-stop" : "skip")
+            .put("parallel", updates.parallel())
             .build();
     data.add(settings);
     lines.add(words(settings));
@@ -225,22 +225,22 @@ record InfrastructureTool(ToolContext context) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
-    lines.add(context.schedules().guests(said));
+    lines.add(context.schedules().guests(updates));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;
   }
 
   private List<String> hosts(String id, List<Json.Obj> data) {
-    HostUpdates said = context.manager().declared().of(ResourceKinds.HOST_UPDATES);
+    HostUpdates updates = context.manager().declared().of(ResourceKinds.HOST_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of hosts");
     Json.Obj settings =
         Json.object()
-            .put("schedule", said.schedule())
-            .put("upgrade", said.securityOnly() ? "security" : "dist-upgrade")
-            .put("reboot", word(said.reboot()))
-            .put("drain", word(said.drain()))
+            .put("schedule", updates.schedule())
+            .put("upgrade", updates.securityOnly() ? "security" : "dist-upgrade")
+            .put("reboot", word(updates.reboot()))
+            .put("drain", word(updates.drain()))
             .build();
     data.add(settings);
     lines.add(words(settings) + ", one node at a time");
@@ -250,7 +250,7 @@ record InfrastructureTool(ToolContext context) {
       }
     }
     lines.add("These counts may be out of date; planning an update checks again.");
-    lines.add(ScheduleNotes.reboots(said));
+    lines.add(ScheduleNotes.reboots(updates));
     lines.add(
         "Change: plan_change, kind host_updates. Now: plan_task update, targets all_nodes, or all with guests.");
     return lines;
@@ -264,7 +264,7 @@ record InfrastructureTool(ToolContext context) {
     try {
       return CountedNouns.of(read("/nodes/" + node + "/apt/update").size(), "package")
           + " waiting at its last check";
-    } catch (ProxmoxException untold) {
+    } catch (ProxmoxException unavailable) {
       return "pending packages unknown";
     }
   }

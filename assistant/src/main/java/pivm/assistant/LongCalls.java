@@ -21,40 +21,41 @@ final class LongCalls {
   private static final Duration FRESH = Duration.ofMinutes(5);
 
   private final TimeSource time;
-  private final Duration patience;
+  private final Duration timeout;
   private final Map<String, PendingCall> late = new ConcurrentHashMap<>();
 
   private record PendingCall(FutureTask<ToolAnswer> work, Instant since) {}
 
   /**
-   * @param patience how long a client waits for an answer
+   * @param timeout how long a client waits for an answer
    */
-  LongCalls(TimeSource time, Duration patience) {
+  LongCalls(TimeSource time, Duration timeout) {
     this.time = time;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
    * Answers a call before the client times out.
    *
-   * @param about identifies identical calls
+   * @param callKey identifies identical calls
    * @return null if the call is still running
    */
-  @Nullable ToolAnswer answer(String about, Callable<ToolAnswer> call) throws InterruptedException {
-    PendingCall known = late.remove(about);
+  @Nullable ToolAnswer answer(String callKey, Callable<ToolAnswer> call)
+      throws InterruptedException {
+    PendingCall known = late.remove(callKey);
     boolean fresh = known != null && known.since().plus(FRESH).isAfter(time.now());
-    PendingCall going = known != null && fresh ? known : begin(about, call);
+    PendingCall pending = known != null && fresh ? known : begin(callKey, call);
     try {
-      return going.work().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return pending.work().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException tooLong) {
-      late.put(about, new PendingCall(going.work(), time.now()));
+      late.put(callKey, new PendingCall(pending.work(), time.now()));
       return null;
     } catch (InterruptedException cancelled) {
-      going.work().cancel(true);
+      pending.work().cancel(true);
       throw cancelled;
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
-        case RuntimeException told -> throw told;
+        case RuntimeException unchecked -> throw unchecked;
         case Error broken -> throw broken;
         case InterruptedException cancelled -> throw cancelled;
         case null, default -> throw new IllegalStateException(failed);
@@ -62,9 +63,9 @@ final class LongCalls {
     }
   }
 
-  private PendingCall begin(String about, Callable<ToolAnswer> call) {
+  private PendingCall begin(String callKey, Callable<ToolAnswer> call) {
     var work = new FutureTask<>(call);
-    Thread.ofPlatform().daemon().name(about).start(work);
+    Thread.ofPlatform().daemon().name(callKey).start(work);
     return new PendingCall(work, time.now());
   }
 }

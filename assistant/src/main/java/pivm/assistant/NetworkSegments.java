@@ -26,7 +26,7 @@ record NetworkSegments(ToolContext context) {
 
   List<String> lines() {
     var connection = context.manager().connection();
-    GuestFinder.Found found =
+    GuestFinder.Result found =
         new GuestFinder(connection.proxmox(), connection.observer())
             .find(context.seen(), List.of(), true);
     SortedMap<String, List<Member>> segments = new TreeMap<>();

@@ -33,10 +33,10 @@ import pivm.proxmox.json.Json;
  * Completes the request for a new guest by filling in its VMID, name, image and packages.
  *
  * @param planned VMIDs that other plans use
- * @param alone true if the request has no other changes; the planner itself spreads several new
- *     guests over the nodes
+ * @param isOnlyChange true if the request has no other changes; the planner itself spreads several
+ *     new guests over the nodes
  */
-record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alone) {
+record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isOnlyChange) {
   private static final String SERVICE = "service";
   private static final String IMAGE = "image";
   private static final String NAMING =
@@ -121,7 +121,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alo
     String template = set.getOrDefault("template", "");
     // A clone has to be made where its source is.
     if (model != null
-        && alone
+        && isOnlyChange
         && !placed
         && !defaults.containsKey("node")
         && template.matches("[\\w.-]+:.+")) {
@@ -136,7 +136,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alo
     partsLast(set);
     List<Json> words = new ArrayList<>();
     set.forEach((name, value) -> words.add(Json.of(name + "=" + value)));
-    Json.Builder made =
+    Json.Builder creation =
         Json.object()
             .put("action", "create")
             .put("kind", "guest")
@@ -146,12 +146,12 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alo
     if (name != null
         && !set.containsKey("setup.packages")
         && context.manager().connection().node() != null) {
-      made.put("packages", Json.array(List.of(Json.of(name))));
+      creation.put("packages", Json.array(List.of(Json.of(name))));
       if (service.equals("web")) {
-        made.put("port", 80);
+        creation.put("port", 80);
       }
     }
-    all.add(made.build());
+    all.add(creation.build());
     return all;
   }
 
@@ -251,8 +251,8 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alo
       Path file = GuestManifests.of(context.workspace()).main();
       var names = new TreeMap<String, String>();
       if (Files.exists(file)
-          && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj whole) {
-        JsonTree.Member defaults = whole.find("defaults");
+          && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj root) {
+        JsonTree.Member defaults = root.find("defaults");
         if (defaults != null && defaults.value() instanceof JsonTree.Obj fields) {
           fields
               .members()
@@ -277,7 +277,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean alo
     taken.addAll(seen.cluster().claims().keySet());
     taken.addAll(planned);
     context.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
-    int id = context.workspace().settings().whole(SettingKeys.FIRST_VMID);
+    int id = context.workspace().settings().integer(SettingKeys.FIRST_VMID);
     while (taken.contains(id)) {
       id++;
     }

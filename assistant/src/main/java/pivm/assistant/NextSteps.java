@@ -31,7 +31,7 @@ record NextSteps(ToolContext context) {
           "To keep the guest unchanged and restore the backup as a separate copy, use"
               + " restore_copy.");
     }
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     if (prepared != null
         && prepared.request() instanceof Request.UpdateAll
         && !prepared.settled().isEmpty()) {
@@ -61,7 +61,7 @@ record NextSteps(ToolContext context) {
   }
 
   /** Names the task that reverses what an undo can't; empty if there is none. */
-  static String way(UndoRemainder remainder) {
+  static String reversalHint(UndoRemainder remainder) {
     String node = remainder.outOfService();
     return node != null
         ? "; to bring it and its guests back: plan_task bring_back_node " + node

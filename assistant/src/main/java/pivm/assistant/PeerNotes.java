@@ -68,8 +68,8 @@ record PeerNotes(ToolContext context) {
   static List<String> twins(Json.Obj asked, Json.Obj resolved, PlanningResult planned) {
     var lines = new LinkedHashSet<String>();
     List<Json.Obj> wanted = creations(asked);
-    List<Json.Obj> made = creations(resolved);
-    for (int i = 0; i < Math.min(wanted.size(), made.size()); i++) {
+    List<Json.Obj> newGuests = creations(resolved);
+    for (int i = 0; i < Math.min(wanted.size(), newGuests.size()); i++) {
       List<String> set =
           wanted.get(i).list("set").stream().map(one -> String.valueOf(one.asText())).toList();
       if (set.stream().noneMatch(word -> word.startsWith(LIKE))) {
@@ -77,7 +77,7 @@ record PeerNotes(ToolContext context) {
       }
       lines.add(
           "like copies settings, not data. Static addresses become DHCP, unless you set new ones.");
-      int vmid = Integer.parseInt(made.get(i).text("id", "0"));
+      int vmid = Integer.parseInt(newGuests.get(i).text("id", "0"));
       for (ObservedGuest model : planned.inventory().guests().values()) {
         if ((set.contains(LIKE + model.name()) || set.contains(LIKE + model.vmid()))
             && model.node().equals(node(vmid, planned))

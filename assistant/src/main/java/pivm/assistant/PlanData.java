@@ -25,19 +25,19 @@ final class PlanData {
    *
    * @param link the page for approving or merging it; empty if there is none
    */
-  static Json.Obj of(PlanRecord kept, Needs needs, String link) {
-    return of(kept, kept.state().name().toLowerCase(Locale.ROOT), needs, link);
+  static Json.Obj of(PlanRecord storedPlan, Needs needs, String link) {
+    return of(storedPlan, storedPlan.state().name().toLowerCase(Locale.ROOT), needs, link);
   }
 
   /** Converts a plan whose state has changed since its record was stored. */
-  static Json.Obj of(PlanRecord kept, String state, Needs needs, String link) {
+  static Json.Obj of(PlanRecord storedPlan, String state, Needs needs, String link) {
     Json.Builder data =
-        Json.object().put("plan", kept.id()).put("state", state).put(NEEDS, needs.word());
+        Json.object().put("plan", storedPlan.id()).put("state", state).put(NEEDS, needs.word());
     if (!link.isEmpty()) {
       data.put("link", link);
     }
-    if (!kept.run().isEmpty()) {
-      data.put("run", kept.run());
+    if (!storedPlan.run().isEmpty()) {
+      data.put("run", storedPlan.run());
     }
     return data.build();
   }

@@ -26,105 +26,108 @@ record PlanExecution(
     CallerRights callerRights,
     PlanStatus status,
     Instant end) {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   ToolAnswer apply(String id) throws InterruptedException {
-    PlanRecord kept = records().findAssistantPlan(id);
-    if (kept == null) {
+    PlanRecord storedPlan = records().findAssistantPlan(id);
+    if (storedPlan == null) {
       return PlanStatus.unknown(id);
     }
-    if (kept.state() != State.OPEN) {
-      return status.show(kept.id(), kept.state() != State.PROPOSED);
+    if (storedPlan.state() != State.OPEN) {
+      return status.show(storedPlan.id(), storedPlan.state() != State.PROPOSED);
     }
-    if (LaterStart.of(kept.resolved()) != null) {
-      return status.show(kept.id(), false);
+    if (LaterStart.of(storedPlan.resolved()) != null) {
+      return status.show(storedPlan.id(), false);
     }
     PlanDraft draft;
     try {
       draft =
           PlanDraft.of(
-              context.workspace().at(kept.directory(), kept.options()), kept.resolved(), caller);
+              context.workspace().at(storedPlan.directory(), storedPlan.options()),
+              storedPlan.resolved(),
+              caller);
     } catch (PivmException changed) {
       String why = UntrustedText.sentence(String.join(" ", changed.lines()), context.seen());
-      return status.stale(kept, why);
+      return status.stale(storedPlan, why);
     }
     boolean begun = false;
     try {
-      ToolAnswer refusal = refusal(draft, kept);
+      ToolAnswer refusal = refusal(draft, storedPlan);
       if (refusal != null) {
         return refusal;
       }
-      begun = runs.begin(draft, kept, records(), caller, RunObserver.none());
+      begun = runs.begin(draft, storedPlan, records(), caller, RunObserver.none());
     } finally {
       if (!begun) {
         draft.close();
       }
     }
-    await(kept.id());
-    return status.show(kept.id(), false);
+    await(storedPlan.id());
+    return status.show(storedPlan.id(), false);
   }
 
   private void await(String id) throws InterruptedException {
-    int told = -1;
+    int lastReported = -1;
     for (Integer done = runs.done(id);
         done != null && time.now().isBefore(end);
         done = runs.done(id)) {
-      if (done != told) {
-        told = done;
+      if (done != lastReported) {
+        lastReported = done;
         callerRights.progress().done(done);
       }
-      runs.await(id, LOOK);
+      runs.await(id, POLL_INTERVAL);
     }
   }
 
   /** Returns why a plan can't be applied now; null if it can. */
-  private @Nullable ToolAnswer refusal(PlanDraft draft, PlanRecord kept)
+  private @Nullable ToolAnswer refusal(PlanDraft draft, PlanRecord storedPlan)
       throws InterruptedException {
-    if (!draft.isStill(kept)) {
-      return status.stale(kept, draft.whyChanged(kept));
+    if (!draft.isStill(storedPlan)) {
+      return status.stale(storedPlan, draft.whyChanged(storedPlan));
     }
-    ApprovalNeed verdict = verdict(draft, kept);
-    boolean consents = kept.approved() || verdict.needs() == Needs.PERSON;
-    if (consents && !status.isOwn(kept) && verdict.needs() != Needs.RIGHT) {
+    ApprovalNeed verdict = verdict(draft, storedPlan);
+    boolean involvesApproval = storedPlan.approved() || verdict.needs() == Needs.PERSON;
+    if (involvesApproval && !status.isOwn(storedPlan) && verdict.needs() != Needs.RIGHT) {
       return ToolAnswer.error(
               "Plan "
-                  + kept.id()
+                  + storedPlan.id()
                   + " needs: retry\n"
                   + "Nothing was done. Another client made this plan, and an approval is only valid"
                   + " for that client. Make your own plan.")
-          .with(PlanData.of(kept, Needs.RETRY, ""));
+          .with(PlanData.of(storedPlan, Needs.RETRY, ""));
     }
     return verdict.needs() == Needs.NOTHING
         ? null
         : new ToolAnswer(
             "Plan "
-                + kept.id()
+                + storedPlan.id()
                 + " needs: "
                 + verdict.needs().word()
                 + "\nNothing was done. "
                 + UntrustedText.sentence(verdict.why(), context.seen())
                 + "\n"
-                + ToolPlanText.next(kept.id(), verdict.needs(), callerRights.link(kept.id())),
+                + ToolPlanText.next(
+                    storedPlan.id(), verdict.needs(), callerRights.link(storedPlan.id())),
             verdict.needs() == Needs.RETRY,
-            status.data(kept, verdict.needs()));
+            status.data(storedPlan, verdict.needs()));
   }
 
   /**
    * Checks the current rights of the person who approved the plan, and of the user for whom the
    * assistant works.
    */
-  private ApprovalNeed verdict(PlanDraft draft, PlanRecord kept) {
+  private ApprovalNeed verdict(PlanDraft draft, PlanRecord storedPlan) {
     String outside = status.outside(draft);
     if (!outside.isEmpty()) {
       return new ApprovalNeed(Needs.RIGHT, outside);
     }
     String lost =
-        UserRights.lost(kept, draft, context.manager().connection().proxmox(), time.now());
+        UserRights.lost(storedPlan, draft, context.manager().connection().proxmox(), time.now());
     if (lost != null) {
-      records().withdrawApproval(kept.id());
+      records().withdrawApproval(storedPlan.id());
       return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");
     }
-    return status.judged(draft, kept);
+    return status.reassessApproval(draft, storedPlan);
   }
 
   private PlanRecords records() {

@@ -26,7 +26,7 @@ import pivm.proxmox.json.Json;
 
 /** Reports the state of stored plans for all tools that create or apply plans. */
 final class PlanStatus {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final int SHORTEST_RUN = 4;
   private static final int MOST_CHANGES = 25;
 
@@ -61,57 +61,59 @@ final class PlanStatus {
 
   /** {@code show_plan}. */
   ToolAnswer show(String id, boolean wait) throws InterruptedException {
-    PlanRecord kept = records.findAssistantPlan(id);
+    PlanRecord storedPlan = records.findAssistantPlan(id);
     while (wait
-        && kept != null
+        && storedPlan != null
         && time.now().isBefore(end)
-        && ((kept.state() == State.OPEN && !kept.approved()) || runs.done(kept.id()) != null)) {
-      time.sleep(LOOK);
-      kept = records.findAssistantPlan(id);
+        && ((storedPlan.state() == State.OPEN && !storedPlan.approved())
+            || runs.done(storedPlan.id()) != null)) {
+      time.sleep(POLL_INTERVAL);
+      storedPlan = records.findAssistantPlan(id);
     }
-    if (kept == null) {
+    if (storedPlan == null) {
       return run(id);
     }
-    String head = "Plan " + kept.id() + ": ";
-    return switch (kept.state()) {
-      case OPEN -> waitsForItsTime(kept) ? scheduled(kept) : open(kept);
-      case RUNNING -> running(kept, head);
+    String head = "Plan " + storedPlan.id() + ": ";
+    return switch (storedPlan.state()) {
+      case OPEN -> waitsForItsTime(storedPlan) ? scheduled(storedPlan) : open(storedPlan);
+      case RUNNING -> running(storedPlan, head);
       case DONE ->
           ToolAnswer.of(
                   head
                       + "done\n"
-                      + kept.resultText()
+                      + storedPlan.resultText()
                       + new NextSteps(context)
-                          .done(kept.resolved()).stream()
+                          .done(storedPlan.resolved()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
-                      + (canUndo(kept) ? "\nUndo: plan_task undo " + kept.id() : ""))
-              .with(data(kept, Needs.NOTHING));
+                      + (canUndo(storedPlan) ? "\nUndo: plan_task undo " + storedPlan.id() : ""))
+              .with(data(storedPlan, Needs.NOTHING));
       case FAILED ->
           ToolAnswer.error(
                   head
                       + "needs: retry, it was only partly applied\n"
-                      + UntrustedText.sentence(kept.resultText(), context.seen()).replace("↵", "\n")
-                      + (kept.run().isEmpty()
+                      + UntrustedText.sentence(storedPlan.resultText(), context.seen())
+                          .replace("↵", "\n")
+                      + (storedPlan.run().isEmpty()
                           ? ""
-                          : "\nTask output: read_untrusted output " + kept.id()))
-              .with(data(kept, Needs.RETRY));
+                          : "\nTask output: read_untrusted output " + storedPlan.id()))
+              .with(data(storedPlan, Needs.RETRY));
       case STALE ->
           ToolAnswer.error(
                   head
                       + "needs: retry\n"
-                      + kept.resultText()
+                      + storedPlan.resultText()
                       + "\nThis plan can no longer be applied. If it is still wanted, plan"
                       + " again.")
-              .with(data(kept, Needs.RETRY));
-      case PROPOSED -> git.show(kept, wait);
+              .with(data(storedPlan, Needs.RETRY));
+      case PROPOSED -> git.show(storedPlan, wait);
       case DECLINED ->
           ToolAnswer.of(
                   head
                       + "declined\n"
-                      + kept.resultText()
+                      + storedPlan.resultText()
                       + " Nothing was done. Ask the user what they want instead.")
-              .with(PlanData.of(kept, Needs.PERSON, ""));
+              .with(PlanData.of(storedPlan, Needs.PERSON, ""));
     };
   }
 
@@ -145,11 +147,11 @@ final class PlanStatus {
     return ToolAnswer.of(lines).with(PlanData.needs(Needs.NOTHING).with("run", Json.of(run.id())));
   }
 
-  private boolean canUndo(PlanRecord kept) {
+  private boolean canUndo(PlanRecord storedPlan) {
     // Undoing a snapshot would delete it instead of rolling back to it.
-    return !kept.run().isEmpty()
-        && !kept.resolved().text("task", "").equals("snapshot")
-        && new History(context.store()).run(kept.run()).map(this::canUndo).orElse(false);
+    return !storedPlan.run().isEmpty()
+        && !storedPlan.resolved().text("task", "").equals("snapshot")
+        && new History(context.store()).run(storedPlan.run()).map(this::canUndo).orElse(false);
   }
 
   private boolean canUndo(Run run) {
@@ -159,16 +161,17 @@ final class PlanStatus {
         && !context.manager().undoneSince(start.at()).containsKey(run.id());
   }
 
-  private ToolAnswer running(PlanRecord kept, String head) {
-    Integer done = runs.done(kept.id());
-    int total = runs.total(kept.id());
+  private ToolAnswer running(PlanRecord storedPlan, String head) {
+    Integer done = runs.done(storedPlan.id());
+    int total = runs.total(storedPlan.id());
     if (done == null
-        && LaterStart.of(kept.resolved()) != null
+        && LaterStart.of(storedPlan.resolved()) != null
         && context.manager().changing() != null) {
-      return ToolAnswer.of(head + "running as scheduled").with(data(kept, Needs.NOTHING));
+      return ToolAnswer.of(head + "running as scheduled").with(data(storedPlan, Needs.NOTHING));
     }
-    if (done == null && !kept.resultText().isEmpty()) {
-      return ToolAnswer.of(head + "running\n" + kept.resultText()).with(data(kept, Needs.NOTHING));
+    if (done == null && !storedPlan.resultText().isEmpty()) {
+      return ToolAnswer.of(head + "running\n" + storedPlan.resultText())
+          .with(data(storedPlan, Needs.NOTHING));
     }
     return done == null
         ? ToolAnswer.error(
@@ -176,7 +179,7 @@ final class PlanStatus {
                     + "needs: retry\n"
                     + "It was started by a process that has ended or runs elsewhere. Check what was"
                     + " done (list_changes), then plan again.")
-            .with(data(kept, Needs.RETRY))
+            .with(data(storedPlan, Needs.RETRY))
         : ToolAnswer.of(
                 head
                     + "running, "
@@ -185,70 +188,81 @@ final class PlanStatus {
                     + " steps done\n"
                     + "It continues without you. Tell the user; for the result: show_plan with"
                     + " wait.")
-            .with(data(kept, Needs.NOTHING).with("steps_done", Json.of(done)));
+            .with(data(storedPlan, Needs.NOTHING).with("steps_done", Json.of(done)));
   }
 
-  private ToolAnswer open(PlanRecord kept) throws InterruptedException {
+  private ToolAnswer open(PlanRecord storedPlan) throws InterruptedException {
     try (PlanDraft draft =
         PlanDraft.of(
-            context.workspace().at(kept.directory(), kept.options()), kept.resolved(), caller)) {
-      return draft.isStill(kept) ? shown(draft, kept) : stale(kept, draft.whyChanged(kept));
+            context.workspace().at(storedPlan.directory(), storedPlan.options()),
+            storedPlan.resolved(),
+            caller)) {
+      return draft.isStill(storedPlan)
+          ? shown(draft, storedPlan)
+          : stale(storedPlan, draft.whyChanged(storedPlan));
     }
   }
 
-  private static boolean waitsForItsTime(PlanRecord kept) {
-    return kept.state() == State.OPEN && kept.approved() && LaterStart.of(kept.resolved()) != null;
+  private static boolean waitsForItsTime(PlanRecord storedPlan) {
+    return storedPlan.state() == State.OPEN
+        && storedPlan.approved()
+        && LaterStart.of(storedPlan.resolved()) != null;
   }
 
-  private ToolAnswer scheduled(PlanRecord kept) {
-    if (!ScheduledPlans.includes(kept)) {
-      return ToolAnswer.of("Plan " + kept.id() + ": approved\n" + ScheduledPlans.NOT_AUTOMATIC)
-          .with(data(kept, Needs.PERSON));
+  private ToolAnswer scheduled(PlanRecord storedPlan) {
+    if (!ScheduledPlans.includes(storedPlan)) {
+      return ToolAnswer.of(
+              "Plan " + storedPlan.id() + ": approved\n" + ScheduledPlans.NOT_AUTOMATIC)
+          .with(data(storedPlan, Needs.PERSON));
     }
     return ToolAnswer.of(
             "Plan "
-                + kept.id()
+                + storedPlan.id()
                 + ": approved and scheduled\n"
                 + ScheduledPlans.outlook(
-                    context.workspace().at(kept.directory(), kept.options()), kept)
+                    context.workspace().at(storedPlan.directory(), storedPlan.options()),
+                    storedPlan)
                 + (AssistantPolicy.of(records.store()).stopped()
                     ? " It won't start while assistants are stopped."
                     : "")
                 + "\nAfterwards, show_plan has the result. To cancel: plan_task withdraw.")
-        .with(data(kept, Needs.NOTHING));
+        .with(data(storedPlan, Needs.NOTHING));
   }
 
-  ToolAnswer shown(PlanDraft draft, PlanRecord kept) {
-    if (waitsForItsTime(kept)) {
-      return scheduled(kept);
+  ToolAnswer shown(PlanDraft draft, PlanRecord storedPlan) {
+    if (waitsForItsTime(storedPlan)) {
+      return scheduled(storedPlan);
     }
-    ApprovalNeed verdict = judged(draft, kept);
-    records.judged(kept.id(), verdict.needs());
-    PreparedPlan prepared = draft.proposal();
+    ApprovalNeed verdict = reassessApproval(draft, storedPlan);
+    records.recordNeeds(storedPlan.id(), verdict.needs());
+    PreparedPlan prepared = draft.prepared();
     List<String> notes = new ArrayList<>();
     if (prepared != null) {
       notes.addAll(new PlacementWarnings(context).of(prepared.planned()));
       notes.addAll(new PeerNotes(context).of(draft.resolved(), prepared.planned()));
-      notes.addAll(PeerNotes.twins(kept.asked(), draft.resolved(), prepared.planned()));
+      notes.addAll(PeerNotes.twins(storedPlan.asked(), draft.resolved(), prepared.planned()));
     }
     notes.addAll(new NextSteps(context).planned(draft));
     return new ToolAnswer(
         String.join(
-            "\n", ToolPlanText.of(draft, kept.id(), verdict, callerRights.link(kept.id()), notes)),
+            "\n",
+            ToolPlanText.of(
+                draft, storedPlan.id(), verdict, callerRights.link(storedPlan.id()), notes)),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
-            data(kept, verdict.needs()),
+            data(storedPlan, verdict.needs()),
             prepared == null ? null : prepared.planned(),
             draft.lines()));
   }
 
-  Json.Obj data(PlanRecord kept, Needs needs) {
-    return PlanData.of(kept, needs, needs == Needs.PERSON ? callerRights.link(kept.id()) : "");
+  Json.Obj data(PlanRecord storedPlan, Needs needs) {
+    return PlanData.of(
+        storedPlan, needs, needs == Needs.PERSON ? callerRights.link(storedPlan.id()) : "");
   }
 
   /** Returns true if this client created the plan. */
-  boolean isOwn(PlanRecord kept) {
-    return kept.isOf(caller.actor().label(), callerRights.user().user());
+  boolean isOwn(PlanRecord storedPlan) {
+    return storedPlan.isOf(caller.actor().label(), callerRights.user().user());
   }
 
   /**
@@ -264,26 +278,26 @@ final class PlanStatus {
    * Withdraws an approval if the plan would now destroy something that the approval doesn't cover.
    * A person then has to approve the plan again.
    */
-  ApprovalNeed judged(PlanDraft draft, PlanRecord kept) {
-    if (ApprovalNeed.outgrown(draft, kept)) {
-      records.withdrawApproval(kept.id());
+  ApprovalNeed reassessApproval(PlanDraft draft, PlanRecord storedPlan) {
+    if (ApprovalNeed.exceedsApproval(draft, storedPlan)) {
+      records.withdrawApproval(storedPlan.id());
     }
-    return ApprovalNeed.of(draft, kept, records, time.now());
+    return ApprovalNeed.of(draft, storedPlan, records, time.now());
   }
 
-  ToolAnswer stale(PlanRecord kept, String why) throws InterruptedException {
-    if (!records.expire(kept.id(), why)) {
+  ToolAnswer stale(PlanRecord storedPlan, String why) throws InterruptedException {
+    if (!records.expire(storedPlan.id(), why)) {
       // The plan was started or declined in the meantime.
-      return show(kept.id(), false);
+      return show(storedPlan.id(), false);
     }
     return ToolAnswer.error(
             "Plan "
-                + kept.id()
+                + storedPlan.id()
                 + " needs: retry\n"
                 + why
                 + " Nothing was done, and its approval has expired.\n"
                 + "Check it, ask the user if it is still wanted, then plan again.")
-        .with(PlanData.of(kept, "stale", Needs.RETRY, ""));
+        .with(PlanData.of(storedPlan, "stale", Needs.RETRY, ""));
   }
 
   static ToolAnswer unknown(String id) {

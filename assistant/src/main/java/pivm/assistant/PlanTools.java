@@ -34,7 +34,7 @@ import pivm.proxmox.json.Json;
 /** The tools for planning. */
 final class PlanTools {
   /** Some clients time out after a minute. */
-  private static final Duration PATIENCE = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   private static final DateTimeFormatter MINUTE =
       DateTimeFormatter.ofPattern("yyyyMMdd_HHmm").withZone(ZoneOffset.UTC);
@@ -59,7 +59,7 @@ final class PlanTools {
       TimeSource time,
       CallerRights callerRights,
       Instant begun) {
-    Instant end = begun.plus(PATIENCE);
+    Instant end = begun.plus(TIMEOUT);
     this.callerRights = callerRights;
     this.context = context;
     this.caller = caller;
@@ -151,24 +151,25 @@ final class PlanTools {
     List<String> lines = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
       String id = String.valueOf(target.asText());
-      PlanRecord kept = records.findAssistantPlan(id);
-      if (kept == null) {
+      PlanRecord storedPlan = records.findAssistantPlan(id);
+      if (storedPlan == null) {
         return PlanStatus.unknown(id);
       }
-      if (kept.state() == State.STALE) {
-        lines.add("Plan " + kept.id() + " has already ended. " + kept.resultText());
+      if (storedPlan.state() == State.STALE) {
+        lines.add("Plan " + storedPlan.id() + " has already ended. " + storedPlan.resultText());
         continue;
       }
       boolean done =
-          status.isOwn(kept) && records.expire(kept.id(), "The assistant has withdrawn it.");
+          status.isOwn(storedPlan)
+              && records.expire(storedPlan.id(), "The assistant has withdrawn it.");
       lines.add(
           "Plan "
-              + kept.id()
+              + storedPlan.id()
               + (done
                   ? ": withdrawn"
-                  : kept.state() == State.PROPOSED
+                  : storedPlan.state() == State.PROPOSED
                       ? " is a proposal in git; a person has to close it there: "
-                          + kept.resultText()
+                          + storedPlan.resultText()
                       : " can't be withdrawn: you can only withdraw your own plans that"
                           + " haven't started"));
     }
@@ -243,8 +244,9 @@ final class PlanTools {
         throw new PivmException(
             ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet.");
       }
-      PlanRecord kept = records.findAssistantPlan(String.valueOf(target.asText()));
-      runs.add(kept == null || kept.run().isEmpty() ? target : Json.of(kept.run()));
+      PlanRecord storedPlan = records.findAssistantPlan(String.valueOf(target.asText()));
+      runs.add(
+          storedPlan == null || storedPlan.run().isEmpty() ? target : Json.of(storedPlan.run()));
     }
     return runs;
   }
@@ -280,9 +282,9 @@ final class PlanTools {
       if (!outside.isEmpty()) {
         return right(outside + " Nothing was planned. Tell the user.");
       }
-      PlanRecord kept =
+      PlanRecord storedPlan =
           draft.keep(records, context.workspace(), asked, by(), callerRights.user().user(), now());
-      return status.shown(draft, kept);
+      return status.shown(draft, storedPlan);
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {
         return right(UntrustedText.sentence(String.join(" ", refused.lines()), context.seen()));

@@ -51,12 +51,12 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
             new NewGuestCompletion(context, planned, arguments.list("changes").size() == 1)
                 .created(named(asked)));
       } else if (action.equals("change")) {
-        Json.Obj meant = meant(renamed(named(asked)), action);
-        keepsStorage(meant);
-        changes.addAll(adopted(meant));
-        changes.addAll(absolute(meant));
+        Json.Obj resolvedChange = resolveTargets(renamed(named(asked)), action);
+        keepsStorage(resolvedChange);
+        changes.addAll(adopted(resolvedChange));
+        changes.addAll(absolute(resolvedChange));
       } else {
-        changes.add(meant(asked, action));
+        changes.add(resolveTargets(asked, action));
       }
     }
     Json.Builder resolved = Json.object().put("changes", Json.array(changes));
@@ -179,7 +179,8 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       try {
         alike
             .computeIfAbsent(
-                entry == null ? words : EntryFields.whole(entry, words), _ -> new ArrayList<>())
+                entry == null ? words : EntryFields.toAbsolute(entry, words),
+                _ -> new ArrayList<>())
             .add(String.valueOf(vmid));
       } catch (IllegalArgumentException wrong) {
         throw refused(wrong.getMessage() + ".");
@@ -215,13 +216,13 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
   /**
    * Resolves guest names and selectors to VMIDs, and fills in which differences are to be ignored.
    */
-  private Json.Obj meant(Json.Obj change, String action) throws InterruptedException {
+  private Json.Obj resolveTargets(Json.Obj change, String action) throws InterruptedException {
     String id = change.text("id", "");
     if (id.isEmpty()) {
       throw refused("No guest was specified: set id to its VMID.");
     }
     var vmids = context.manager().guests(List.of(id));
-    Json.Obj meant =
+    Json.Obj resolvedChange =
         change.with("id", Json.of(String.join(",", vmids.stream().map(String::valueOf).toList())));
     if (action.equals("change")
         && change.list("set").stream().anyMatch(RequestCompletion::isNode)) {
@@ -231,14 +232,14 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       throw refused("reset_to_git resets the whole guest; leave out set.");
     }
     if (!action.equals("ignore") || change.has("set")) {
-      return meant;
+      return resolvedChange;
     }
     var fields = new TreeSet<String>();
     context.report().changes().stream()
         .filter(one -> one.vmid() != null && vmids.contains(one.vmid()))
         .flatMap(one -> one.fields().stream())
         .forEach(field -> fields.add(field.path()));
-    return meant.with("set", Json.array(fields.stream().map(Json::of).toList()));
+    return resolvedChange.with("set", Json.array(fields.stream().map(Json::of).toList()));
   }
 
   private static boolean isNode(Json word) {

@@ -18,7 +18,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.ClientTokens;
-import pivm.gitops.plan.ClientTokens.Pass;
+import pivm.gitops.plan.ClientTokens.Token;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -35,11 +35,11 @@ import pivm.server.service.AccessRefused;
 public final class ServedAssistants implements AssistantProvider {
 
   @Override
-  public Open open(Workspace workspace, String version) {
-    return new Desk(workspace, version, TimeSource.system());
+  public Session open(Workspace workspace, String version) {
+    return new ClusterSession(workspace, version, TimeSource.system());
   }
 
-  private static final class Desk implements Open {
+  private static final class ClusterSession implements Session {
     /** The maximum delay before the revocation of a user's rights takes effect. */
     private static final Duration FRESH = Duration.ofSeconds(30);
 
@@ -54,14 +54,14 @@ public final class ServedAssistants implements AssistantProvider {
     private final ManagerCaller caller;
     private final TimeSource time;
     private final AssistantTools assistant;
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedRights> known = new ConcurrentHashMap<>();
     private @Nullable Store store;
     private @Nullable RuntimeException away;
     private Instant askedAt = Instant.MIN;
 
-    private record Known(AccessRights rights, Instant at) {}
+    private record CachedRights(AccessRights rights, Instant at) {}
 
-    Desk(Workspace workspace, String version, TimeSource time) {
+    ClusterSession(Workspace workspace, String version, TimeSource time) {
       this.workspace = workspace;
       this.caller =
           new ManagerCaller(new Actor.Assistant("server"), version, NetworkConfirmation.NOBODY);
@@ -74,8 +74,8 @@ public final class ServedAssistants implements AssistantProvider {
       return pass(token).client();
     }
 
-    private Pass pass(String token) {
-      Pass pass = new ClientTokens(store()).find(token, time.now());
+    private Token pass(String token) {
+      Token pass = new ClientTokens(store()).find(token, time.now());
       if (pass == null) {
         throw new AccessRefused(true, "This token is invalid or has expired.");
       }
@@ -88,18 +88,18 @@ public final class ServedAssistants implements AssistantProvider {
      * clients.
      */
     private synchronized Store store() {
-      Store kept = store;
-      if (kept != null) {
-        return kept;
+      Store existing = store;
+      if (existing != null) {
+        return existing;
       }
       RuntimeException why = away;
       if (why != null && askedAt.plus(FRESH).isAfter(time.now())) {
         throw why;
       }
       try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
-        kept = manager.context().store();
-        store = kept;
-        return kept;
+        existing = manager.context().store();
+        store = existing;
+        return existing;
       } catch (PivmException | ProxmoxException unreachable) {
         away = unreachable;
         askedAt = time.now();
@@ -108,11 +108,11 @@ public final class ServedAssistants implements AssistantProvider {
     }
 
     @Override
-    public Said call(String token, String tool, String arguments, String page) {
-      Pass pass = pass(token);
+    public ToolResult call(String token, String tool, String arguments, String page) {
+      Token pass = pass(token);
       Semaphore room = open.computeIfAbsent(pass.digest(), _ -> new Semaphore(MOST_CALLS));
       if (!room.tryAcquire()) {
-        return said(
+        return toResult(
             ToolAnswer.error(
                     "needs: retry\n"
                         + MOST_CALLS
@@ -127,12 +127,12 @@ public final class ServedAssistants implements AssistantProvider {
       }
     }
 
-    private Said call(Pass pass, String tool, String arguments, String page) {
+    private ToolResult call(Token pass, String tool, String arguments, String page) {
       AccessRights rights = rights(pass.user());
       if (!rights.hasBelow("/vms", "VM.Audit")
           || !rights.hasBelow("/nodes", "Sys.Audit")
           || !rights.hasBelow("/storage", "Datastore.Audit")) {
-        return said(
+        return toResult(
             ToolAnswer.of(
                     "needs: right\n"
                         + pass.user()
@@ -140,12 +140,11 @@ public final class ServedAssistants implements AssistantProvider {
                         + " on /.")
                 .with(PlanData.needs(Needs.RIGHT)));
       }
-      Json.Obj said = JsonText.read(arguments).asObject();
+      Json.Obj parsedArguments = JsonText.read(arguments).asObject();
       try {
         var behalf =
-            new CallerRights(
-                new UserRights(pass.user(), rights), page, ToolCalls.Progress.unheard());
-        return said(assistant.call(pass.client(), tool, said, behalf));
+            new CallerRights(new UserRights(pass.user(), rights), page, ToolCalls.Progress.none());
+        return toResult(assistant.call(pass.client(), tool, parsedArguments, behalf));
       } catch (InterruptedException ended) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("the server ends", ended);
@@ -158,14 +157,14 @@ public final class ServedAssistants implements AssistantProvider {
       return assistant.done(plan);
     }
 
-    private static Said said(ToolAnswer answer) {
-      return new Said(answer.text(), answer.error(), JsonText.write(answer.data()));
+    private static ToolResult toResult(ToolAnswer answer) {
+      return new ToolResult(answer.text(), answer.error(), JsonText.write(answer.data()));
     }
 
     /** A user whose account is disabled or has expired has no rights. */
     private AccessRights rights(String user) {
       Instant now = time.now();
-      Known before = known.get(user);
+      CachedRights before = known.get(user);
       if (before != null && before.at().plus(FRESH).isAfter(now)) {
         return before.rights();
       }
@@ -183,8 +182,8 @@ public final class ServedAssistants implements AssistantProvider {
         AccessRights own =
             user.equals("root@pam")
                 ? AccessRights.all()
-                : rights.knowing(UserPermissions.paths(proxmox));
-        known.put(user, new Known(own, now));
+                : rights.withExplicitPaths(UserPermissions.paths(proxmox));
+        known.put(user, new CachedRights(own, now));
         return own;
       } catch (ProxmoxException gone) {
         throw new AccessRefused(

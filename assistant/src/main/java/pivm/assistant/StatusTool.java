@@ -61,7 +61,7 @@ record StatusTool(ToolContext context) {
           .with(data(health, seen, List.of(found), load));
     }
     Map<String, NodeLoad> loads = loads(seen.nodes().values());
-    Inventory roomy =
+    Inventory withCapacity =
         context
             .manager()
             .connection()
@@ -69,7 +69,7 @@ record StatusTool(ToolContext context) {
             .details(seen, PlanningNeeds.room(seen.nodes().keySet()));
     List<String> lines = new ArrayList<>();
     List<String> slow =
-        seen.nodes().keySet().stream().filter(name -> lacks(loads.get(name))).toList();
+        seen.nodes().keySet().stream().filter(name -> hasShortage(loads.get(name))).toList();
     lines.add(head(health) + (slow.isEmpty() ? "" : " Slow now: " + String.join(", ", slow) + "."));
     lines.add("");
     lines.addAll(table(health, seen, seen.nodes().values(), loads));
@@ -86,7 +86,7 @@ record StatusTool(ToolContext context) {
                     + UntrustedText.name(name)
                     + ", until plan_task bring_back_node."));
     lines.addAll(busy(seen));
-    lines.addAll(storages(StoragePlace.of(roomy)));
+    lines.addAll(storages(StoragePlace.of(withCapacity)));
     lines.add(guests(seen, states));
     lines.addAll(waiting());
     return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));
@@ -117,7 +117,7 @@ record StatusTool(ToolContext context) {
                       + " %)");
             }
           });
-    } catch (ProxmoxException untold) {
+    } catch (ProxmoxException unavailable) {
       return List.of("The load of the guests is unknown.");
     }
     return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
@@ -130,7 +130,7 @@ record StatusTool(ToolContext context) {
         .nodes(online).stream().collect(Collectors.toMap(NodeLoad::node, load -> load));
   }
 
-  private boolean lacks(@Nullable NodeLoad load) {
+  private boolean hasShortage(@Nullable NodeLoad load) {
     return load != null && new LoadText(context.dates()).shortage(load) != null;
   }
 
@@ -267,8 +267,8 @@ record StatusTool(ToolContext context) {
         : List.of("Storages used: " + String.join(", ", words) + ".");
   }
 
-  private static String share(long part, long whole) {
-    return whole == 0 ? "?" : Math.round(100.0 * part / whole) + " %";
+  private static String share(long part, long total) {
+    return total == 0 ? "?" : Math.round(100.0 * part / total) + " %";
   }
 
   private static String guests(Inventory seen, Collection<GuestState> states) {
@@ -291,12 +291,12 @@ record StatusTool(ToolContext context) {
 
   /** Lists the ids of the newest plans, followed by the number of plans that aren't listed. */
   private static void plans(
-      List<String> lines, String what, List<PlanRecord> all, Predicate<PlanRecord> which) {
+      List<String> lines, String label, List<PlanRecord> all, Predicate<PlanRecord> which) {
     List<String> ids = all.stream().filter(which).map(PlanRecord::id).toList().reversed();
     if (!ids.isEmpty()) {
       int more = ids.size() - MOST_PLANS;
       lines.add(
-          what
+          label
               + "plan "
               + String.join(", ", ids.subList(0, Math.min(MOST_PLANS, ids.size())))
               + (more > 0 ? " and " + more + " more" : "")
@@ -351,13 +351,13 @@ record StatusTool(ToolContext context) {
               + SpelledNumbers.size(memory.committed())
               + " allocated.");
     }
-    Inventory roomy =
+    Inventory withCapacity =
         context
             .manager()
             .connection()
             .observer()
             .details(seen, PlanningNeeds.room(List.of(node.name())));
-    for (Storage storage : roomy.storages().values()) {
+    for (Storage storage : withCapacity.storages().values()) {
       if (storage.onNode(node.name())) {
         Storage.Use use = storage.use().get(node.name());
         Long free = use == null ? null : use.available();
@@ -383,7 +383,7 @@ record StatusTool(ToolContext context) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node.name() + "/apt/update");
       return context.manager().connection().proxmox().call(call).objects().size();
-    } catch (ProxmoxException untold) {
+    } catch (ProxmoxException unavailable) {
       return null;
     }
   }

@@ -58,7 +58,7 @@ record StorageUsage(ToolContext context) {
 
   private List<String> largest(String id, Inventory seen) {
     var connection = context.manager().connection();
-    GuestFinder.Found found =
+    GuestFinder.Result found =
         new GuestFinder(connection.proxmox(), connection.observer()).find(seen, List.of(), true);
     List<String> guests =
         found.guests().stream()

@@ -15,20 +15,20 @@ public interface ToolCalls {
    * @param client the assistant's own name, or its token
    * @param server the address of the page; empty if none is served
    */
-  record From(String client, String server) {}
+  record CallOrigin(String client, String server) {}
 
   /**
    * Calls a tool.
    *
    * @param progress receives the progress of a run
    */
-  ToolAnswer call(From from, String tool, Json.Obj arguments, Progress progress)
+  ToolAnswer call(CallOrigin from, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException;
 
   /** Variant without progress reports or a web page. */
   default ToolAnswer call(String client, String tool, Json.Obj arguments)
       throws InterruptedException {
-    return call(new From(client, ""), tool, arguments, Progress.unheard());
+    return call(new CallOrigin(client, ""), tool, arguments, Progress.none());
   }
 
   /** Receives the number of finished steps. */
@@ -37,16 +37,16 @@ public interface ToolCalls {
     void done(int steps);
 
     /** Returns true if anyone is listening for progress reports. */
-    default boolean isHeard() {
+    default boolean hasListener() {
       return true;
     }
 
-    static Progress unheard() {
-      return Nobody.LISTENS;
+    static Progress none() {
+      return NoProgress.LISTENS;
     }
 
     /** Ignores progress. */
-    enum Nobody implements Progress {
+    enum NoProgress implements Progress {
       LISTENS;
 
       @Override
@@ -55,7 +55,7 @@ public interface ToolCalls {
       }
 
       @Override
-      public boolean isHeard() {
+      public boolean hasListener() {
         return false;
       }
     }

@@ -84,21 +84,21 @@ public final class ToolCatalog {
    *
    * @param tool the tool's name
    */
-  public record Reading(String tool, Json.Obj arguments) {}
+  public record ResourceCall(String tool, Json.Obj arguments) {}
 
   /**
    * Returns the tool call that reads the resource at an address; null if the address is unknown.
    */
-  public @Nullable Reading reading(String uri) {
+  public @Nullable ResourceCall reading(String uri) {
     for (Json.Obj one : resources()) {
       if (uri.equals(one.text("uri"))) {
-        return new Reading(one.text("tool", ""), Json.object().build());
+        return new ResourceCall(one.text("tool", ""), Json.object().build());
       }
     }
     for (Json.Obj one : templates()) {
       String form = one.text("uriTemplate", "").replaceFirst("\\{.*", "");
       if (uri.startsWith(form) && !uri.equals(form)) {
-        return new Reading(one.text("tool", ""), arguments(one, uri.substring(form.length())));
+        return new ResourceCall(one.text("tool", ""), arguments(one, uri.substring(form.length())));
       }
     }
     return null;
@@ -106,10 +106,10 @@ public final class ToolCatalog {
 
   private static Json.Obj arguments(Json.Obj template, String value) {
     String argument = template.text("argument", "");
-    Json.Builder said = Json.object().putIfPresent("source", template.text("source"));
+    Json.Builder arguments = Json.object().putIfPresent("source", template.text("source"));
     return argument.equals("vmid") && value.matches("\\d{1,9}")
-        ? said.put(argument, Integer.parseInt(value)).build()
-        : said.put(argument, value).build();
+        ? arguments.put(argument, Integer.parseInt(value)).build()
+        : arguments.put(argument, value).build();
   }
 
   private static final Pattern PLACE = Pattern.compile("\\{(\\w+)}");

@@ -45,7 +45,7 @@ final class ToolPlanText {
       PlanDraft draft, String id, ApprovalNeed verdict, String link, List<String> afterwards) {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + id + " needs: " + verdict.needs().word());
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     if (prepared == null || prepared.planned().plan().isEmpty()) {
       lines.addAll(settings(draft.lines()));
     } else {
@@ -78,7 +78,7 @@ final class ToolPlanText {
 
   /** Explains why there is nothing to plan. */
   static String nothing(PlanDraft draft) {
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     if (draft.resolved().text("task", "").equals("fetch_images")) {
       return draft.hasImages()
           ? "Nothing to do: all declared images are present in their newest versions."
@@ -130,13 +130,13 @@ final class ToolPlanText {
   /** Variant for a cluster that follows git. */
   static List<String> of(GitPlanRecords.Proposed proposed) {
     List<String> lines = new ArrayList<>();
-    lines.add("Plan " + proposed.kept().id() + " needs: person");
+    lines.add("Plan " + proposed.planRecord().id() + " needs: person");
     PlanningResult planned = proposed.planned();
     lines.addAll(
         planned == null || planned.plan().isEmpty()
             ? settings(proposed.lines())
-            : changes(planned, proposed.kept().resolved(), EMPTY, List.of()));
-    lines.add(merging(proposed.kept()));
+            : changes(planned, proposed.planRecord().resolved(), EMPTY, List.of()));
+    lines.add(merging(proposed.planRecord()));
     return lines;
   }
 
@@ -172,7 +172,8 @@ final class ToolPlanText {
   /** Lists changes that an undo can't revert, and what a person can do about them. */
   private static List<String> remains(PreparedPlan prepared, Inventory seen) {
     return prepared.remains().stream()
-        .map(one -> "can't be undone: " + one.subject() + ", " + one.what() + NextSteps.way(one))
+        .map(one ->
+            "can't be undone: " + one.subject() + ", " + one.what() + NextSteps.reversalHint(one))
         .map(one -> UntrustedText.sentence(one, seen))
         .toList();
   }
@@ -291,9 +292,9 @@ final class ToolPlanText {
    * separately.
    */
   private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
-    List<FieldChange> beside = RequestedChanges.beside(resolved, change);
+    List<FieldChange> otherFields = RequestedChanges.unrequested(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
-    asked.removeAll(beside);
+    asked.removeAll(otherFields);
     // The node itself isn't restarted when it is emptied; any guests that restart are named in the
     // remarks.
     asked.replaceAll(field ->
@@ -306,10 +307,10 @@ final class ToolPlanText {
       asked.clear();
     }
     List<String> lines = new ArrayList<>(List.of(line(change, asked, seen)));
-    if (!beside.isEmpty()) {
+    if (!otherFields.isEmpty()) {
       lines.add(
           "  and reverts manual changes: "
-              + fields(beside)
+              + fields(otherFields)
               + " (to keep it: update_git or ignore first)");
     }
     return lines;

@@ -41,10 +41,10 @@ record TwinPlacement(ToolContext context) {
     var details =
         new PlanningNeeds(
             new TreeSet<>(), new TreeSet<>(), storages, new TreeSet<>(others.keySet()));
-    NodePlacement.Need need = GuestMovability.need(guest);
+    NodePlacement.Requirements need = GuestMovability.need(guest);
     NodePlacement.Choice choice =
         NodePlacement.choose(
-            new NodePlacement.Need(need.memory(), need.storages(), need.bridges(), volumes),
+            new NodePlacement.Requirements(need.memory(), need.storages(), need.bridges(), volumes),
             observer.details(seen.withNodes(others), details),
             context.workspace().settings().railPolicy(),
             Map.of());

@@ -131,8 +131,8 @@ record UntrustedTool(ToolContext context) {
 
   /** Returns the output of a run's tasks. */
   private String output(String id) {
-    PlanRecord kept = new PlanRecords(context.store()).findAssistantPlan(id);
-    String name = kept == null || kept.run().isEmpty() ? id : kept.run();
+    PlanRecord storedPlan = new PlanRecords(context.store()).findAssistantPlan(id);
+    String name = storedPlan == null || storedPlan.run().isEmpty() ? id : storedPlan.run();
     Run run =
         new History(context.store())
             .run(name)

@@ -36,8 +36,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
-import pivm.simulator.state.Strain;
 
 /** A simulated cluster with manifests, an assistant that works on it, and a person beside it. */
 final class Place implements AutoCloseable {
@@ -162,8 +162,8 @@ final class Place implements AutoCloseable {
             }
             case "full" -> guest.full(true);
             case "busy" ->
-                guest.strain(
-                    new Strain(Strain.Resource.DISK, System.currentTimeMillis() - 2_400_000));
+                guest.extraLoad(
+                    new ExtraLoad(ExtraLoad.Resource.DISK, System.currentTimeMillis() - 2_400_000));
             case "replace" -> guest.config().put("hostname", "another");
             default -> guest.config().put("description", words[1]);
           }
@@ -195,7 +195,7 @@ final class Place implements AutoCloseable {
         .cluster()
         .change(cluster -> {
           for (Guest guest : cluster.guests()) {
-            guest.strain(null);
+            guest.extraLoad(null);
             guest.full(false);
           }
         });
@@ -234,7 +234,7 @@ final class Place implements AutoCloseable {
       if (!draft.isStill(kept)) {
         return false;
       }
-      PreparedPlan prepared = draft.proposal();
+      PreparedPlan prepared = draft.prepared();
       List<Answer> answers =
           prepared == null
               ? List.of()

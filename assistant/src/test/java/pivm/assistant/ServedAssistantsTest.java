@@ -244,7 +244,7 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
       var environment = new HashMap<>(place.environment());
       environment.put("PIVM_ENDPOINT", "https://127.0.0.1:" + away.getLocalPort());
       var site = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
-      try (AssistantProvider.Open open = new ServedAssistants().open(site, "test")) {
+      try (AssistantProvider.Session open = new ServedAssistants().open(site, "test")) {
         assertThatThrownBy(() -> open.client("pivm_x")).isInstanceOf(RuntimeException.class);
         int first = asked.get();
         assertThat(first).isPositive();

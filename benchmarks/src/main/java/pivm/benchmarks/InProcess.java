@@ -21,7 +21,7 @@ import pivm.simulator.api.call.SimResponse;
 record InProcess(SimulatedCluster cluster, int speed) implements Proxmox, TimeSource {
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     SimResponse response =
         cluster.handle(
             SimRequest.of(call.method().name(), call.path()).with(call.parameters()).root());
@@ -31,7 +31,7 @@ record InProcess(SimulatedCluster cluster, int speed) implements Proxmox, TimeSo
     if (response.status() != 200) {
       throw ProxmoxErrors.of(call, response.status(), response.reason(), new TreeMap<>());
     }
-    return new Answer(body);
+    return new Response(body);
   }
 
   @Override

@@ -15,7 +15,7 @@ record InProcessNodes(SimulatedCluster cluster) implements NodeShell {
 
   @Override
   public Result run(String node, Task task, Consumer<String> lines) {
-    var terminal = new Terminal.Kept();
+    var terminal = new Terminal.Buffered();
     int code = cluster.shell(node).run(task.command(), terminal);
     terminal.output().lines().forEach(lines);
     return new Result(code, terminal.output(), terminal.errors());

@@ -15,7 +15,7 @@ import java.util.Locale;
 record PageReport(Processes processes, Path launcher, Path work, int rounds) {
   /** Measures the load times of the web pages for a large cluster. */
   void large() throws IOException, InterruptedException {
-    try (var large = new Serving(processes, launcher, work, 10_000, false)) {
+    try (var large = new ServedPage(processes, launcher, work, 10_000, false)) {
       row(
           "web page with 10,000 guests: 95th percentile of lists, and of searches",
           String.format(
@@ -32,7 +32,7 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
       large.open();
       row(
           "200 open web pages while nothing changes",
-          Serving.share(large.cost(60).cores()),
+          ServedPage.share(large.cost(60).cores()),
           "10 %",
           "");
     }
@@ -43,15 +43,15 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
    * webhook.
    */
   void idle() throws IOException, InterruptedException {
-    try (var usual = new Serving(processes, launcher, work, 1000, true)) {
+    try (var usual = new ServedPage(processes, launcher, work, 1000, true)) {
       usual.cost(120);
-      Serving.Cost idle = usual.cost(240);
+      ServedPage.Cost idle = usual.cost(240);
       row(
           "idle web page and agent for 1,000 guests: memory of both processes",
           idle.bytes() / MIB + " MiB",
           "260 MiB",
           "180 MiB");
-      row("their CPU time", Serving.share(idle.cores()), "2 %", "0.5 %");
+      row("their CPU time", ServedPage.share(idle.cores()), "2 %", "0.5 %");
       row(
           "their calls to the Proxmox API between two full checks of the cluster",
           String.format(Locale.ROOT, "%.1f a minute", idle.calls()),
@@ -61,10 +61,10 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
     }
   }
 
-  private void reaction(Serving page) throws IOException, InterruptedException {
+  private void reaction(ServedPage page) throws IOException, InterruptedException {
     Path copy = Files.createDirectories(work.resolve("copy"));
-    Serving.git(copy, "clone", "-q", page.folder().toString(), ".");
-    var warm = new Warm(page.folder(), page.environment());
+    ServedPage.git(copy, "clone", "-q", page.folder().toString(), ".");
+    var warm = new WarmPlans(page.folder(), page.environment());
     var all = new ArrayList<Webhooks>();
     for (int i = 0; i < rounds; i++) {
       // The agent increases its delay if webhooks arrive in quick succession.

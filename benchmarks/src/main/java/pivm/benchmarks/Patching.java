@@ -179,7 +179,7 @@ final class Patching {
                 new DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                Pipeline.ReviewInput.about(prepared.guests()));
+                Pipeline.ReviewInput.forGuests(prepared.guests()));
     long began = context.time().now().getEpochSecond();
     var took = new AtomicReference<Double>();
     try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {

@@ -92,7 +92,7 @@ public final class Report {
 
   /** Alternates between the measurements, so that all of them run under the same conditions. */
   private void start() throws IOException, InterruptedException {
-    var smallest = new Smallest(work.resolve("smallest"));
+    var smallest = new MinimalProgram(work.resolve("smallest"));
     var installed = new Processes(Installed.launcher(launcher, work.resolve("installed")), work);
     var theirs = new ArrayList<Double>();
     var ours = new ArrayList<Double>();
@@ -293,7 +293,7 @@ public final class Report {
   }
 
   private static void applying() throws IOException, InterruptedException {
-    Applying.Result result = Applying.run(200);
+    ApplyBenchmark.Result result = ApplyBenchmark.run(200);
     row(
         "creating and starting 200 containers on 8 nodes, relative to the shortest possible"
             + " simulated time",
@@ -308,7 +308,7 @@ public final class Report {
   }
 
   private void fetching() throws IOException, InterruptedException {
-    Fetching.Result result = Fetching.measure(work, Math.max(5, rounds));
+    DownloadBenchmark.Result result = DownloadBenchmark.measure(work, Math.max(5, rounds));
     row(
         "speed of downloading and hashing 512 MiB from loopback, relative to `curl` (without"
             + " waiting for the disk; the limit is a minimum)",

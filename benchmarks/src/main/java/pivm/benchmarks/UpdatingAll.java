@@ -167,7 +167,7 @@ final class UpdatingAll {
                 prepared.guests(),
                 (inventory, entries) ->
                     UpdateAllRun.together(prepared.plan(inventory, entries), hosts),
-                Pipeline.ReviewInput.about(prepared.guests()));
+                Pipeline.ReviewInput.forGuests(prepared.guests()));
     try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
       RunResult result = application.run(planned, new StopSignal(), RunEventListener.none());
       if (!result.succeeded() || prepared.guests().size() != GUESTS || !prepared.left().isEmpty()) {

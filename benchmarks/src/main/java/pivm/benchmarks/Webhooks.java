@@ -14,15 +14,16 @@ import java.nio.file.Path;
 record Webhooks(double seconds, double fetch, double plan) {
 
   /** Commits a change to one guest, and then sends the webhook. */
-  static Webhooks measure(Processes processes, Serving page, Warm warm, Path copy, int round)
+  static Webhooks measure(
+      Processes processes, ServedPage page, WarmPlans warm, Path copy, int round)
       throws IOException, InterruptedException {
     String vmid = Integer.toString(100 + round);
     processes.run(
         page.folder(), page.environment(), "guest", "set", vmid, "options.tags=round-" + round);
-    Serving.git(page.folder(), "commit", "-q", "-a", "-m", "Tag guest " + vmid);
+    ServedPage.git(page.folder(), "commit", "-q", "-a", "-m", "Tag guest " + vmid);
     double plan = warm.plan();
     long began = System.nanoTime();
-    Serving.git(copy, "fetch", "-q");
+    ServedPage.git(copy, "fetch", "-q");
     double fetch = (System.nanoTime() - began) / 1e9;
     return new Webhooks(page.reacted(), fetch, plan);
   }

@@ -42,7 +42,7 @@ final class AllClusters {
    * If this much time passes without a response from any remaining cluster, the results received so
    * far are shown.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final CommandCall call;
   private final CommandEntry entry;
@@ -85,10 +85,10 @@ final class AllClusters {
       ClusterAnswer answer =
           unshown.isEmpty() || call.output().json()
               ? arrived.take()
-              : arrived.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+              : arrived.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       if (answer == null) {
         show(unshown);
-        call.say("Waiting for " + String.join(", ", open) + ".");
+        call.printProgress("Waiting for " + String.join(", ", open) + ".");
       } else {
         open.remove(answer.cluster());
         exits.add(answer.exit());

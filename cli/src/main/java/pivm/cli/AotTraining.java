@@ -111,13 +111,13 @@ final class AotTraining {
                 folder.resolve(FILES).toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    try (var said = cluster.inputReader(StandardCharsets.UTF_8)) {
-      Json.Obj told = JsonText.read(String.valueOf(said.readLine())).asObject();
+    try (var reader = cluster.inputReader(StandardCharsets.UTF_8)) {
+      Json.Obj clusterInfo = JsonText.read(String.valueOf(reader.readLine())).asObject();
       commands.accept(
           Map.of(
-              "PIVM_ENDPOINT", told.text("endpoint", ""),
-              "PIVM_TOKEN", told.text("token", ""),
-              "PIVM_FINGERPRINT", told.text("fingerprint", ""),
+              "PIVM_ENDPOINT", clusterInfo.text("endpoint", ""),
+              "PIVM_TOKEN", clusterInfo.text("token", ""),
+              "PIVM_FINGERPRINT", clusterInfo.text("fingerprint", ""),
               "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
     } finally {
       cluster.destroy();
@@ -170,7 +170,7 @@ final class AotTraining {
 
   private static void run(
       Path folder, Map<String, String> environment, List<List<String>> lines, String input) {
-    var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    var discard = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var shell =
         new CommandEnvironment(
             folder,
@@ -178,8 +178,8 @@ final class AotTraining {
             folder,
             environment,
             new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-            nowhere,
-            nowhere,
+            discard,
+            discard,
             Terminal.none());
     for (List<String> line : lines) {
       new CommandLineInterface(shell).run(line.toArray(String[]::new));

@@ -80,13 +80,15 @@ public final class CommandCatalogue {
     String first = words.getFirst();
     boolean two = words.size() > 1 && !words.get(1).startsWith("-");
     String both = two ? first + " " + words.get(1) : first;
-    List<String> meant = meant(first, both);
+    List<String> suggestions = suggestCommands(first, both);
     return new PivmException(
         ExitCode.WRONG_USAGE,
         List.of(
             "There is no command "
                 + (isGroup(first) ? both : first)
-                + (meant.isEmpty() ? "." : "; did you mean " + String.join(" or ", meant) + "?"),
+                + (suggestions.isEmpty()
+                    ? "."
+                    : "; did you mean " + String.join(" or ", suggestions) + "?"),
             "All commands: pivm --help"),
         null);
   }
@@ -95,7 +97,7 @@ public final class CommandCatalogue {
    * Returns commands with a similar name, or commands whose second word matches, such as "guest
    * list" for "list".
    */
-  private List<String> meant(String first, String both) {
+  private List<String> suggestCommands(String first, String both) {
     for (String typed : List.of(both, first)) {
       String near = NearestName.find(typed, byName.keySet());
       if (near != null) {

@@ -33,7 +33,7 @@ public final class CommandLineInterface {
   }
 
   /** This list must match the one in the launcher, {@code start.sh}. */
-  private static final Set<String> LOOKING =
+  private static final Set<String> READ_ONLY_COMMANDS =
       Set.of(
           "status",
           "plan",
@@ -54,7 +54,7 @@ public final class CommandLineInterface {
    * traces, and {@code --all-clusters} may leave behind threads that are still waiting for a
    * cluster.
    */
-  private static final Set<String> NOT_ONLY_LOOKING =
+  private static final Set<String> NON_READ_ONLY_OPTIONS =
       Set.of("--html", "--save", "--debug", CommandOptions.ALL_CLUSTERS);
 
   private final CommandEnvironment shell;
@@ -73,7 +73,7 @@ public final class CommandLineInterface {
           List.of(
               exit,
               new ErrorReporter(shell, debug)
-                  .tell(
+                  .report(
                       new PivmException(
                           ExitCode.FAILED,
                           "Writing to standard output failed, so the results are incomplete."))));
@@ -85,13 +85,13 @@ public final class CommandLineInterface {
     try {
       return dispatch(Arrays.asList(args));
     } catch (PivmException failure) {
-      return new ErrorReporter(shell, debug).tell(failure);
+      return new ErrorReporter(shell, debug).report(failure);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return new ErrorReporter(shell, debug)
-          .tell(new PivmException(ExitCode.FAILED, "Interrupted."));
+          .report(new PivmException(ExitCode.FAILED, "Interrupted."));
     } catch (IOException | RuntimeException | StackOverflowError unexpected) {
-      return new ErrorReporter(shell, debug).tell(unexpected);
+      return new ErrorReporter(shell, debug).report(unexpected);
     } finally {
       shell.out().flush();
       shell.err().flush();
@@ -188,11 +188,11 @@ public final class CommandLineInterface {
    * Parses the command line of a read-only command, which changes nothing, asks no questions and
    * writes no files. Returns null for other commands and invalid arguments.
    */
-  public @Nullable CommandCall look(String... args) {
+  public @Nullable CommandCall parseReadOnly(String... args) {
     List<String> words = namesFirst(Arrays.asList(args));
     boolean named = !words.isEmpty() && !words.getFirst().startsWith("-");
     CommandEntry entry = named ? catalogue.find(words) : catalogue.entry("status");
-    if (entry == null || !LOOKING.contains(entry.name()) || asksForHelp(words)) {
+    if (entry == null || !READ_ONLY_COMMANDS.contains(entry.name()) || asksForHelp(words)) {
       return null;
     }
     CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
@@ -200,7 +200,7 @@ public final class CommandLineInterface {
     List<String> rest = words.subList(named ? entry.name().split(" ").length : 0, words.size());
     try {
       ParsedArguments parsed = parse(entry, options, new CommandLine(spec), rest);
-      return NOT_ONLY_LOOKING.stream().anyMatch(parsed::has)
+      return NON_READ_ONLY_OPTIONS.stream().anyMatch(parsed::has)
           ? null
           : new CommandCall(shell, parsed);
     } catch (PivmException wrong) {

@@ -25,13 +25,13 @@ final class ErrorReporter {
     this.debug = debug;
   }
 
-  ExitCode tell(Throwable thrown) {
+  ExitCode report(Throwable thrown) {
     PivmException failure = explain(thrown);
     var style = ScreenStyle.of(shell.terminal().err() && shell.terminal().colour());
     shell.out().flush();
     boolean first = true;
-    for (String told : failure.lines()) {
-      String line = (first ? "error: " : "") + PrintableText.text(told);
+    for (String messageLine : failure.lines()) {
+      String line = (first ? "error: " : "") + PrintableText.text(messageLine);
       if (shell.terminal().err()) {
         line = WrappedText.fit(line, shell.terminal().width());
       }

@@ -29,8 +29,8 @@ final class HelpText {
     UsageMessageSpec message = line.getCommandSpec().usageMessage();
     message.width(Math.clamp(terminal.width(), 60, 100));
     String more = entry.description().isEmpty() ? "." : ". " + entry.description();
-    String about = capital(entry.summary()) + more;
-    message.header(CommandOptions.escape(WrappedText.fit(about, message.width()) + "\n"));
+    String description = capital(entry.summary()) + more;
+    message.header(CommandOptions.escape(WrappedText.fit(description, message.width()) + "\n"));
     message.abbreviateSynopsis(true);
     message.parameterListHeading("%n");
     message.optionListHeading("%n");

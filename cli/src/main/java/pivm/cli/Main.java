@@ -8,12 +8,12 @@ public final class Main {
 
   public static void main(String[] args) {
     if (readsFiles(args)) {
-      var json = new Json();
+      var json = new JsonWarmUp();
       json.setDaemon(true);
       json.start();
     }
     int code = new CommandLineInterface(CommandEnvironment.ofProcess()).run(args).code();
-    if (code != 0 || !isAlone()) {
+    if (code != 0 || !isLastThread()) {
       System.exit(code);
     }
     // Returning from main is 10 ms faster than System.exit, which first looks up a logger.
@@ -27,7 +27,7 @@ public final class Main {
   }
 
   /** Returns true if no other thread prevents Java from exiting. */
-  private static boolean isAlone() {
+  private static boolean isLastThread() {
     var threads = new Thread[Thread.activeCount()];
     for (int left = Thread.enumerate(threads); left > 0; left--) {
       Thread thread = threads[left - 1];
@@ -43,7 +43,7 @@ public final class Main {
    * and initialising them takes a tenth of a short command's run time. A lambda isn't used here,
    * because the start-up cache can't contain a lambda's class.
    */
-  private static final class Json extends Thread {
+  private static final class JsonWarmUp extends Thread {
     @Override
     public void run() {
       BigDecimal.ZERO.signum();

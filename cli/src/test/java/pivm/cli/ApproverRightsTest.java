@@ -134,8 +134,8 @@ class ApproverRightsTest {
     }
 
     @Override
-    public Following follow(StopSignal stop) {
-      return new Following() {
+    public ProgressListener follow(StopSignal stop) {
+      return new ProgressListener() {
         @Override
         public void on(RunEvent event) {}
 

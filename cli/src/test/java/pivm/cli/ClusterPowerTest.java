@@ -153,7 +153,7 @@ class ClusterPowerTest {
           request ->
               request.path().matches("/nodes/pve-2/.*/status/current")
                   && left.decrementAndGet() == 0,
-          new Fault.Answer(595, "Connection refused"));
+          new Fault.ErrorResponse(595, "Connection refused"));
     }
 
     InProcess.Result up = pivm.run("cluster", "start", "--yes");

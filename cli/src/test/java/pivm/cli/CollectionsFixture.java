@@ -129,7 +129,8 @@ abstract class CollectionsFixture {
 
   /** Lets somebody change the cluster after the plan was made, when the run takes its lock. */
   void meanwhile(Consumer<Cluster> change) {
-    Faults.in(simulation.cluster()).atWrite(1, new Fault.Change("by somebody else", change));
+    Faults.in(simulation.cluster())
+        .atWrite(1, new Fault.ConcurrentChange("by somebody else", change));
   }
 
   List<String> asked(Actor actor) throws InterruptedException {

@@ -135,7 +135,8 @@ class CollectionsTest extends CollectionsFixture {
     Faults.in(simulation.cluster())
         .once(
             request -> request.isWrite() && request.path().equals("/cluster/backup/nightly"),
-            new Fault.Change("purged with its guest", cluster -> cluster.backupJobs().clear()));
+            new Fault.ConcurrentChange(
+                "purged with its guest", cluster -> cluster.backupJobs().clear()));
 
     applied(here().confirmed("apply", "--yes"));
   }

@@ -90,7 +90,8 @@ class CommandSocketTest {
             System.err,
             Terminal.none());
     return Objects.requireNonNull(
-        CommandSocket.open(Objects.requireNonNull(new CommandLineInterface(shell).look())));
+        CommandSocket.open(
+            Objects.requireNonNull(new CommandLineInterface(shell).parseReadOnly())));
   }
 
   /** The uptime and load of simulated guests change between calls. */

@@ -27,7 +27,7 @@ import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Cluster;
-import pivm.simulator.state.Strain;
+import pivm.simulator.state.ExtraLoad;
 
 /**
  * Verifies the commands and output in {@code docs/first-hour.md}, {@code docs/daily.md}, {@code
@@ -116,7 +116,7 @@ class FirstHourTest {
   /** Lets a guest wait for its disk, for 40 minutes already. */
   private static void strain(Cluster cluster) {
     long since = cluster.time().millis() - Duration.ofMinutes(40).toMillis();
-    cluster.guest(Kind.LXC, "pve-1", 100).strain(new Strain(Strain.Resource.DISK, since));
+    cluster.guest(Kind.LXC, "pve-1", 100).extraLoad(new ExtraLoad(ExtraLoad.Resource.DISK, since));
   }
 
   private String export(String command) {

@@ -29,7 +29,7 @@ class HealthOutagesTest {
     vm(102, "db", "pve-2", "local-lvm", true, "");
     vm(103, "wiki", "pve-2", "ceph", false, "");
     vm(104, "mail", "pve-3", "ceph", false, "onboot: 1\nide2: local:iso/old.iso,media=cdrom\n");
-    simulation.cluster().change(state -> state.statistics().tell());
+    simulation.cluster().change(state -> state.statistics().update());
     pivm = InProcess.in(folder).with(InProcess.over(simulation));
   }
 

@@ -29,7 +29,7 @@ class HostileServerTest {
       try (Simulation simulation = Simulation.start(Simulation.Options.standard())) {
         Faults faults = Faults.in(simulation.cluster());
         for (int call = 1; call < ALWAYS; call++) {
-          faults.atCall(call, new Fault.Answer(status, "Broken pipe"));
+          faults.atCall(call, new Fault.ErrorResponse(status, "Broken pipe"));
         }
         Map<String, String> here =
             InProcess.over(simulation, "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());

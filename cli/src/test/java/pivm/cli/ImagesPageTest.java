@@ -34,8 +34,8 @@ class ImagesPageTest {
     var page = new ConsolePage(PAGE);
     try (Simulation simulation =
             Simulation.start(Simulation.Options.standard().withSpeed(100).withSeed(7));
-        Mirror debian = Mirror.start(Mirror.Look.APACHE);
-        Mirror others = Mirror.start(Mirror.Look.NGINX)) {
+        Mirror debian = Mirror.start(Mirror.ListingStyle.APACHE);
+        Mirror others = Mirror.start(Mirror.ListingStyle.NGINX)) {
       String path = "/debian-cd/current/amd64/iso-cd/";
       debian.put(path + "debian-13.1.0-amd64-netinst.iso", ISO).withChecksums(path);
       others.put("/2.4/appliance-2.4.raw.gz", gzip(ISO));

@@ -28,7 +28,7 @@ class ImagesScriptIT {
   private static final byte[] CONTENT = new byte[200_000];
 
   @TempDir Path folder;
-  private final Mirror mirror = Mirror.start(Mirror.Look.APACHE);
+  private final Mirror mirror = Mirror.start(Mirror.ListingStyle.APACHE);
   private Simulation simulation;
   private Launched pivm;
 

@@ -25,8 +25,8 @@ import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
-import pivm.simulator.mirror.Behaviour;
 import pivm.simulator.mirror.Mirror;
+import pivm.simulator.mirror.MirrorBehaviour;
 import pivm.simulator.state.Volume;
 
 /** Images on a simulated cluster over HTTPS, downloaded from a local mirror. */
@@ -36,7 +36,7 @@ class ImagesTest {
 
   @TempDir Path folder;
   private Simulation simulation;
-  private final Mirror mirror = Mirror.start(Mirror.Look.APACHE);
+  private final Mirror mirror = Mirror.start(Mirror.ListingStyle.APACHE);
 
   private static byte[] content(int length, int seed) {
     var bytes = new byte[length];
@@ -239,7 +239,7 @@ class ImagesTest {
 
   @Test
   void aSourceThatDoesNotAnswerIsUnknownAndHoldsUpNothing() throws IOException {
-    mirror.put("/silent/", new byte[1], new Behaviour.Silent());
+    mirror.put("/silent/", new byte[1], new MirrorBehaviour.Silent());
     declare(
         "",
         """

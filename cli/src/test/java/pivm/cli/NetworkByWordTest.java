@@ -18,7 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 
 /** The user at the terminal confirms or reverts a node's network change by typing a word. */
 class NetworkByWordTest {
@@ -60,7 +60,7 @@ class NetworkByWordTest {
     return word;
   }
 
-  private NetworkBack back() {
+  private NetworkRollbackTimer back() {
     return simulation.cluster().with(cluster -> cluster.node(NODE).network().back());
   }
 
@@ -74,7 +74,7 @@ class NetworkByWordTest {
   void theNodesNameKeepsIt() {
     InProcess.Result kept = apply(new Typist(AGREES, new Typist.Line(OFFER, " " + NODE + " ")));
     assertThat(kept.exit()).as(kept.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(back().state()).isEqualTo(NetworkBack.State.CONFIRMED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.CONFIRMED);
     assertThat(inUse()).isTrue();
   }
 
@@ -100,7 +100,7 @@ class NetworkByWordTest {
     assertThat(lapsed.exit()).as(lapsed.toString()).isEqualTo(ExitCode.FAILED);
     assertThat(lapsed.out() + lapsed.err())
         .containsAnyOf("it was not confirmed within 90 seconds", "was not kept");
-    assertThat(back().state()).isEqualTo(NetworkBack.State.REVERTED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.REVERTED);
     assertThat(inUse()).isFalse();
   }
 
@@ -114,7 +114,7 @@ class NetworkByWordTest {
             simulation
                 .cluster()
                 .change(cluster -> {
-                  NetworkBack waits = cluster.node(NODE).network().back();
+                  NetworkRollbackTimer waits = cluster.node(NODE).network().back();
                   waits.confirm(waits.id());
                 }));
     InProcess.Result kept = apply(person);

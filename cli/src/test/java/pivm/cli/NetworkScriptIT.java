@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 import pivm.simulator.state.NodeNetwork;
 
 /** Runs the script and commands for networks as processes, from another machine and on a node. */
@@ -116,7 +116,7 @@ class NetworkScriptIT {
   }
 
   private void awaitArmed(Launched.Begun applying) throws Exception {
-    while (network(network -> network.back().state()) != NetworkBack.State.ARMED) {
+    while (network(network -> network.back().state()) != NetworkRollbackTimer.State.ARMED) {
       assertThat(applying.process().waitFor(100, TimeUnit.MILLISECONDS))
           .as("it has not ended: %s", applying.said())
           .isFalse();

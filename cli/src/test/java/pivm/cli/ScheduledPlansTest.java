@@ -130,7 +130,7 @@ class ScheduledPlansTest extends ScheduleScene {
     typing("yes\n\n", "approve", id);
     try (ClusterManager manager = manager();
         PlanDraft draft = PlanDraft.toApprove(workspace(), find(manager, id), "test")) {
-      PreparedPlan shown = Objects.requireNonNull(draft.proposal());
+      PreparedPlan shown = Objects.requireNonNull(draft.prepared());
       manager.approvals().decline(PlanApprovals.questions(shown.planned()));
     }
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started: shut down 100");

@@ -131,7 +131,7 @@ abstract class CollectionContract {
     assertThat(plan(row).changes()).isEmpty();
   }
 
-  private record Silent() implements ApplyClient, ApplyClient.Following {
+  private record Silent() implements ApplyClient, ApplyClient.ProgressListener {
     @Override
     public void settled(List<RunResumer.Report> reports) {}
 
@@ -141,7 +141,7 @@ abstract class CollectionContract {
     }
 
     @Override
-    public ApplyClient.Following follow(StopSignal stop) {
+    public ApplyClient.ProgressListener follow(StopSignal stop) {
       return this;
     }
 

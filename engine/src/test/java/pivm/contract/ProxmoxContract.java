@@ -50,7 +50,7 @@ abstract class ProxmoxContract {
     Proxmox checked =
         new Proxmox() {
           @Override
-          public Answer answer(ApiCall call) {
+          public Response answer(ApiCall call) {
             assertThat(ApiTable.problems(call)).as(call.toString()).isEmpty();
             return stage.proxmox().answer(call);
           }
@@ -300,7 +300,7 @@ abstract class ProxmoxContract {
     String vm = createVm(vmid);
     Upid upid = Objects.requireNonNull(Upid.parse(call(ApiCall.post(vm + "/template")).asText()));
     tasks.await(upid);
-    ProxmoxTasks.Listed found =
+    ProxmoxTasks.TaskEntry found =
         Objects.requireNonNull(
             tasks.findTask(
                 stage.node(),

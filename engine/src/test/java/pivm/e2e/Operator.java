@@ -108,7 +108,7 @@ final class Operator {
           assertThat(guest).as("guest %s", vmid).isNotNull();
           return action.plan(Objects.requireNonNull(guest), inventory);
         },
-        Pipeline.ReviewInput.about(named));
+        Pipeline.ReviewInput.forGuests(named));
   }
 
   List<Snapshot> snapshots(int vmid) throws InterruptedException {

@@ -109,7 +109,7 @@ class LessonsTest {
         cluster ->
             new Proxmox() {
               @Override
-              public Answer answer(ApiCall call) {
+              public Response answer(ApiCall call) {
                 calls.add(call);
                 return cluster.answer(call);
               }

@@ -31,7 +31,7 @@ public interface Proxmox extends AutoCloseable {
    *
    * @throws ProxmoxException if Proxmox refuses the call, fails or can't be reached
    */
-  Answer answer(ApiCall call);
+  Response answer(ApiCall call);
 
   /**
    * Sends a call and forwards the log lines of its task to the caller.
@@ -39,7 +39,7 @@ public interface Proxmox extends AutoCloseable {
    * @param lines receives the task's log lines while it runs, if this connection waits for the
    *     task; otherwise read the task's log afterwards
    */
-  default Answer answer(ApiCall call, Consumer<String> lines) {
+  default Response answer(ApiCall call, Consumer<String> lines) {
     return answer(call);
   }
 
@@ -50,7 +50,7 @@ public interface Proxmox extends AutoCloseable {
    * @throws ProxmoxException if Proxmox refuses the call, fails or can't be reached
    * @throws UnsupportedOperationException if this connection can't upload files
    */
-  default Answer upload(ApiCall call, FileUpload file) {
+  default Response upload(ApiCall call, FileUpload file) {
     throw new UnsupportedOperationException("this connection can't upload files");
   }
 
@@ -62,7 +62,7 @@ public interface Proxmox extends AutoCloseable {
    *
    * @param whole the object that contains {@code data} and, for some calls, further members
    */
-  record Answer(Json.Obj whole) {
+  record Response(Json.Obj whole) {
     public Json data() {
       return whole.get("data");
     }

@@ -36,7 +36,7 @@ public final class ProxmoxTasks {
    * @param status null while it runs, else {@code OK}, {@code WARNINGS: n} or the error message
    * @param endTime null while it runs
    */
-  public record Listed(Upid upid, @Nullable String status, @Nullable Instant endTime) {
+  public record TaskEntry(Upid upid, @Nullable String status, @Nullable Instant endTime) {
     public boolean running() {
       return endTime == null;
     }
@@ -58,7 +58,7 @@ public final class ProxmoxTasks {
    * @throws InterruptedException if the thread is interrupted; the task continues
    */
   public Outcome run(ApiCall call, Consumer<String> log) throws InterruptedException {
-    Proxmox.Answer answer = proxmox.answer(call);
+    Proxmox.Response answer = proxmox.answer(call);
     Upid upid = Upid.parse(answer.data().asText());
     if (upid == null) {
       answer.log().forEach(log);
@@ -168,12 +168,12 @@ public final class ProxmoxTasks {
   }
 
   /** Returns the status of a task, or null if its node no longer has a record of it. */
-  public @Nullable Listed status(Upid upid) {
+  public @Nullable TaskEntry status(Upid upid) {
     try {
       Json.Obj status = proxmox.call(ApiCall.get(path(upid) + "/status")).asObject();
       boolean ended = "stopped".equals(status.text("status"));
       // The call returns the start time only, not the end time.
-      return new Listed(
+      return new TaskEntry(
           upid, ended ? status.text("exitstatus") : null, ended ? upid.startTime() : null);
     } catch (ProxmoxException.NotFound gone) {
       return null;
@@ -191,7 +191,7 @@ public final class ProxmoxTasks {
    * @param until latest start
    * @return the newest matching task, running or ended; null if not found
    */
-  public @Nullable Listed findTask(
+  public @Nullable TaskEntry findTask(
       String node, String type, String id, @Nullable String user, Instant from, Instant until) {
     ApiCall call =
         ApiCall.get("/nodes/" + node + "/tasks")
@@ -200,9 +200,9 @@ public final class ProxmoxTasks {
             .with("since", from.getEpochSecond())
             .with("until", until.getEpochSecond() + 1)
             .with("limit", 500);
-    Listed newest = null;
+    TaskEntry newest = null;
     for (Json.Obj entry : proxmox.call(call).objects()) {
-      Listed task = listed(entry);
+      TaskEntry task = listed(entry);
       if (task != null && fits(task.upid(), type, id, user, from, until)) {
         boolean newer =
             newest == null || task.upid().startTime().isAfter(newest.upid().startTime());
@@ -230,7 +230,7 @@ public final class ProxmoxTasks {
     return listed.equals(user) || (token > 0 && listed.equals(user.substring(0, token)));
   }
 
-  private static @Nullable Listed listed(Json.Obj entry) {
+  private static @Nullable TaskEntry listed(Json.Obj entry) {
     Upid upid = Upid.parse(entry.text("upid"));
     Long end = entry.integer("endtime");
     if (upid == null) {
@@ -238,7 +238,7 @@ public final class ProxmoxTasks {
     }
     String status =
         end == null ? null : Objects.requireNonNullElse(entry.text("status"), "unknown");
-    return new Listed(upid, status, end == null ? null : Instant.ofEpochSecond(end));
+    return new TaskEntry(upid, status, end == null ? null : Instant.ofEpochSecond(end));
   }
 
   private static String path(Upid upid) {

@@ -38,12 +38,12 @@ class ProxmoxTasksTest {
 
   private record Answering(Function<ApiCall, @Nullable String> answers) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       String data = answers.apply(call);
       if (data == null) {
         throw new ProxmoxException.Unreachable(call, "gone", false, null);
       }
-      return new Answer(Json.object().put("data", JsonText.read(data)).build());
+      return new Response(Json.object().put("data", JsonText.read(data)).build());
     }
 
     @Override
@@ -164,7 +164,7 @@ class ProxmoxTasksTest {
                 "ci@pve!t",
                 start.minusSeconds(1),
                 start.plusSeconds(9)))
-        .isEqualTo(new ProxmoxTasks.Listed(UPID, "OK", start.plusSeconds(3)));
+        .isEqualTo(new ProxmoxTasks.TaskEntry(UPID, "OK", start.plusSeconds(3)));
     assertThat(tasks.findTask("pve-01", "qmstart", "101", null, start, start)).isNull();
     assertThat(tasks.findTask("pve-01", "qmstart", "100", "else@pve", start, start)).isNull();
     assertThat(

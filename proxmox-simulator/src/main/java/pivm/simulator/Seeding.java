@@ -65,8 +65,8 @@ final class Seeding {
   }
 
   private static void offer(
-      Cluster cluster, String os, String name, String version, String ending) {
-    String file = name + "_" + version + "_amd64." + ending;
+      Cluster cluster, String os, String name, String version, String extension) {
+    String file = name + "_" + version + "_amd64." + extension;
     String location = "http://download.proxmox.com/images/system/" + file;
     cluster
         .catalogue()

@@ -312,12 +312,12 @@ public final class SimulatedCluster {
      * @param id {@code user@realm!name}
      */
     public Builder token(String id, String secret) {
-      int bang = id.indexOf('!');
-      String user = id.substring(0, bang);
+      int separator = id.indexOf('!');
+      String user = id.substring(0, separator);
       steps.add(c -> {
         var existing = c.access().users().get(user);
         var owner = existing == null ? c.access().addUser(user) : existing;
-        owner.tokens().put(id.substring(bang + 1), new User.Token(secret, false, 0, null));
+        owner.tokens().put(id.substring(separator + 1), new User.Token(secret, false, 0, null));
       });
       return this;
     }
@@ -354,7 +354,7 @@ public final class SimulatedCluster {
         Seeding.standardStorages(cluster);
       }
       steps.forEach(step -> step.accept(cluster));
-      cluster.statistics().tell();
+      cluster.statistics().update();
       return new SimulatedCluster(cluster);
     }
   }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
-import pivm.simulator.state.Strain;
 
 /** A guest's page, and what can be done there. */
 class GuestPageTest {
@@ -200,7 +200,8 @@ class GuestPageTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAuditor", true));
           for (Guest guest : cluster.guests()) {
-            guest.strain(new Strain(Strain.Resource.DISK, cluster.time().millis() - 2_400_000));
+            guest.extraLoad(
+                new ExtraLoad(ExtraLoad.Resource.DISK, cluster.time().millis() - 2_400_000));
           }
         });
     String waits = "Waits for its disk 4\\d % of the time since [^.]*";

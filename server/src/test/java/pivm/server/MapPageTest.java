@@ -29,7 +29,7 @@ class MapPageTest {
             false,
             Map.of("PIVM_RAILS_RAM_HEADROOM_PERCENT", "90"))) {
       site.simulation.cluster().addGuest(Kind.QEMU, 200, "pve-2", "memory: 16384\n", true);
-      site.simulation.cluster().change(cluster -> cluster.statistics().tell());
+      site.simulation.cluster().change(cluster -> cluster.statistics().update());
 
       assertThat(site.root().get("/").body())
           .contains("90 % must stay free", "GiB over the limit")

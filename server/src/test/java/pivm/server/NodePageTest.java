@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
-import pivm.simulator.state.Strain;
 
 /** The page of a node. */
 class NodePageTest {
@@ -24,7 +24,8 @@ class NodePageTest {
                 .access()
                 .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAuditor", true));
             for (Guest guest : cluster.guests()) {
-              guest.strain(new Strain(Strain.Resource.DISK, cluster.time().millis() - 2_400_000));
+              guest.extraLoad(
+                  new ExtraLoad(ExtraLoad.Resource.DISK, cluster.time().millis() - 2_400_000));
             }
           });
       Visitor root = site.root();

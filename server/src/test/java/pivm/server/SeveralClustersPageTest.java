@@ -113,7 +113,7 @@ class SeveralClustersPageTest {
 
   /** Has the manager look after both, with the realms that each shares. */
   private void keep(String berlin, String hamburg) {
-    var places = new TreeMap<String, ClusterApis.Place>();
+    var places = new TreeMap<String, ClusterApis.Components>();
     clusters.forEach((name, one) -> {
       Path own = folder.resolve(name);
       Workspace workspace =
@@ -130,7 +130,7 @@ class SeveralClustersPageTest {
               _ -> {});
       places.put(
           name,
-          new ClusterApis.Place(
+          new ClusterApis.Components(
               berlin + hamburg,
               actor ->
                   ClusterManager.open(

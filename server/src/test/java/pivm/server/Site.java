@@ -305,8 +305,8 @@ final class Site implements AutoCloseable {
             }
 
             @Override
-            public Following follow(StopSignal stop) {
-              return new Following() {
+            public ProgressListener follow(StopSignal stop) {
+              return new ProgressListener() {
                 @Override
                 public void on(RunEvent event) {
                   hears(event);

@@ -9,10 +9,10 @@ import pivm.proxmox.json.JsonText;
 /**
  * A message from a client.
  *
- * @param whole true if the message is self-contained and needs no handshake, as in newer revisions
- *     of the protocol
+ * @param selfContained true if the message is self-contained and needs no handshake, as in newer
+ *     revisions of the protocol
  */
-record ClientMessage(String text, Json.Obj form, boolean whole) {
+record ClientMessage(String text, Json.Obj form, boolean selfContained) {
   /**
    * Maps each method to the parameter that names the call's target. Proxies use this parameter for
    * routing.
@@ -86,10 +86,10 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
 
   /** Returns the client's name; empty if the client didn't send one. */
   String client() {
-    Json said =
+    Json clientInfo =
         method().equals("initialize")
             ? params().get("clientInfo")
             : params().get("_meta").asObject().get(MetaKeys.CLIENT_INFO);
-    return said.asObject().text("name", "");
+    return clientInfo.asObject().text("name", "");
   }
 }

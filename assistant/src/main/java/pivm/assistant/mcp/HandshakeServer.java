@@ -40,7 +40,7 @@ import reactor.core.publisher.Mono;
 record HandshakeServer(ProtocolForms forms) {
 
   /** Uses the SDK's server without any of its transports. */
-  private static final class Held implements McpStatelessServerTransport {
+  private static final class HandlerHolder implements McpStatelessServerTransport {
     private @Nullable McpStatelessServerHandler handler;
 
     @Override
@@ -54,8 +54,8 @@ record HandshakeServer(ProtocolForms forms) {
     }
   }
 
-  static McpStatelessServerHandler handler(ServerOffer offering, String version) {
-    var held = new Held();
+  static McpStatelessServerHandler handler(ServerFeatures offering, String version) {
+    var held = new HandlerHolder();
     offering
         .withHandshake(
             McpServer.sync(held)
@@ -92,7 +92,7 @@ record HandshakeServer(ProtocolForms forms) {
                         ProtocolForms.as(one, Prompt.class),
                         (_, request) ->
                             ProtocolForms.as(
-                                ProtocolForms.said(one, request.arguments()),
+                                ProtocolForms.renderPrompt(one, request.arguments()),
                                 GetPromptResult.class)))
                 .toList())
         .resources(
@@ -117,19 +117,18 @@ record HandshakeServer(ProtocolForms forms) {
             context,
             request.name(),
             request.arguments(),
-            token == null
-                ? ToolCalls.Progress.unheard()
-                : steps -> progress(context, token, steps));
+            token == null ? ToolCalls.Progress.none() : steps -> progress(context, token, steps));
     return ProtocolForms.as(forms.result(answer), CallToolResult.class);
   }
 
   private void progress(McpTransportContext context, Object token, int steps) {
-    var told = ProgressNotification.builder(token, steps).message(steps + " steps done").build();
+    var notification =
+        ProgressNotification.builder(token, steps).message(steps + " steps done").build();
     try {
       McpProtocol.notify(
           context,
           McpProtocol.JSON.writeValueAsString(
-              new JSONRPCNotification("notifications/progress", told)));
+              new JSONRPCNotification("notifications/progress", notification)));
     } catch (IOException unwritable) {
       throw new UncheckedIOException(unwritable);
     }

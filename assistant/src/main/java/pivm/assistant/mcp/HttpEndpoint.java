@@ -35,7 +35,7 @@ public final class HttpEndpoint implements McpEndpoint {
           ProtocolVersions.MCP_2025_11_25);
 
   private final Map<Boolean, McpProtocol> protocols = new ConcurrentHashMap<>();
-  private final BiFunction<AssistantService, Boolean, McpProtocol> made;
+  private final BiFunction<AssistantService, Boolean, McpProtocol> protocolFactory;
 
   /** Creates the endpoint for PIVM's tools. */
   public HttpEndpoint() {
@@ -43,15 +43,16 @@ public final class HttpEndpoint implements McpEndpoint {
   }
 
   /**
-   * @param made creates the protocol, given the manager and a flag that says whether answers
-   *     include structured data
+   * @param protocolFactory creates the protocol, given the manager and a flag that says whether
+   *     answers include structured data
    */
-  HttpEndpoint(BiFunction<AssistantService, Boolean, McpProtocol> made) {
-    this.made = made;
+  HttpEndpoint(BiFunction<AssistantService, Boolean, McpProtocol> protocolFactory) {
+    this.protocolFactory = protocolFactory;
   }
 
   @Override
-  public Reply answer(AssistantService service, Sent sent, @Nullable Consumer<String> notices) {
+  public Reply answer(
+      AssistantService service, ClientRequest sent, @Nullable Consumer<String> notices) {
     MessageBatch batch = MessageBatch.of(sent.body());
     if (batch != null) {
       return answer(batch, service, sent, notices);
@@ -63,7 +64,10 @@ public final class HttpEndpoint implements McpEndpoint {
   }
 
   private Reply answer(
-      MessageBatch batch, AssistantService service, Sent sent, @Nullable Consumer<String> notices) {
+      MessageBatch batch,
+      AssistantService service,
+      ClientRequest sent,
+      @Nullable Consumer<String> notices) {
     try {
       String answers =
           batch.answer(message -> {
@@ -80,24 +84,25 @@ public final class HttpEndpoint implements McpEndpoint {
   private Reply answer(
       ClientMessage first,
       AssistantService service,
-      Sent sent,
+      ClientRequest sent,
       @Nullable Consumer<String> notices) {
     ClientMessage message = first;
     if (LATEST_PROTOCOL_VERSION.equals(sent.headers().get(VERSION))) {
       message = message.withoutHandshake();
     }
-    String flaw = flaw(message, sent.headers());
-    if (flaw != null) {
-      return new Reply(400, message.error(ErrorCodes.HEADER_MISMATCH, flaw));
+    String mismatch = headerMismatch(message, sent.headers());
+    if (mismatch != null) {
+      return new Reply(400, message.error(ErrorCodes.HEADER_MISMATCH, mismatch));
     }
     try {
       String answer =
           protocols
-              .computeIfAbsent(sent.structured(), structured -> made.apply(service, structured))
-              .answer(message, new ToolCalls.From(sent.token(), sent.server()), notices);
+              .computeIfAbsent(
+                  sent.structured(), structured -> protocolFactory.apply(service, structured))
+              .answer(message, new ToolCalls.CallOrigin(sent.token(), sent.server()), notices);
       return answer == null
           ? new Reply(202, "")
-          : new Reply(message.whole() ? status(answer) : 200, answer);
+          : new Reply(message.selfContained() ? status(answer) : 200, answer);
     } catch (IOException unwritable) {
       throw new UncheckedIOException(unwritable);
     }
@@ -109,8 +114,10 @@ public final class HttpEndpoint implements McpEndpoint {
         (from, tool, arguments, progress) -> {
           String plan = arguments.text("plan", "");
           try (var _ = ProgressReporter.begin(service, from.client(), plan, progress)) {
-            var said = service.call(from.client(), tool, JsonText.write(arguments), from.server());
-            return new ToolAnswer(said.text(), said.error(), JsonText.read(said.data()).asObject());
+            var result =
+                service.call(from.client(), tool, JsonText.write(arguments), from.server());
+            return new ToolAnswer(
+                result.text(), result.error(), JsonText.read(result.data()).asObject());
           } catch (AccessRefused refused) {
             return new ToolAnswer(refused.sentence(), true);
           }
@@ -123,9 +130,10 @@ public final class HttpEndpoint implements McpEndpoint {
    * Reports any mismatch between the headers and the message, because proxies may have used the
    * headers for routing.
    */
-  private static @Nullable String flaw(ClientMessage message, Map<String, String> headers) {
+  private static @Nullable String headerMismatch(
+      ClientMessage message, Map<String, String> headers) {
     String version = headers.get(VERSION);
-    if (!message.whole()) {
+    if (!message.selfContained()) {
       return version == null || VERSIONS.contains(version)
           ? null
           : "This MCP-Protocol-Version isn't supported";

@@ -36,19 +36,19 @@ final class McpProtocol {
 
   static final McpJsonMapper JSON = new JacksonMcpJsonMapper(JsonMapper.shared());
 
-  private final ServerOffer offering;
+  private final ServerFeatures offering;
   private final String version;
   private @Nullable McpStatelessServerHandler handshake;
-  private @Nullable McpServer whole;
+  private @Nullable McpServer statelessServer;
 
   /**
    * @param structured true if clients are programs that also want structured data
    */
   McpProtocol(ToolCalls calls, String version, boolean structured) {
-    this(new ServerOffer.Tools(new ProtocolForms(calls, new ToolCatalog(structured))), version);
+    this(new ServerFeatures.Tools(new ProtocolForms(calls, new ToolCatalog(structured))), version);
   }
 
-  McpProtocol(ServerOffer offering, String version) {
+  McpProtocol(ServerFeatures offering, String version) {
     this.offering = offering;
     this.version = version;
   }
@@ -71,7 +71,7 @@ final class McpProtocol {
    * @return null if no response is expected
    */
   @Nullable String answer(
-      ClientMessage message, ToolCalls.From from, @Nullable Consumer<String> notices)
+      ClientMessage message, ToolCalls.CallOrigin from, @Nullable Consumer<String> notices)
       throws IOException {
     if (message.method().isEmpty()) {
       return message.id().isEmpty() ? invalid() : null;
@@ -80,7 +80,9 @@ final class McpProtocol {
     if (notices != null) {
       context = context.putAll(Map.of(NOTICES, notices));
     }
-    return message.whole() ? whole(message, context) : handshake(message, context);
+    return message.selfContained()
+        ? answerStateless(message, context)
+        : handshake(message, context);
   }
 
   private @Nullable String handshake(ClientMessage message, McpTransportContext context)
@@ -106,7 +108,7 @@ final class McpProtocol {
     return known;
   }
 
-  private @Nullable String whole(ClientMessage message, McpTransportContext context)
+  private @Nullable String answerStateless(ClientMessage message, McpTransportContext context)
       throws IOException {
     JsonRpc.JSONRPCMessage read;
     try {
@@ -115,7 +117,7 @@ final class McpProtocol {
       return invalid();
     }
     return read instanceof JsonRpc.JSONRPCRequest request
-        ? written(whole().handleBlocking(context, request).block(), context)
+        ? written(answerStateless().handleBlocking(context, request).block(), context)
         : null;
   }
 
@@ -145,11 +147,11 @@ final class McpProtocol {
     }
   }
 
-  private synchronized McpServer whole() {
-    McpServer known = whole;
+  private synchronized McpServer answerStateless() {
+    McpServer known = statelessServer;
     if (known == null) {
       known = StatelessServer.server(offering, version);
-      whole = known;
+      statelessServer = known;
     }
     return known;
   }

@@ -32,7 +32,7 @@ record MessageBatch(List<Json> messages) {
 
   /** Answers one message; returns null if no response is expected. */
   @FunctionalInterface
-  interface Answerer {
+  interface MessageHandler {
     @Nullable String answer(ClientMessage message);
   }
 
@@ -41,7 +41,7 @@ record MessageBatch(List<Json> messages) {
    *
    * @return null if no response is expected
    */
-  @Nullable String answer(Answerer answerer) throws InterruptedException {
+  @Nullable String answer(MessageHandler handler) throws InterruptedException {
     if (messages.isEmpty() || messages.size() > MOST) {
       return McpProtocol.invalid();
     }
@@ -54,7 +54,7 @@ record MessageBatch(List<Json> messages) {
               .start(() -> {
                 ClientMessage message = ClientMessage.of(JsonText.write(messages.get(place)));
                 answers.set(
-                    place, message == null ? McpProtocol.invalid() : answerer.answer(message));
+                    place, message == null ? McpProtocol.invalid() : handler.answer(message));
               }));
     }
     try {

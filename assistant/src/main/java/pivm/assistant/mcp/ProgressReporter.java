@@ -10,7 +10,7 @@ import pivm.server.service.AssistantService;
  * manager can't report progress itself, because it answers each call only once.
  */
 record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /**
    * @param plan the plan of the call; empty for none
@@ -18,22 +18,22 @@ record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
   static ProgressReporter begin(
       AssistantService service, String token, String plan, ToolCalls.Progress progress) {
     return new ProgressReporter(
-        !progress.isHeard() || plan.isEmpty()
+        !progress.hasListener() || plan.isEmpty()
             ? null
             : Thread.ofVirtual().start(() -> follow(service, token, plan, progress)));
   }
 
   private static void follow(
       AssistantService service, String token, String plan, ToolCalls.Progress progress) {
-    int told = -1;
+    int lastReported = -1;
     try {
       while (!Thread.currentThread().isInterrupted()) {
         int done = service.done(token, plan);
-        if (done > told) {
+        if (done > lastReported) {
           progress.done(done);
-          told = done;
+          lastReported = done;
         }
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
     } catch (InterruptedException | RuntimeException ended) {
       // The response to the call contains the result.

@@ -48,7 +48,8 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
   private ToolAnswer call(
       McpTransportContext context, String tool, Json.Obj arguments, ToolCalls.Progress progress) {
     try {
-      return calls.call((ToolCalls.From) context.get(McpProtocol.FROM), tool, arguments, progress);
+      return calls.call(
+          (ToolCalls.CallOrigin) context.get(McpProtocol.FROM), tool, arguments, progress);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("cancelled", cancelled);
@@ -64,7 +65,7 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
   /** Waits, up to a time limit, for a person to approve or decline a plan. */
   void awaitApproval(McpTransportContext context, @Nullable Map<String, Object> plan) {
     Json.Obj waiting = arguments(plan).with("wait", Json.of(true));
-    call(context, ToolCatalog.SHOW, waiting, ToolCalls.Progress.unheard());
+    call(context, ToolCatalog.SHOW, waiting, ToolCalls.Progress.none());
   }
 
   /** Returns the result of a tool call. */
@@ -84,7 +85,7 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
   }
 
   /** Returns the text of a prompt, with the user's input inserted. */
-  static Json.Obj said(Json.Obj prompt, @Nullable Map<String, ?> typed) {
+  static Json.Obj renderPrompt(Json.Obj prompt, @Nullable Map<String, ?> typed) {
     String argument = ToolCatalog.argument(prompt);
     Object word = typed == null ? null : typed.get(argument);
     Json.Obj message =
@@ -105,12 +106,12 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
    * @throws IllegalArgumentException if the address is unknown or the resource can't be read
    */
   Json.Obj read(McpTransportContext context, String uri) {
-    ToolCatalog.Reading reading = offer.reading(uri);
+    ToolCatalog.ResourceCall reading = offer.reading(uri);
     if (reading == null) {
       throw new IllegalArgumentException("There is no " + uri);
     }
     ToolAnswer answer =
-        call(context, reading.tool(), reading.arguments(), ToolCalls.Progress.unheard());
+        call(context, reading.tool(), reading.arguments(), ToolCalls.Progress.none());
     if (answer.error()) {
       throw new IllegalArgumentException(answer.text());
     }

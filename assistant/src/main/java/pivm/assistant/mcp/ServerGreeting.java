@@ -17,7 +17,9 @@ final class ServerGreeting {
       List.of(ProtocolVersions.MCP_2025_03_26, ProtocolVersions.MCP_2025_06_18, NEWEST);
 
   static boolean fits(ClientMessage message) {
-    return message.method().equals("initialize") && !message.id().isEmpty() && !message.whole();
+    return message.method().equals("initialize")
+        && !message.id().isEmpty()
+        && !message.selfContained();
   }
 
   /**

@@ -45,11 +45,11 @@ import pivm.proxmox.json.Json;
  * only change between versions of PIVM, so clients may cache them.
  */
 record StatelessServer(ProtocolForms forms) {
-  private static final long KEPT_MILLIS = 300_000;
+  private static final long CACHE_TTL_MILLIS = 300_000;
 
-  static McpServer server(ServerOffer offering, String version) {
+  static McpServer server(ServerFeatures offering, String version) {
     return offering
-        .whole(
+        .withoutHandshake(
             McpServer.builder()
                 .serverInfo(Implementation.builder("pivm", version).build())
                 .instructions(ToolCatalog.INSTRUCTIONS)
@@ -64,11 +64,13 @@ record StatelessServer(ProtocolForms forms) {
                 tools(),
                 McpProtocol.JSON,
                 (schema, value) -> ValidationResponse.asValid(""),
-                KEPT_MILLIS,
+                CACHE_TTL_MILLIS,
                 CacheScope.PUBLIC))
-        .feature(PromptsFeature.ofSync(prompts(), McpProtocol.JSON, KEPT_MILLIS, CacheScope.PUBLIC))
         .feature(
-            ResourcesFeature.ofSync(resources(), McpProtocol.JSON, KEPT_MILLIS, CacheScope.PUBLIC));
+            PromptsFeature.ofSync(prompts(), McpProtocol.JSON, CACHE_TTL_MILLIS, CacheScope.PUBLIC))
+        .feature(
+            ResourcesFeature.ofSync(
+                resources(), McpProtocol.JSON, CACHE_TTL_MILLIS, CacheScope.PUBLIC));
   }
 
   private <T> List<T> all(List<Json.Obj> offered, Class<T> type) {
@@ -101,10 +103,10 @@ record StatelessServer(ProtocolForms forms) {
 
   private McpSyncResponse<CallToolOutcome> call(
       McpRequestContext context, CallToolRequest request) {
-    boolean heard =
+    boolean wantsProgress =
         context.progressToken() != null
             && context.transportContext().get(McpProtocol.NOTICES) != null;
-    return heard
+    return wantsProgress
         ? McpSyncResponse.streaming(notifier -> result(context, request, notifier))
         : McpSyncResponse.result(result(context, request, null));
   }
@@ -123,7 +125,7 @@ record StatelessServer(ProtocolForms forms) {
             request.name(),
             given,
             notifier == null
-                ? ToolCalls.Progress.unheard()
+                ? ToolCalls.Progress.none()
                 : steps -> notifier.progress(steps, null, steps + " steps done"));
     String link = answer.data().text("link", "");
     boolean asks = applies && !link.isEmpty() && !context.isRetry();
@@ -153,7 +155,8 @@ record StatelessServer(ProtocolForms forms) {
                 (_, request) ->
                     McpSyncResponse.result(
                         ProtocolForms.as(
-                            ProtocolForms.said(one, request.arguments()), GetPromptResult.class)));
+                            ProtocolForms.renderPrompt(one, request.arguments()),
+                            GetPromptResult.class)));
       }
     };
   }

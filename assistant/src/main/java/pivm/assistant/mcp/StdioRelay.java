@@ -25,7 +25,7 @@ import pivm.proxmox.https.TlsConnector;
  * Forwards messages to a server, on behalf of clients that can only talk to a local process. This
  * process needs only the client's token.
  */
-final class StdioRelay implements StdioServer.Answerer {
+final class StdioRelay implements StdioServer.MessageHandler {
   static final String URL = "PIVM_ASSISTANT_URL";
   private static final String TOKEN = "PIVM_ASSISTANT_TOKEN";
   private static final String FINGERPRINT = "PIVM_ASSISTANT_FINGERPRINT";
@@ -36,7 +36,7 @@ final class StdioRelay implements StdioServer.Answerer {
   private static final String DATA = "data:";
 
   /** This timeout is longer than any tool ever waits. */
-  private static final Duration PATIENCE = Duration.ofSeconds(150);
+  private static final Duration TIMEOUT = Duration.ofSeconds(150);
 
   private final URI address;
   private final String token;
@@ -69,7 +69,7 @@ final class StdioRelay implements StdioServer.Answerer {
   }
 
   private OutgoingHttp http() {
-    OutgoingHttp direct = OutgoingHttp.direct(Duration.ofSeconds(10), PATIENCE);
+    OutgoingHttp direct = OutgoingHttp.direct(Duration.ofSeconds(10), TIMEOUT);
     return trust == null ? direct : direct.trusting(trust);
   }
 
@@ -89,7 +89,7 @@ final class StdioRelay implements StdioServer.Answerer {
             .header("Content-Type", "application/json")
             .header("Accept", "application/json, text/event-stream")
             .POST(HttpRequest.BodyPublishers.ofString(message.text()));
-    if (message.whole()) {
+    if (message.selfContained()) {
       request.header("MCP-Protocol-Version", message.version());
       request.header("Mcp-Method", message.method());
       String name = message.name();
@@ -131,13 +131,13 @@ final class StdioRelay implements StdioServer.Answerer {
     boolean events =
         reply.headers().firstValue("Content-Type").orElse("").startsWith("text/event-stream");
     try (Stream<String> lines = reply.body()) {
-      Stream<String> said =
+      Stream<String> messages =
           events
               ? lines
                   .filter(line -> line.startsWith(DATA))
                   .map(line -> line.substring(DATA.length()).strip())
               : Stream.of(lines.collect(Collectors.joining(" ")));
-      return said.filter(this::answers).findFirst().orElse(null);
+      return messages.filter(this::answers).findFirst().orElse(null);
     }
   }
 

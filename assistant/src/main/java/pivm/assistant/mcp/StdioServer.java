@@ -42,7 +42,7 @@ public final class StdioServer implements StreamServer {
                       .protocol()
                       .answer(
                           message,
-                          new ToolCalls.From(lines.client, PageAddress.of(workspace)),
+                          new ToolCalls.CallOrigin(lines.client, PageAddress.of(workspace)),
                           lines::write));
     } catch (IOException gone) {
       throw new UncheckedIOException("the connection to the client was lost", gone);
@@ -96,7 +96,7 @@ public final class StdioServer implements StreamServer {
 
   /** Answers a message; returns null if no response is expected. */
   @FunctionalInterface
-  interface Answerer {
+  interface MessageHandler {
     @Nullable String answer(ClientMessage message) throws IOException, InterruptedException;
   }
 
@@ -115,15 +115,15 @@ public final class StdioServer implements StreamServer {
     }
 
     /** Runs until the client closes its stream and all its calls are answered. */
-    void serve(InputStream in, Answerer answerer) throws IOException, InterruptedException {
+    void serve(InputStream in, MessageHandler handler) throws IOException, InterruptedException {
       var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         MessageBatch batch = MessageBatch.of(line);
         ClientMessage message = line.isBlank() ? null : ClientMessage.of(line);
         if (batch != null) {
-          take(batch, answerer);
+          take(batch, handler);
         } else if (message != null) {
-          take(message, answerer);
+          take(message, handler);
         } else if (!line.isBlank()) {
           write(McpProtocol.unreadable());
         }
@@ -133,13 +133,13 @@ public final class StdioServer implements StreamServer {
       }
     }
 
-    private void take(MessageBatch batch, Answerer answerer) {
+    private void take(MessageBatch batch, MessageHandler handler) {
       String name = "batch " + batches.incrementAndGet();
       Thread thread =
           Thread.ofVirtual()
               .unstarted(() -> {
                 try {
-                  String answers = batch.answer(message -> one(message, answerer));
+                  String answers = batch.answer(message -> one(message, handler));
                   if (answers != null) {
                     write(answers);
                   }
@@ -153,9 +153,9 @@ public final class StdioServer implements StreamServer {
       thread.start();
     }
 
-    private static @Nullable String one(ClientMessage message, Answerer answerer) {
+    private static @Nullable String one(ClientMessage message, MessageHandler handler) {
       try {
-        return answerer.answer(message);
+        return handler.answer(message);
       } catch (IOException unwritable) {
         throw new UncheckedIOException(unwritable);
       } catch (InterruptedException cancelled) {
@@ -164,7 +164,7 @@ public final class StdioServer implements StreamServer {
       }
     }
 
-    private void take(ClientMessage message, Answerer answerer) {
+    private void take(ClientMessage message, MessageHandler handler) {
       String own = message.client();
       client = own.isEmpty() ? client : own;
       if (message.method().equals("notifications/cancelled")) {
@@ -178,19 +178,19 @@ public final class StdioServer implements StreamServer {
       if (ServerGreeting.fits(message)) {
         // A single message is handled without a new thread, since starting a thread takes time.
         open.put(id, Thread.currentThread());
-        answer(message, answerer);
+        answer(message, handler);
         return;
       }
-      Thread thread = Thread.ofVirtual().unstarted(() -> answer(message, answerer));
+      Thread thread = Thread.ofVirtual().unstarted(() -> answer(message, handler));
       if (!id.isEmpty()) {
         open.put(id, thread);
       }
       thread.start();
     }
 
-    private void answer(ClientMessage message, Answerer answerer) {
+    private void answer(ClientMessage message, MessageHandler handler) {
       try {
-        String answer = answerer.answer(message);
+        String answer = handler.answer(message);
         // Cancelled calls get no response.
         if (answer != null && (message.id().isEmpty() || open.containsKey(message.id()))) {
           write(answer);

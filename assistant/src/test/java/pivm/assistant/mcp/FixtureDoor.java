@@ -29,7 +29,8 @@ public final class FixtureDoor implements McpEndpoint {
       new HttpEndpoint((_, _) -> new McpProtocol(new Fixtures(clients), "test"));
 
   @Override
-  public Reply answer(AssistantService service, Sent sent, @Nullable Consumer<String> notices) {
+  public Reply answer(
+      AssistantService service, ClientRequest sent, @Nullable Consumer<String> notices) {
     ClientMessage message = ClientMessage.of(sent.body());
     if (message != null && message.method().isEmpty()) {
       clients.hear(message);

@@ -31,7 +31,7 @@ import pivm.proxmox.json.JsonText;
  *
  * @param clients asks them, where the revision has requests of the server
  */
-record Fixtures(FixtureDoor.Clients clients) implements ServerOffer {
+record Fixtures(FixtureDoor.Clients clients) implements ServerFeatures {
 
   @Override
   public StatelessSyncSpecification withHandshake(StatelessSyncSpecification server) {
@@ -122,7 +122,7 @@ record Fixtures(FixtureDoor.Clients clients) implements ServerOffer {
   }
 
   @Override
-  public io.modelcontextprotocol.modern.server.McpServer.Builder whole(
+  public io.modelcontextprotocol.modern.server.McpServer.Builder withoutHandshake(
       io.modelcontextprotocol.modern.server.McpServer.Builder server) {
     return new WholeFixtures().offer(server);
   }

@@ -21,7 +21,9 @@ class McpProtocolTest {
     String answer =
         new McpProtocol(broken, "test", false)
             .answer(
-                Objects.requireNonNull(ClientMessage.of(call)), new ToolCalls.From("x", ""), null);
+                Objects.requireNonNull(ClientMessage.of(call)),
+                new ToolCalls.CallOrigin("x", ""),
+                null);
     assertThat(answer).contains("internal error (StackOverflowError)", "\"isError\":true");
   }
 }

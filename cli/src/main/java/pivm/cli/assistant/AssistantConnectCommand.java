@@ -51,7 +51,7 @@ public final class AssistantConnectCommand implements Command {
   private static final String SERVER = "pivm";
 
   /** The instructions for assistants. */
-  private static final String CHARTER = "GEMINI.md";
+  private static final String INSTRUCTIONS_FILE = "GEMINI.md";
 
   private static final int USUAL_DAYS = 30;
 
@@ -123,9 +123,11 @@ public final class AssistantConnectCommand implements Command {
       GeminiPolicy.write(call, policy, PAST_THE_RAILS, dry);
     }
     if (extension != null && !dry) {
-      Path charter = call.shell().directory().resolve(extension).resolve(CHARTER);
-      SafeFile.write(charter, Files.readString(call.shell().shipped().resolve(CHARTER)));
-      call.say("To use it in Gemini CLI: gemini extensions link " + extension);
+      Path instructionsFile =
+          call.shell().directory().resolve(extension).resolve(INSTRUCTIONS_FILE);
+      SafeFile.write(
+          instructionsFile, Files.readString(call.shell().shipped().resolve(INSTRUCTIONS_FILE)));
+      call.printProgress("To use it in Gemini CLI: gemini extensions link " + extension);
     }
     if (url != null) {
       if (!dry) {
@@ -133,7 +135,7 @@ public final class AssistantConnectCommand implements Command {
       }
       return ExitCode.DONE;
     }
-    call.say(
+    call.printProgress(
         (extension != null || client.equals(PASSING)
                 ? "Start the client in an environment where these variables are set."
                 : "Start the client in this folder, and mark the folder as trusted when it"
@@ -155,7 +157,7 @@ public final class AssistantConnectCommand implements Command {
           new ClientTokens(manager.context().store())
               .give(client, user, call.caller().actor(), until);
       call.output().line("export " + token(call) + "=" + token);
-      call.say(
+      call.printProgress(
           "Set this variable in the client's environment; it won't be shown again. The"
               + " token has the permissions of "
               + user
@@ -164,7 +166,7 @@ public final class AssistantConnectCommand implements Command {
               + ". To revoke it earlier: "
               + call.workspace().command("assistant disconnect " + client));
       if (!seesAll(manager, user)) {
-        call.say(
+        call.printProgress(
             "warning: "
                 + user
                 + " can't see the whole cluster yet, but assistants need that access. To grant it, run this on a node: pveum"
@@ -185,7 +187,7 @@ public final class AssistantConnectCommand implements Command {
           UserPermissions.rights(
               manager.connection().proxmox(), user, manager.context().time().now());
       return rights != null && rights.has("/vms", "VM.Audit") && rights.has("/nodes", "Sys.Audit");
-    } catch (ProxmoxException untold) {
+    } catch (ProxmoxException unavailable) {
       return true;
     }
   }
@@ -251,7 +253,7 @@ public final class AssistantConnectCommand implements Command {
         Json.object()
             .put("name", String.valueOf(Path.of(folder).getFileName()))
             .put("version", CommandCall.version().replaceFirst("^\\D.*", "1.0.0"))
-            .put("contextFileName", CHARTER)
+            .put("contextFileName", INSTRUCTIONS_FILE)
             .put("mcpServers", one(named(call, SERVER, "-"), server(call, "$%s", "httpUrl")))
             .put("excludeTools", words("run_shell_command(%s)"))
             .build();

@@ -27,18 +27,18 @@ public final class AssistantLogCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    ReadOnlyStore kept = ReadOnlyStore.of(call);
+    ReadOnlyStore readOnlyStore = ReadOnlyStore.of(call);
     String client = call.parsed().text("--client");
     List<CallLog.Entry> all =
-        new CallLog(kept.store())
+        new CallLog(readOnlyStore.store())
             .all().stream().filter(one -> client == null || one.client().equals(client)).toList();
     if (all.isEmpty() && !call.output().json()) {
       call.output().line("There are no requests from assistants yet.");
-      return kept.end();
+      return readOnlyStore.end();
     }
     int number = call.parsed().number("--last", USUAL, 1, MOST);
     TextTable.Builder table =
-        TextTable.of("When", "Assistant", "Tool", "Asked", "Answer").whole("When", "Tool");
+        TextTable.of("When", "Assistant", "Tool", "Asked", "Answer").noWrap("When", "Tool");
     for (CallLog.Entry one : all.subList(Math.max(0, all.size() - number), all.size())) {
       table.row(
           call.output().json() ? one.at().toString() : call.output().dates().moment(one.at()),
@@ -48,6 +48,6 @@ public final class AssistantLogCommand implements Command {
           one.answer());
     }
     call.output().table(table.build());
-    return kept.end();
+    return readOnlyStore.end();
   }
 }

@@ -79,7 +79,7 @@ public final class AssistantPolicyCommand implements Command {
     } else {
       allow(call, words);
     }
-    tell(call, AssistantPolicy.of(ReadOnlyStore.of(call).store()));
+    printPolicy(call, AssistantPolicy.of(ReadOnlyStore.of(call).store()));
     return ExitCode.DONE;
   }
 
@@ -135,7 +135,7 @@ public final class AssistantPolicyCommand implements Command {
             () -> call.parsed().usage(word + " is not a mode; use observe, propose or operate"));
   }
 
-  private static void tell(CommandCall call, AssistantPolicy policy) {
+  private static void printPolicy(CommandCall call, AssistantPolicy policy) {
     call.output()
         .line(
             switch (policy.mode()) {

@@ -30,7 +30,8 @@ public final class McpCommand implements Command {
                 new PivmException(
                     ExitCode.FAILED, "The libraries for AI clients are missing; reinstall PIVM."));
     if (call.shell().terminal().in()) {
-      call.say("AI clients start this command themselves. To connect one: pivm assistant connect");
+      call.printProgress(
+          "AI clients start this command themselves. To connect one: pivm assistant connect");
     }
     tools.serve(
         call.workspace(),

@@ -27,7 +27,8 @@ public final class RunScheduledCommand implements Command {
     try (ClusterManager manager = call.manager();
         var _ =
             InterruptHandler.asking(
-                stop, () -> call.say("Stopping: waiting for the running steps to finish."))) {
+                stop,
+                () -> call.printProgress("Stopping: waiting for the running steps to finish."))) {
       var plans = new ScheduledPlans(manager.context().store());
       TimeSource time = TimeSource.system();
       plans
@@ -35,16 +36,16 @@ public final class RunScheduledCommand implements Command {
           .forEach(ended -> call.output().text(ScheduledPlans.notice(ended).text()));
       List<PlanRecord> due = plans.due(time.now());
       if (due.isEmpty()) {
-        call.say("No approved plan is due.");
-        plans.lines(call.workspace()).forEach(call::say);
+        call.printProgress("No approved plan is due.");
+        plans.lines(call.workspace()).forEach(call::printProgress);
       }
       ExitCode exit = ExitCode.DONE;
       for (PlanRecord plan : due) {
-        call.say("Starting plan " + plan.id() + ": " + PlanTopic.words(plan));
+        call.printProgress("Starting plan " + plan.id() + ": " + PlanTopic.words(plan));
         PlanRecord ended =
             plans.run(manager, plan, CommandCall.version(), time, new RunObserver(stop));
         if (ended.state() == PlanRecord.State.OPEN || ended.state() == PlanRecord.State.RUNNING) {
-          call.say(
+          call.printProgress(
               stop.stopping()
                   ? "Stopped. Run this command again later."
                   : "Another run is in progress. Run this command again later.");

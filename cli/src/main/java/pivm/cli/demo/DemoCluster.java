@@ -6,9 +6,9 @@ import java.util.List;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
-import pivm.simulator.state.Strain;
 
 /**
  * The simulated cluster used in the demos. Its three nodes are half full, and run the services of a
@@ -23,7 +23,7 @@ final class DemoCluster {
   static final List<Integer> MONITORING = List.of(113, 115);
 
   /** The ways in which a guest can be started automatically. */
-  private enum Start {
+  private enum StartMode {
     /** HA starts the guest, whose disks are on shared storage. */
     HA,
     ON_BOOT,
@@ -33,32 +33,32 @@ final class DemoCluster {
   }
 
   private record Service(
-      int vmid, String name, Kind kind, int node, int gib, String role, Start start) {}
+      int vmid, String name, Kind kind, int node, int gib, String role, StartMode start) {}
 
   private static final List<Service> SERVICES =
       List.of(
-          new Service(POSTGRES, "postgres", Kind.QEMU, 1, 12, "database", Start.HA),
-          new Service(101, "nextcloud", Kind.QEMU, 1, 4, "office", Start.HA),
-          new Service(102, "home-assistant", Kind.QEMU, 1, 4, "home", Start.ON_BOOT),
-          new Service(103, "vault", Kind.LXC, 1, 1, "infra", Start.HA),
-          new Service(104, "web-1", Kind.LXC, 1, 2, "web", Start.ON_BOOT),
-          new Service(105, "traefik", Kind.LXC, 1, 1, "web", Start.HA),
-          new Service(106, "staging", Kind.LXC, 1, 2, "dev", Start.STOPPED),
-          new Service(107, "wiki", Kind.QEMU, 1, 4, "office", Start.ON_BOOT),
-          new Service(110, "forgejo", Kind.QEMU, 2, 8, "dev", Start.HA),
-          new Service(111, "runner", Kind.QEMU, 2, 8, "dev", Start.ON_BOOT),
-          new Service(JELLYFIN, "jellyfin", Kind.LXC, 2, 4, "media", Start.ON_BOOT),
-          new Service(113, "prometheus", Kind.LXC, 2, 4, "monitoring", Start.ON_BOOT),
-          new Service(114, "web-2", Kind.LXC, 2, 2, "web", Start.ON_BOOT),
-          new Service(115, "grafana", Kind.LXC, 2, 1, "monitoring", Start.ON_BOOT),
-          new Service(116, "windows-test", Kind.QEMU, 2, 8, "dev", Start.STOPPED),
-          new Service(120, "immich", Kind.QEMU, 3, 8, "media", Start.ON_BOOT),
-          new Service(121, "mail", Kind.QEMU, 3, 8, "office", Start.HA),
-          new Service(122, "files", Kind.QEMU, 3, 8, "office", Start.ON_BOOT),
-          new Service(PAPERLESS, "paperless", Kind.LXC, 3, 3, "office", Start.ON_BOOT),
-          new Service(124, "web-3", Kind.LXC, 3, 2, "web", Start.ON_BOOT),
-          new Service(125, "unifi", Kind.LXC, 3, 2, "infra", Start.FORGOTTEN),
-          new Service(126, "mqtt", Kind.LXC, 3, 1, "home", Start.ON_BOOT));
+          new Service(POSTGRES, "postgres", Kind.QEMU, 1, 12, "database", StartMode.HA),
+          new Service(101, "nextcloud", Kind.QEMU, 1, 4, "office", StartMode.HA),
+          new Service(102, "home-assistant", Kind.QEMU, 1, 4, "home", StartMode.ON_BOOT),
+          new Service(103, "vault", Kind.LXC, 1, 1, "infra", StartMode.HA),
+          new Service(104, "web-1", Kind.LXC, 1, 2, "web", StartMode.ON_BOOT),
+          new Service(105, "traefik", Kind.LXC, 1, 1, "web", StartMode.HA),
+          new Service(106, "staging", Kind.LXC, 1, 2, "dev", StartMode.STOPPED),
+          new Service(107, "wiki", Kind.QEMU, 1, 4, "office", StartMode.ON_BOOT),
+          new Service(110, "forgejo", Kind.QEMU, 2, 8, "dev", StartMode.HA),
+          new Service(111, "runner", Kind.QEMU, 2, 8, "dev", StartMode.ON_BOOT),
+          new Service(JELLYFIN, "jellyfin", Kind.LXC, 2, 4, "media", StartMode.ON_BOOT),
+          new Service(113, "prometheus", Kind.LXC, 2, 4, "monitoring", StartMode.ON_BOOT),
+          new Service(114, "web-2", Kind.LXC, 2, 2, "web", StartMode.ON_BOOT),
+          new Service(115, "grafana", Kind.LXC, 2, 1, "monitoring", StartMode.ON_BOOT),
+          new Service(116, "windows-test", Kind.QEMU, 2, 8, "dev", StartMode.STOPPED),
+          new Service(120, "immich", Kind.QEMU, 3, 8, "media", StartMode.ON_BOOT),
+          new Service(121, "mail", Kind.QEMU, 3, 8, "office", StartMode.HA),
+          new Service(122, "files", Kind.QEMU, 3, 8, "office", StartMode.ON_BOOT),
+          new Service(PAPERLESS, "paperless", Kind.LXC, 3, 3, "office", StartMode.ON_BOOT),
+          new Service(124, "web-3", Kind.LXC, 3, 2, "web", StartMode.ON_BOOT),
+          new Service(125, "unifi", Kind.LXC, 3, 2, "infra", StartMode.FORGOTTEN),
+          new Service(126, "mqtt", Kind.LXC, 3, 1, "home", StartMode.ON_BOOT));
 
   private static final String CONTAINER =
       """
@@ -100,18 +100,20 @@ final class DemoCluster {
             guest.pid());
       }
     }
-    cluster.statistics().tell();
+    cluster.statistics().update();
   }
 
   /** Slows down one guest's disk and fills up another guest's disk. */
   static void trouble(Cluster cluster) {
     long since = cluster.time().millis() - Duration.ofMinutes(25).toMillis();
-    cluster.guest(Kind.QEMU, "pve-1", POSTGRES).strain(new Strain(Strain.Resource.DISK, since));
+    cluster
+        .guest(Kind.QEMU, "pve-1", POSTGRES)
+        .extraLoad(new ExtraLoad(ExtraLoad.Resource.DISK, since));
     cluster.guest(Kind.LXC, "pve-3", PAPERLESS).full(true);
   }
 
   private static void add(Simulation simulation, Service service) {
-    boolean ha = service.start() == Start.HA;
+    boolean ha = service.start() == StartMode.HA;
     boolean vm = service.kind() == Kind.QEMU;
     String config =
         String.format(
@@ -122,7 +124,7 @@ final class DemoCluster {
             + service.gib() * 1024
             + "\ntags: "
             + service.role()
-            + (service.start() == Start.ON_BOOT ? "\nonboot: 1\n" : "\n");
+            + (service.start() == StartMode.ON_BOOT ? "\nonboot: 1\n" : "\n");
     simulation
         .cluster()
         .addGuest(
@@ -130,7 +132,7 @@ final class DemoCluster {
             service.vmid(),
             "pve-" + service.node(),
             config,
-            service.start() != Start.STOPPED);
+            service.start() != StartMode.STOPPED);
     if (ha) {
       var resource = new HaResource((vm ? "vm:" : "ct:") + service.vmid());
       resource.options().put("state", "started");

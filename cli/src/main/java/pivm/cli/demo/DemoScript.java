@@ -34,25 +34,25 @@ final class DemoScript {
     stage.pause();
     drift();
     stage.pause();
-    stage.tell("What if a node failed now?");
+    stage.printHeading("What if a node failed now?");
     stage.type(ExitCode.DIFFERENCES, "health", "--if-down", "pve-1");
     stage.pause();
     destroy();
     stage.pace(1);
-    stage.tell(
+    stage.printHeading(
         "That's the cycle: declare, plan, approve, apply, verify. In a browser: pivm demo --serve");
     return ExitCode.DONE;
   }
 
   private void begin() throws IOException {
-    stage.tell("A simulated cluster. PIVM imports its guests without changing them");
+    stage.printHeading("A simulated cluster. PIVM imports its guests without changing them");
     SafeFile.write(stage.manifest(), "[]\n");
     stage.type(ExitCode.DONE, "import");
     stage.type(ExitCode.DONE, "nodes");
   }
 
   private void create() throws IOException {
-    stage.tell("Adding an entry to the manifest creates a container");
+    stage.printHeading("Adding an entry to the manifest creates a container");
     SafeFile.write(
         stage.manifest(),
         ManifestEditor.add(Files.readString(stage.manifest()), JsonText.read(ENTRY).asObject()));
@@ -61,7 +61,7 @@ final class DemoScript {
   }
 
   private void drift() {
-    stage.tell(
+    stage.printHeading(
         "A colleague changes jellyfin in Proxmox. PIVM takes a snapshot and reverts the change");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.type(ExitCode.DONE, "drift");
@@ -69,7 +69,7 @@ final class DemoScript {
   }
 
   private void destroy() {
-    stage.tell("Nothing is destroyed without approval");
+    stage.printHeading("Nothing is destroyed without approval");
     stage.type(ExitCode.UNCONFIRMED, "guest", "remove", VMID);
     stage.type(ExitCode.DONE, "guest", "remove", VMID, "--confirm", stage.askedFor());
   }

@@ -50,7 +50,7 @@ final class DemoStage {
   private final Path folder;
   private final Simulation simulation;
   private final ScreenStyle style;
-  private String said = "";
+  private String lastOutput = "";
 
   DemoStage(CommandEnvironment shell, Path folder, Simulation simulation) {
     this.shell = shell;
@@ -100,7 +100,7 @@ final class DemoStage {
   }
 
   /** Prints a heading. */
-  void tell(String sentence) {
+  void printHeading(String sentence) {
     shell.out().println();
     shell.out().println(style.strong("── " + sentence));
   }
@@ -119,10 +119,11 @@ final class DemoStage {
     shell.out().println();
     shell.out().println(style.faint("$ ") + "pivm " + String.join(" ", words));
     shell.out().flush();
-    var kept = new ByteArrayOutputStream();
+    var captured = new ByteArrayOutputStream();
     ExitCode exit =
-        new CommandLineInterface(typing(shell.out(), new Both(shell.err(), kept))).run(words);
-    said = kept.toString(StandardCharsets.UTF_8);
+        new CommandLineInterface(typing(shell.out(), new TeeOutputStream(shell.err(), captured)))
+            .run(words);
+    lastOutput = captured.toString(StandardCharsets.UTF_8);
     check(exit, expected, "", words);
   }
 
@@ -132,9 +133,9 @@ final class DemoStage {
    * @throws PivmException if its exit code is not the expected one
    */
   void silently(ExitCode expected, String... words) {
-    var kept = new ByteArrayOutputStream();
-    ExitCode exit = new CommandLineInterface(typing(kept, kept)).run(words);
-    check(exit, expected, "\n" + kept.toString(StandardCharsets.UTF_8).strip(), words);
+    var captured = new ByteArrayOutputStream();
+    ExitCode exit = new CommandLineInterface(typing(captured, captured)).run(words);
+    check(exit, expected, "\n" + captured.toString(StandardCharsets.UTF_8).strip(), words);
   }
 
   private static void check(ExitCode exit, ExitCode expected, String output, String... words) {
@@ -156,7 +157,7 @@ final class DemoStage {
 
   /** Returns the confirmation ID from the last command's output. */
   String askedFor() {
-    Matcher asked = CONFIRM.matcher(said);
+    Matcher asked = CONFIRM.matcher(lastOutput);
     return asked.find() ? asked.group(1) : "none";
   }
 
@@ -207,7 +208,7 @@ final class DemoStage {
 
   /** Tells the user how to keep working with the demo cluster from another shell. */
   void invite() {
-    tell("The cluster keeps running until you press Ctrl-C. In another shell:");
+    printHeading("The cluster keeps running until you press Ctrl-C. In another shell:");
     show(
         "  export PIVM_ENDPOINT="
             + simulation.endpoint()
@@ -221,11 +222,11 @@ final class DemoStage {
   }
 
   /** Writes to two streams. */
-  private static final class Both extends OutputStream {
+  private static final class TeeOutputStream extends OutputStream {
     private final OutputStream one;
     private final OutputStream other;
 
-    Both(OutputStream one, OutputStream other) {
+    TeeOutputStream(OutputStream one, OutputStream other) {
       this.one = one;
       this.other = other;
     }

@@ -47,7 +47,7 @@ final class ServedDemo {
   /** Runs the demo until the user stops it. */
   ExitCode play() throws IOException, InterruptedException {
     prepare();
-    stage.tell("To make a change yourself, run this in another shell:");
+    stage.printHeading("To make a change yourself, run this in another shell:");
     stage.show(
         "  cd "
             + stage.folder()
@@ -56,7 +56,7 @@ final class ServedDemo {
             + "/"
             + GuestManifests.FILE
             + "\n  git commit -am 'One more core'\n");
-    stage.tell("Open the page, and log in as root@pam with the password \"simulated\":");
+    stage.printHeading("Open the page, and log in as root@pam with the password \"simulated\":");
     var login = new CountDownLatch(1);
     stage
         .simulation()
@@ -78,7 +78,7 @@ final class ServedDemo {
    */
   void prepare() throws IOException, InterruptedException {
     stage.pace(0.05);
-    stage.tell("A simulated cluster that follows a git repository");
+    stage.printHeading("A simulated cluster that follows a git repository");
     SafeFile.write(stage.manifest(), "[]\n");
     Files.writeString(stage.folder().resolve(".gitignore"), "state\n");
     stage.silently(ExitCode.DONE, "import");

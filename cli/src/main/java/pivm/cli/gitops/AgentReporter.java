@@ -17,10 +17,11 @@ import pivm.proxmox.TimeSource;
  * Reports the sync status of clusters, on the terminal and by notification.
  *
  * @param line prints a status
- * @param heard returns the listener for the runs on a cluster
+ * @param runListeners returns the listener for the runs on a cluster
  */
 record AgentReporter(
-    BiConsumer<ManagedCluster, SyncStatus> line, Function<ManagedCluster, RunEventListener> heard)
+    BiConsumer<ManagedCluster, SyncStatus> line,
+    Function<ManagedCluster, RunEventListener> runListeners)
     implements GitAgents.Listener {
 
   /**
@@ -33,11 +34,11 @@ record AgentReporter(
     var comments = new PlanComments(clusters::all, CommandCall.version(), TimeSource.system());
     var retries = new Retries(clusters);
     return new GitAgents(
-        clusters::meant,
+        clusters::selected,
         listener,
         () -> {
-          retries.look();
-          comments.look();
+          retries.retryIfDue();
+          comments.checkPullRequests();
         },
         CommandCall.version(),
         call.parsed().has("--now"));
@@ -57,7 +58,7 @@ record AgentReporter(
       this.clusters = clusters;
     }
 
-    synchronized void look() {
+    synchronized void retryIfDue() {
       Instant now = TimeSource.system().now();
       if (now.isBefore(next)) {
         return;
@@ -66,10 +67,10 @@ record AgentReporter(
       Thread.ofVirtual()
           .start(() -> {
             try {
-              for (ManagedCluster cluster : clusters.meant()) {
+              for (ManagedCluster cluster : clusters.selected()) {
                 StatusNotices.again(cluster.settings());
               }
-            } catch (InterruptedException ending) {
+            } catch (InterruptedException interrupted) {
               Thread.currentThread().interrupt();
             }
           });
@@ -77,13 +78,13 @@ record AgentReporter(
   }
 
   @Override
-  public void told(ManagedCluster cluster, SyncStatus status) {
+  public void onStatus(ManagedCluster cluster, SyncStatus status) {
     line.accept(cluster, status);
-    StatusNotices.tell(cluster.settings(), status);
+    StatusNotices.send(cluster.settings(), status);
   }
 
   @Override
   public RunEventListener events(ManagedCluster cluster) {
-    return heard.apply(cluster);
+    return runListeners.apply(cluster);
   }
 }

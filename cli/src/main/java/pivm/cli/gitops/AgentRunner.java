@@ -30,12 +30,12 @@ public final class AgentRunner {
   /**
    * Starts the agents of all clusters that follow git, including clusters that are added later.
    *
-   * @param heard returns the listener for the runs on a cluster
+   * @param runListeners returns the listener for the runs on a cluster
    * @param reported is called when the status of a cluster has changed
    */
   public static AgentRunner start(
       CommandCall call,
-      Function<ManagedCluster, RunEventListener> heard,
+      Function<ManagedCluster, RunEventListener> runListeners,
       Consumer<ManagedCluster> reported) {
     return new AgentRunner(
         AgentReporter.agents(
@@ -43,9 +43,9 @@ public final class AgentRunner {
             new AgentReporter(
                 (one, status) -> {
                   reported.accept(one);
-                  call.say(PrintableText.line(one.sentence(status.sentence())));
+                  call.printProgress(PrintableText.line(one.sentence(status.sentence())));
                 },
-                heard)));
+                runListeners)));
   }
 
   /** Stops the agents after the current runs have finished. */

@@ -55,7 +55,7 @@ final class AgentService {
    * @return the disabled timers
    */
   List<String> begin(boolean own) throws IOException {
-    var installer = new PartInstaller(machine.made());
+    var installer = new PartInstaller(machine.setupRecord());
     installer.carryOut(installer.plan(parts()), _ -> {});
     var off = new ArrayList<String>();
     for (SettingKey unit : own ? TIMERS : List.<SettingKey>of()) {
@@ -87,11 +87,11 @@ final class AgentService {
   void end() throws IOException {
     List<InstallPart> parts = parts();
     List<SetupRecord.Entry> ours =
-        machine.made().entries().reversed().stream()
+        machine.setupRecord().entries().reversed().stream()
             .filter(entry -> parts.stream().anyMatch(part -> part.name().equals(entry.name())))
             .toList();
     new PartRemover(
-            machine.made(),
+            machine.setupRecord(),
             entry ->
                 parts.stream()
                     .filter(part -> part.name().equals(entry.name()))

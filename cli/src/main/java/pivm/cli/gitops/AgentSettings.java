@@ -111,9 +111,10 @@ final class AgentSettings {
     for (Settings.Value value : call.settings().all()) {
       SettingKey key = value.key();
       String set = value.source() instanceof SettingSource.Default ? null : value.text();
-      String said = git.containsKey(key) ? git.get(key) : set == null ? before.get(key) : set;
-      if (said != null && !LEFT_OUT.contains(key)) {
-        text = SectionEditor.set(text, key.section(), key.name(), json(key, said));
+      String settingValue =
+          git.containsKey(key) ? git.get(key) : set == null ? before.get(key) : set;
+      if (settingValue != null && !LEFT_OUT.contains(key)) {
+        text = SectionEditor.set(text, key.section(), key.name(), json(key, settingValue));
       }
     }
     OwnerOnly.replace(draft(), ManifestFormatter.format(text));
@@ -129,13 +130,13 @@ final class AgentSettings {
     var before = new HashMap<SettingKey, String>();
     for (ManagedCluster other : clusters.all()) {
       boolean own = other.name().equals(name);
-      var said =
+      var variables =
           VariablesFile.read(other.file().toString(), Files.readString(other.file())).entries();
-      VariablesFile.Entry followed = said.get(GitKeys.URL.path());
+      VariablesFile.Entry followed = variables.get(GitKeys.URL.path());
       boolean same = followed != null && followed.text().equals(url);
       for (SettingKey key : SettingKeys.ALL) {
-        VariablesFile.Entry entry = said.get(key.path());
-        if (entry != null && lasts(key, own, same) && (own || !before.containsKey(key))) {
+        VariablesFile.Entry entry = variables.get(key.path());
+        if (entry != null && isCarriedOver(key, own, same) && (own || !before.containsKey(key))) {
           before.put(key, entry.text());
         }
       }
@@ -143,7 +144,7 @@ final class AgentSettings {
     return before;
   }
 
-  private static boolean lasts(SettingKey key, boolean own, boolean same) {
+  private static boolean isCarriedOver(SettingKey key, boolean own, boolean same) {
     boolean ofRepository = OF_REPOSITORY.contains(key);
     return key.section().equals("gitops")
         && (same ? own || ofRepository : own && !ofRepository && !key.equals(GitKeys.FOLDER));
@@ -178,9 +179,9 @@ final class AgentSettings {
   private String reference(SettingKey key, SettingType.Secret secret, String text)
       throws IOException {
     if (secret.fault(text) != null) {
-      Path kept = file.resolveSibling(key.section() + "-" + key.name());
-      OwnerOnly.replace(kept, text + "\n");
-      return "file:" + kept;
+      Path secretFile = file.resolveSibling(key.section() + "-" + key.name());
+      OwnerOnly.replace(secretFile, text + "\n");
+      return "file:" + secretFile;
     }
     return text.startsWith("file:")
         ? "file:" + call.shell().directory().resolve(text.substring("file:".length()))

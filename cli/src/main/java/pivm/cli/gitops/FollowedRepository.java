@@ -30,34 +30,36 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (own == null) {
       return null;
     }
-    FollowedManifests.Manifested applied = FollowedManifests.applied(own.settings(), own.store());
+    FollowedManifests.CommitWorkspace applied =
+        FollowedManifests.applied(own.settings(), own.store());
     if (Actors.of(call.shell()) instanceof Actor.Timer) {
-      tell(call, applied.commit());
+      printCommit(call, applied.commit());
     }
     return applied.workspace();
   }
 
   /** Names the commit in a timer's output, because the timer's log may be read much later. */
-  private static void tell(CommandCall call, Commit commit) {
+  private static void printCommit(CommandCall call, Commit commit) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().line("Manifests of commit " + commit.title() + ".");
     }
   }
 
   @Override
-  public @Nullable Workspace sofar(CommandCall call) throws InterruptedException {
+  public @Nullable Workspace appliedWorkspace(CommandCall call) throws InterruptedException {
     ManagedCluster own = own(call);
     return own == null ? null : FollowedManifests.shown(own.settings(), own.store());
   }
 
   @Override
-  public Workspace working(CommandCall call, AsRoot asRoot)
+  public Workspace working(CommandCall call, RootCommands asRoot)
       throws IOException, InterruptedException {
-    ManagedCluster own = pivm.cli.plan.FollowedCluster.meant(call) ? own(call) : null;
+    ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
     if (own == null) {
       return call.workspace();
     }
-    FollowedManifests.Manifested applied = FollowedManifests.applied(own.settings(), own.store());
+    FollowedManifests.CommitWorkspace applied =
+        FollowedManifests.applied(own.settings(), own.store());
     Workspace workspace = call.workspace().reading(applied.folder());
     var added = new ArrayList<>(asRoot.in(workspace));
     if (!added.isEmpty()) {
@@ -77,7 +79,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
                   + "."),
           null);
     }
-    tell(call, applied.commit());
+    printCommit(call, applied.commit());
     return workspace;
   }
 
@@ -95,7 +97,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   private static @Nullable ManagedCluster own(CommandCall call) {
     var clusters = new ManagedClusters(call.workspace());
     String here = call.settings().text(SettingKeys.ENDPOINT);
-    if (here == null && clusters.meant().size() > 1 && NodeAccess.here() != null) {
+    if (here == null && clusters.selected().size() > 1 && NodeAccess.here() != null) {
       String known = identified(call, clusters);
       return known == null ? null : clusters.find(known);
     }

@@ -69,9 +69,10 @@ public final class GitopsConnectCommand implements Command {
     settings.take(draft);
     call.output().line("PIVM can create proposals in " + address.name() + " from now on.");
     if (delivery.forge() == null) {
-      call.say("PIVM pushes each proposal as a branch; you open the pull requests yourself.");
+      call.printProgress(
+          "PIVM pushes each proposal as a branch; you open the pull requests yourself.");
     }
-    call.say("Next: pivm gitops propose GUEST memory=2048");
+    call.printProgress("Next: pivm gitops propose GUEST memory=2048");
     return ExitCode.DONE;
   }
 
@@ -89,8 +90,8 @@ public final class GitopsConnectCommand implements Command {
                 .own(new GitAccess(own, repository.access().knownHosts(), null));
       }
       try {
-        MergePreview foresight = MergePreview.of(settings, CommandCall.version());
-        ProposalDelivery delivery = ProposalDelivery.of(foresight);
+        MergePreview mergePreview = MergePreview.of(settings, CommandCall.version());
+        ProposalDelivery delivery = ProposalDelivery.of(mergePreview);
         if (token && delivery.forge() == null && repository.address().ssh()) {
           throw new PivmException(
               ExitCode.FAILED,
@@ -99,7 +100,7 @@ public final class GitopsConnectCommand implements Command {
                   "If the forge's web interface is at a different address, add --forge https://HOST:PORT"),
               null);
         }
-        delivery.check(foresight.newest());
+        delivery.check(mergePreview.newest());
         return delivery;
       } catch (GitException refused) {
         boolean unknown = refused.kind() == GitException.Kind.REFUSED && !key.isEmpty();
@@ -125,7 +126,7 @@ public final class GitopsConnectCommand implements Command {
         if (!prompt.present()) {
           throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
         }
-        lines.forEach(call::say);
+        lines.forEach(call::printProgress);
         if (prompt.answer("\nPress Enter when you have added it. ") == null) {
           throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
         }

@@ -34,7 +34,7 @@ public final class GitopsDisableCommand implements Command {
   private static ExitCode end(CommandCall call, ManagedCluster cluster, ClusterManager manager)
       throws IOException, InterruptedException {
     if (!new Prompt(call)
-        .agreed(cluster.sentence("Stop following the repository? Guests stay as they are."))) {
+        .confirmPlan(cluster.sentence("Stop following the repository? Guests stay as they are."))) {
       return ExitCode.UNCONFIRMED;
     }
     boolean service = cluster.alone() && AgentService.fits(call);
@@ -52,7 +52,7 @@ public final class GitopsDisableCommand implements Command {
     if (installed != null) {
       call.output().line(installed);
     }
-    call.say(
+    call.printProgress(
         service
             ? "The timers that apply manifests are disabled. To enable them: pivm setup --enable-timers"
             : "Next: pivm plan");

@@ -78,7 +78,7 @@ public final class GitopsEnableCommand implements Command {
               "Remove that first."),
           null);
     }
-    setUpElsewhere(call);
+    checkSetupFolder(call);
     var clusters = new ManagedClusters(call.workspace());
     String name = name(call, clusters);
     var settings = new AgentSettings(call, clusters, name);
@@ -91,12 +91,12 @@ public final class GitopsEnableCommand implements Command {
     }
     FollowPreview preview = preview(call, settings, draft, prompt);
     try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
-      alone(clusters, manager.connection().cluster(), name);
+      requireNoOtherAgent(clusters, manager.connection().cluster(), name);
       PlanningResult planned = manager.plan(preview.request()).planned();
       preview.check(planned.inventory());
       PlanPrinter.ofMerge(call, planned);
-      call.say("\nNewest commit: " + preview.commit().title());
-      if (!prompt.agreed(
+      call.printProgress("\nNewest commit: " + preview.commit().title());
+      if (!prompt.confirmPlan(
           "Let this cluster follow "
               + repository.address().name()
               + " from now on, starting with this plan?")) {
@@ -114,7 +114,7 @@ public final class GitopsEnableCommand implements Command {
               manager.context().time().now(),
               null);
       if (!manager.follow(source)) {
-        call.say(
+        call.printProgress(
             "note: PIVM on other machines can't tell that this cluster follows git, because the token isn't"
                 + " allowed to create pools (Pool.Allocate on /pool). Don't apply manifests from those machines.");
       }
@@ -127,7 +127,7 @@ public final class GitopsEnableCommand implements Command {
    * If the command ran in another folder, it wouldn't see the settings that {@code pivm setup}
    * created.
    */
-  private static void setUpElsewhere(CommandCall call) {
+  private static void checkSetupFolder(CommandCall call) {
     Path installed = call.workspace().installed();
     if (call.settings().text(SettingKeys.ENDPOINT) == null
         && installed != null
@@ -162,7 +162,7 @@ public final class GitopsEnableCommand implements Command {
   }
 
   /** Two agents for the same cluster would revert each other's changes. */
-  private static void alone(ManagedClusters clusters, String identity, String name) {
+  private static void requireNoOtherAgent(ManagedClusters clusters, String identity, String name) {
     String known = clusters.known(identity, name);
     if (known != null) {
       throw new PivmException(
@@ -181,7 +181,7 @@ public final class GitopsEnableCommand implements Command {
             "--branch", GitKeys.BRANCH,
             "--folder", GitKeys.FOLDER,
             "--git-token", GitKeys.TOKEN,
-            "--look-token", SettingKeys.LOOK_TOKEN,
+            "--look-token", SettingKeys.READ_ONLY_TOKEN,
             "--signers", GitKeys.SIGNERS,
             "--keyring", GitKeys.KEYRING,
             "--after", GitKeys.AFTER,
@@ -240,7 +240,7 @@ public final class GitopsEnableCommand implements Command {
         if (!prompt.present()) {
           throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
         }
-        lines.forEach(call::say);
+        lines.forEach(call::printProgress);
         if (prompt.answer("\nPress Enter when you have added it. ") == null) {
           throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
         }
@@ -256,7 +256,7 @@ public final class GitopsEnableCommand implements Command {
             + repository.address().name();
     if (!AgentService.fits(call)) {
       call.output().line(follows + ", as long as the agent is running.");
-      call.say("Next: pivm gitops run");
+      call.printProgress("Next: pivm gitops run");
       return;
     }
     boolean own =
@@ -265,8 +265,9 @@ public final class GitopsEnableCommand implements Command {
     List<String> off = AgentService.of(call).begin(own);
     call.output().line(follows + ".");
     if (!off.isEmpty()) {
-      call.say("Disabled these timers, because the agent replaces them: " + String.join(", ", off));
+      call.printProgress(
+          "Disabled these timers, because the agent replaces them: " + String.join(", ", off));
     }
-    call.say("Next: pivm gitops status");
+    call.printProgress("Next: pivm gitops status");
   }
 }

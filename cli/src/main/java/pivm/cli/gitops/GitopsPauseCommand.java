@@ -64,7 +64,7 @@ public final class GitopsPauseCommand implements Command {
                     + (time == null ? "" : call.output().dates().moment(until) + ", or ")
                     + cluster.settings().command("gitops resume")
                     + "."));
-    call.say("A run in progress continues. Manual changes count as drift.");
+    call.printProgress("A run in progress continues. Manual changes count as drift.");
     return ExitCode.DONE;
   }
 

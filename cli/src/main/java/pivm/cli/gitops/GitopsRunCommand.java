@@ -43,15 +43,17 @@ public final class GitopsRunCommand implements Command {
     boolean once = call.parsed().has("--once");
     // With {@code --once}, clusters are checked in parallel, but their output is grouped by
     // cluster.
-    var told = new ConcurrentSkipListMap<String, List<Runnable>>();
+    var outputByCluster = new ConcurrentSkipListMap<String, List<Runnable>>();
     GitAgents agents =
         AgentReporter.agents(
             call,
             new AgentReporter(
                 (cluster, status) -> {
-                  Runnable line = () -> tell(call, cluster, status);
+                  Runnable line = () -> printStatus(call, cluster, status);
                   if (once) {
-                    told.computeIfAbsent(cluster.name(), _ -> new ArrayList<>()).add(line);
+                    outputByCluster
+                        .computeIfAbsent(cluster.name(), _ -> new ArrayList<>())
+                        .add(line);
                   } else {
                     line.run();
                   }
@@ -62,8 +64,8 @@ public final class GitopsRunCommand implements Command {
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       if (once) {
-        List<SyncStatus> ends = agents.look();
-        told.values().forEach(lines -> lines.forEach(Runnable::run));
+        List<SyncStatus> ends = agents.checkAll();
+        outputByCluster.values().forEach(lines -> lines.forEach(Runnable::run));
         return ExitCode.of(ends.stream().map(ClusterSelection::exit).toList());
       }
       try (var _ = CommandSocket.open(call)) {
@@ -91,12 +93,12 @@ public final class GitopsRunCommand implements Command {
   private static void letGo(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException goingDown) {
+    } catch (IllegalStateException shuttingDown) {
       // The JVM is already shutting down and runs the hook.
     }
   }
 
-  private static synchronized void tell(
+  private static synchronized void printStatus(
       CommandCall call, ManagedCluster cluster, SyncStatus status) {
     if (call.output().json()) {
       call.output().json(GitopsStatusCommand.form(cluster, status));

@@ -36,16 +36,16 @@ public final class GitopsStatusCommand implements Command {
     List<ManagedCluster> clusters = new ManagedClusters(call.workspace()).some();
     return clusters.size() == 1
         ? show(call, clusters.getFirst())
-        : overview(call, clusters.stream().map(Standing::of).toList());
+        : overview(call, clusters.stream().map(ClusterAgentState::of).toList());
   }
 
   /** A cluster and the state of its agent. The state is null if it can't be read. */
-  private record Standing(ManagedCluster cluster, @Nullable AgentState state) {
-    static Standing of(ManagedCluster cluster) {
+  private record ClusterAgentState(ManagedCluster cluster, @Nullable AgentState state) {
+    static ClusterAgentState of(ManagedCluster cluster) {
       try {
-        return new Standing(cluster, AgentState.of(cluster.store()));
+        return new ClusterAgentState(cluster, AgentState.of(cluster.store()));
       } catch (ProxmoxException | PivmException away) {
-        return new Standing(cluster, null);
+        return new ClusterAgentState(cluster, null);
       }
     }
 
@@ -56,13 +56,13 @@ public final class GitopsStatusCommand implements Command {
     }
   }
 
-  private static ExitCode overview(CommandCall call, List<Standing> all) {
+  private static ExitCode overview(CommandCall call, List<ClusterAgentState> all) {
     if (call.output().json()) {
       call.output()
           .json(Json.array(all.stream().map(one -> form(one.cluster(), one.status())).toList()));
     } else {
       TextTable.Builder table = TextTable.of("Cluster", "Stands", "Newest commit").spare("Stands");
-      for (Standing one : all) {
+      for (ClusterAgentState one : all) {
         table.row(one.cluster().name(), PrintableText.line(one.status().sentence()), newest(one));
       }
       long good =
@@ -74,7 +74,7 @@ public final class GitopsStatusCommand implements Command {
     return ExitCode.of(all.stream().map(one -> ClusterSelection.exit(one.status())).toList());
   }
 
-  private static String newest(Standing one) {
+  private static String newest(ClusterAgentState one) {
     String seen = one.state() == null ? null : one.state().seen();
     return seen == null ? "" : seen.substring(0, SHORT);
   }

@@ -38,7 +38,7 @@ final class InstalledManifests {
     if (installed == null || installed.equals(Path.of(source))) {
       return null;
     }
-    FollowedManifests.Manifested applied;
+    FollowedManifests.CommitWorkspace applied;
     try {
       applied = FollowedManifests.applied(cluster.settings(), cluster.store());
     } catch (PivmException unreadable) {

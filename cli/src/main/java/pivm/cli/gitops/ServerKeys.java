@@ -62,11 +62,11 @@ final class ServerKeys {
               "Check that the address is correct and that this machine can reach the server over ssh."),
           null);
     }
-    call.say("The git server " + address.host() + " has these host keys:\n");
+    call.printProgress("The git server " + address.host() + " has these host keys:\n");
     run(keys, "ssh-keygen", "-l", "-f", "-")
         .lines()
-        .forEach(line -> call.say("  " + PrintableText.line(line)));
-    if (!prompt.agreed(
+        .forEach(line -> call.printProgress("  " + PrintableText.line(line)));
+    if (!prompt.confirmPlan(
         "Are these keys correct? Compare them with the list on the server's website.")) {
       return false;
     }

@@ -11,19 +11,19 @@ import pivm.proxmox.TimeSource;
 /** Sends notifications when the sync status of a cluster changes. */
 final class StatusNotices {
 
-  static void tell(Workspace settings, SyncStatus status) {
+  static void send(Workspace settings, SyncStatus status) {
     Notice.Event event = event(status);
     if (event == null) {
       return;
     }
     try {
       NoticeSender.of(settings, AgentSettings.cluster(settings))
-          .tell(
+          .sendOnce(
               new Notice(
                       event, status.sentence(), status.details(), settings.command("gitops status"))
                   .on(PageAddress.of(settings)),
               TimeSource.system().now());
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }

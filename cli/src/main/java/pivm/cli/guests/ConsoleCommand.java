@@ -56,7 +56,7 @@ public final class ConsoleCommand implements Command {
                   + "&node="
                   + guest.node());
     }
-    call.say(
+    call.printProgress(
         "Open that address, or run this on "
             + guest.node()
             + ": "

@@ -3,9 +3,9 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.util.SortedSet;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.DoneByHand;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.MannerOptions;
+import pivm.cli.plan.ManualGuestChange;
+import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -26,16 +26,16 @@ public final class GuestActionCommand implements Command {
 
   /** Creates the action from the command line. */
   @FunctionalInterface
-  interface ActionOfCall {
+  interface ActionFactory {
     GuestActionPlanner action(CommandCall call);
   }
 
   private final FollowedCluster followed;
-  private final ActionOfCall making;
+  private final ActionFactory actionFactory;
 
-  GuestActionCommand(FollowedCluster followed, ActionOfCall making) {
+  GuestActionCommand(FollowedCluster followed, ActionFactory actionFactory) {
     this.followed = followed;
-    this.making = making;
+    this.actionFactory = actionFactory;
   }
 
   @Override
@@ -43,7 +43,7 @@ public final class GuestActionCommand implements Command {
     options
         .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
         .value("--timeout", "SECONDS", "default " + GuestActionPlanner.SHUTDOWN_SECONDS);
-    MannerOptions.declare(options);
+    RunOptionFlags.declare(options);
     ApplyFlow.declare(options).manifest();
   }
 
@@ -53,19 +53,19 @@ public final class GuestActionCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    GuestActionPlanner action = making.action(call);
+    GuestActionPlanner action = actionFactory.action(call);
     DesiredGuest.Power power = action.power();
     GitProposals git = power == null ? null : followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       var flow =
-          new ApplyFlow(call, manager, new Request.Act(vmids, action).in(MannerOptions.of(call)));
+          new ApplyFlow(call, manager, new Request.Act(vmids, action).in(RunOptionFlags.of(call)));
       ExitCode exit = flow.apply();
       // Updates the entry of each guest for which the action succeeded, even if the action failed
       // for other guests. Otherwise the next apply would revert the action.
       SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
       if (!done.isEmpty() && power != null) {
-        new DoneByHand(call, manager)
+        new ManualGuestChange(call, manager)
             .declare(
                 git,
                 Hold.Cause.SWITCHED,

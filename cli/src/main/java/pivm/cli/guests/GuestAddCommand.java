@@ -107,7 +107,7 @@ public final class GuestAddCommand implements Command {
             List.of(change(call, vmids)),
             add ? "Add guest " + title : title,
             Actors.of(call.shell()));
-    call.say(
+    call.printProgress(
         "This cluster follows a git repository, so the change is proposed in that repository:");
     return new ProposalPrinter(call).send(git, draft);
   }
@@ -133,7 +133,7 @@ public final class GuestAddCommand implements Command {
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
     boolean moves = fields(call).stream().anyMatch(field -> field.startsWith("node="));
     if (!add && moves && entry != null && entry.node() != null && !entry.pinned()) {
-      call.say(
+      call.printProgress(
           "the \"node\" field only applies to new guests, so this guest stays where it is. To move it:"
               + " pivm guest migrate "
               + call.parsed().parameters().getFirst()

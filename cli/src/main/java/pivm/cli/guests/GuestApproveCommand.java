@@ -59,7 +59,7 @@ public final class GuestApproveCommand implements Command {
       for (int vmid : vmids) {
         show(call, entry(desired, vmid), planned);
       }
-      if (!prompt.said(
+      if (!prompt.confirmInPerson(
           "From the next apply on, should PIVM remove these values from the guests?")) {
         return ExitCode.UNCONFIRMED;
       }

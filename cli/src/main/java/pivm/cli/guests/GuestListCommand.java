@@ -86,14 +86,15 @@ public final class GuestListCommand implements Command {
               ? planned.inventory()
               : connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, inventory, connection.user());
-      manager.openRestarts().forEach(one -> call.say(one + "."));
+      manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       GuestSearch.Listing listing =
           new GuestSearch(manager).list(inventory, call.parsed().parameters(), show);
-      listing.found().nodes().forEach(one -> call.say("A node has this address: " + one));
+      listing.found().nodes().forEach(one -> call.printProgress("A node has this address: " + one));
       listing
           .found()
           .unread()
-          .forEach(part -> call.say("Not known: " + part.subject() + ": " + part.reason() + "."));
+          .forEach(part ->
+              call.printProgress("Not known: " + part.subject() + ": " + part.reason() + "."));
       aspect = listing.aspect();
       guests =
           listing.guests().stream()
@@ -115,7 +116,7 @@ public final class GuestListCommand implements Command {
       call.output().line("No guest matches " + String.join(" ", call.parsed().parameters()) + ".");
     } else if (aspect != null) {
       TextTable.Builder table =
-          TextTable.of("VMID", "Name", "Node", title(aspect)).right("VMID").whole(title(aspect));
+          TextTable.of("VMID", "Name", "Node", title(aspect)).right("VMID").noWrap(title(aspect));
       guests.forEach(
           one -> table.row(Integer.toString(one.vmid()), one.name(), one.node(), aspect.text(one)));
       call.output().table(table.build());
@@ -159,7 +160,7 @@ public final class GuestListCommand implements Command {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         throw wrong;
       }
-      call.say(
+      call.printProgress(
           "warning: states are not shown, because the manifests have errors; run pivm validate");
       return null;
     }

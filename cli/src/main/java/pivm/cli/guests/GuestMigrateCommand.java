@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.DoneByHand;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.MannerOptions;
+import pivm.cli.plan.ManualGuestChange;
+import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -31,7 +31,7 @@ public final class GuestMigrateCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters("GUEST NODE", 2, Integer.MAX_VALUE, "the guests, then the target node");
-    MannerOptions.declare(options);
+    RunOptionFlags.declare(options);
     ApplyFlow.declare(options).manifest();
   }
 
@@ -43,11 +43,11 @@ public final class GuestMigrateCommand implements Command {
       SortedSet<Integer> vmids = manager.guests(words.subList(0, words.size() - 1));
       var move = new GuestActionPlanner.Migrate(node);
       var flow =
-          new ApplyFlow(call, manager, new Request.Act(vmids, move).in(MannerOptions.of(call)));
+          new ApplyFlow(call, manager, new Request.Act(vmids, move).in(RunOptionFlags.of(call)));
       ExitCode exit = flow.apply();
       SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
       if (!done.isEmpty()) {
-        new DoneByHand(call, manager)
+        new ManualGuestChange(call, manager)
             .declare(
                 followed.proposals(call),
                 Hold.Cause.CHANGED,

@@ -45,7 +45,7 @@ public final class GuestRemoveCommand implements Command {
         return propose(call, git, vmid, isGone(manager, vmid));
       }
       if (manager.declared().guests().guest(vmid) != null && isGone(manager, vmid)) {
-        call.say("Guest " + vmid + " no longer exists, so nothing is destroyed.");
+        call.printProgress("Guest " + vmid + " no longer exists, so nothing is destroyed.");
         takeOut(call, vmid);
         return ExitCode.DONE;
       }
@@ -71,7 +71,7 @@ public final class GuestRemoveCommand implements Command {
         gone
             ? new ManifestChange.RemoveGuests(vmid)
             : new ManifestChange.SetFields(vmid, List.of("state=absent"));
-    call.say(
+    call.printProgress(
         gone
             ? "Guest "
                 + vmid
@@ -83,7 +83,7 @@ public final class GuestRemoveCommand implements Command {
         new ProposalPrinter(call)
             .send(git, git.draft(List.of(change), "Remove guest " + vmid, Actors.of(call.shell())));
     if (!gone) {
-      call.say(
+      call.printProgress(
           "The guest is destroyed only after the proposal is merged and you approve the removal with pivm approve.");
     }
     return exit;
@@ -99,7 +99,7 @@ public final class GuestRemoveCommand implements Command {
     if (seen.guest(vmid) != null) {
       return false;
     }
-    VisibilityNote.demand(
+    VisibilityNote.requireFullVisibility(
         seen, manager.connection().user(), "PIVM can't tell whether " + vmid + " exists");
     return true;
   }
@@ -107,6 +107,7 @@ public final class GuestRemoveCommand implements Command {
   private static void takeOut(CommandCall call, int vmid) throws IOException {
     ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)))
         .files()
-        .forEach(file -> call.say("It was removed from " + call.shell().relative(file) + "."));
+        .forEach(
+            file -> call.printProgress("It was removed from " + call.shell().relative(file) + "."));
   }
 }

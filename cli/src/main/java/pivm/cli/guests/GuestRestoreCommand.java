@@ -60,7 +60,7 @@ public final class GuestRestoreCommand implements Command {
       String state = runs ? "running" : "stopped";
       if (exit == ExitCode.DONE && options.as() != null) {
         int copy = flow.outcome().proposal().planned().plan().steps().getFirst().vmid();
-        call.say(
+        call.printProgress(
             "Guest "
                 + copy
                 + " is a copy of "
@@ -72,9 +72,9 @@ public final class GuestRestoreCommand implements Command {
                 + copy
                 + "; to remove the copy: pivm undo.");
       } else if (exit == ExitCode.DONE) {
-        KeptBackups.tell(call, manager.connection().observer(), vmid);
+        KeptBackups.print(call, manager.connection().observer(), vmid);
         boolean declared = manager.declared().guests().guest(vmid) != null;
-        call.say(
+        call.printProgress(
             "Guest "
                 + vmid
                 + " was restored, and is "

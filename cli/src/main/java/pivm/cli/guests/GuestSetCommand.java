@@ -164,7 +164,7 @@ public final class GuestSetCommand implements Command {
                   + DIRECT),
           null);
     }
-    call.say(
+    call.printProgress(
         "Guest "
             + vmid
             + " is not in any manifest, so this is a one-time change. To declare it: "

@@ -98,9 +98,10 @@ public final class GuestShowCommand implements Command {
       }
       fields(call.output(), guest, planned);
       load(call.output(), guest, declared, new LoadReader(connection.proxmox()).guest(guest));
-      kept(call.output(), Objects.requireNonNullElse(detailed.guest(vmid), guest), detailed);
+      printRestorePoints(
+          call.output(), Objects.requireNonNullElse(detailed.guest(vmid), guest), detailed);
       if (planned != null && changes(planned, vmid).findAny().isPresent()) {
-        call.say("\nNext: pivm plan " + vmid);
+        call.printProgress("\nNext: pivm plan " + vmid);
       }
     }
     return ExitCode.DONE;
@@ -229,7 +230,8 @@ public final class GuestShowCommand implements Command {
   }
 
   /** Shows the snapshots and backups from which the guest can be restored. */
-  private static void kept(CommandOutput output, ObservedGuest guest, Inventory seen) {
+  private static void printRestorePoints(
+      CommandOutput output, ObservedGuest guest, Inventory seen) {
     List<String> lines = new ArrayList<>();
     DateText dates = output.dates();
     List<Snapshot> snapshots = guest.snapshots();

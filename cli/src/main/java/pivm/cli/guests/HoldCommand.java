@@ -45,8 +45,8 @@ public final class HoldCommand implements Command {
       Actors.needPerson(call, "release a guest from its hold");
     }
     try (ClusterManager manager = followed.manager(call)) {
-      AnswerStore consents = manager.answers();
-      SortedSet<Integer> guests = guests(call, manager, consents);
+      AnswerStore answerStore = manager.answers();
+      SortedSet<Integer> guests = guests(call, manager, answerStore);
       if (guests.isEmpty()) {
         call.output().line("No guest is " + (hold ? "declared." : "held."));
       }
@@ -60,9 +60,9 @@ public final class HoldCommand implements Command {
               .line(
                   entry == null
                       ? undeclared(vmid)
-                      : hold(call, consents, entry, guests.size() > 1));
+                      : hold(call, answerStore, entry, guests.size() > 1));
         } else {
-          boolean held = consents.release(vmid);
+          boolean held = answerStore.release(vmid);
           call.output().line("Guest " + vmid + (held ? " is released." : " was not held."));
         }
       }
@@ -71,12 +71,12 @@ public final class HoldCommand implements Command {
   }
 
   private SortedSet<Integer> guests(
-      CommandCall call, ClusterManager manager, AnswerStore consents) {
+      CommandCall call, ClusterManager manager, AnswerStore answerStore) {
     if (!call.parsed().parameters().equals(List.of("all"))) {
       return manager.guests(call.parsed().parameters());
     }
     if (!hold) {
-      return new TreeSet<>(consents.holds().keySet());
+      return new TreeSet<>(answerStore.holds().keySet());
     }
     var all = new TreeSet<Integer>();
     manager.declared().guests().guests().forEach(guest -> all.add(guest.vmid()));
@@ -93,20 +93,20 @@ public final class HoldCommand implements Command {
    * @return the result as a sentence
    */
   private static String hold(
-      CommandCall call, AnswerStore consents, DesiredGuest entry, boolean among) {
+      CommandCall call, AnswerStore answerStore, DesiredGuest entry, boolean among) {
     int vmid = entry.vmid();
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? null : now.plus(time);
-    Hold before = consents.holds().get(vmid);
+    Hold before = answerStore.holds().get(vmid);
     if (among
         && until != null
         && before != null
-        && before.stands(entry, now)
+        && before.isActive(entry, now)
         && (before.until() == null || before.until().isAfter(until))) {
       return "Guest " + vmid + " already has a longer hold: " + before.reason() + ".";
     }
-    consents.hold(
+    answerStore.hold(
         new Hold(
             vmid,
             now,

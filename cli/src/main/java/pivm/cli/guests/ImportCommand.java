@@ -117,7 +117,7 @@ public final class ImportCommand implements Command {
           ExitCode.of(
               List.of(
                   exit,
-                  ManifestEditLock.alone(
+                  ManifestEditLock.withLock(
                       call.workspace(), () -> adopt(call, store, inventory, named, report))));
     }
     if (call.parsed().has("--print")) {
@@ -158,7 +158,7 @@ public final class ImportCommand implements Command {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
-    call.say(
+    call.printProgress(
         "This cluster follows a git repository, so the import is proposed as a change to that repository:");
     List<ManifestChange> changes = new ArrayList<>(others);
     List<String> counts = new ArrayList<>();
@@ -201,12 +201,12 @@ public final class ImportCommand implements Command {
       texts.write();
     }
     for (var updated : texts.updates().entrySet()) {
-      tellUpdated(
+      printUpdated(
           call, texts, Objects.requireNonNull(inventory.guest(updated.getKey())), updated, report);
     }
     GuestAdoption adoption = texts.adoption();
     if (texts.updates().isEmpty() || adoption != null) {
-      tellAdopted(
+      printAdopted(
           call,
           store,
           adoption == null
@@ -217,7 +217,7 @@ public final class ImportCommand implements Command {
     return left.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
-  private static void tellUpdated(
+  private static void printUpdated(
       CommandCall call,
       ManifestTexts texts,
       ObservedGuest guest,
@@ -232,7 +232,8 @@ public final class ImportCommand implements Command {
     Path file = Objects.requireNonNull(texts.declaring(guest.vmid()));
     result
         .left()
-        .forEach(path -> call.say("warning: " + guest.subject() + ": " + path + " still differs"));
+        .forEach(path ->
+            call.printProgress("warning: " + guest.subject() + ": " + path + " still differs"));
     report.updated(file, guest.vmid(), result);
     if (call.output().json()) {
       return;
@@ -251,15 +252,15 @@ public final class ImportCommand implements Command {
 
   /** Returns the reason why a guest can't be imported now; null if it can. */
   private static @Nullable String notNow(ObservedGuest guest) {
-    if (guest.beingMade()) {
+    if (guest.isBeingCreated()) {
       return "it has the lock \""
           + guest.lock()
           + "\", so it is still being created; import it when its task has finished";
     }
-    int ward = DiskKeeper.ward(guest);
-    if (ward != 0) {
+    int ownerVmid = DiskKeeper.ownerVmid(guest);
+    if (ownerVmid != 0) {
       return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
-          + ward;
+          + ownerVmid;
     }
     return guest.config() == null ? "its configuration could not be read" : null;
   }
@@ -285,18 +286,18 @@ public final class ImportCommand implements Command {
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {
       new DeclaredStore(store)
-          .takeWhole(adoption.guests().stream().map(ObservedGuest::vmid).toList());
+          .markComplete(adoption.guests().stream().map(ObservedGuest::vmid).toList());
     } catch (UncheckedIOException unwritable) {
-      call.say("warning: " + unwritable.getMessage() + ".");
+      call.printProgress("warning: " + unwritable.getMessage() + ".");
     }
   }
 
-  private static void tellAdopted(
+  private static void printAdopted(
       CommandCall call, Store store, GuestAdoption adoption, ImportReport report)
       throws IOException {
-    adoption.notes().forEach(note -> call.say("note: " + note));
+    adoption.notes().forEach(note -> call.printProgress("note: " + note));
     if (call.parsed().has("--print")) {
-      call.output().text(adoption.alone());
+      call.output().text(adoption.standaloneManifest());
       return;
     }
     Path file = GuestManifests.of(call.workspace()).main();
@@ -305,8 +306,8 @@ public final class ImportCommand implements Command {
       remember(call, store, adoption);
       GuestAdoption.Result result =
           adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
-      result.kept().forEach(line -> call.say("warning: " + line));
-      result.differing().forEach(line -> call.say("warning: " + line));
+      result.kept().forEach(line -> call.printProgress("warning: " + line));
+      result.differing().forEach(line -> call.printProgress("warning: " + line));
       next = result.differing().isEmpty() ? next : "pivm plan, to see the differences";
     }
     report.imported(file, adoption.guests());

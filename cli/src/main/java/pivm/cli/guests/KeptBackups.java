@@ -25,15 +25,15 @@ final class KeptBackups {
 
   private KeptBackups() {}
 
-  static void tell(CommandCall call, Observer observer, int vmid) {
+  static void print(CommandCall call, Observer observer, int vmid) {
     try {
       Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
       ObservedGuest guest = seen.guest(vmid);
       if (guest != null) {
-        tell(call, guest, LastBackup.kept(vmid, observer.details(seen, backups(guest, seen))));
+        print(call, guest, LastBackup.findAll(vmid, observer.details(seen, backups(guest, seen))));
       }
     } catch (ProxmoxException silent) {
-      call.say("Its backups can't be listed: " + silent.getMessage());
+      call.printProgress("Its backups can't be listed: " + silent.getMessage());
     }
   }
 
@@ -49,19 +49,21 @@ final class KeptBackups {
     return PlanningNeeds.listed(volumes);
   }
 
-  private static void tell(CommandCall call, ObservedGuest guest, List<Storage.Volume> kept) {
-    if (kept.isEmpty()) {
+  private static void print(CommandCall call, ObservedGuest guest, List<Storage.Volume> backups) {
+    if (backups.isEmpty()) {
       return;
     }
-    call.say("Backups of the previous guest " + guest.vmid() + " are kept until you delete them:");
-    for (Storage.Volume backup : kept) {
-      call.say("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
+    call.printProgress(
+        "Backups of the previous guest " + guest.vmid() + " are kept until you delete them:");
+    for (Storage.Volume backup : backups) {
+      call.printProgress("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }
-    call.say("To revert: pivm guest restore " + guest.vmid() + " --backup " + kept.getLast().id());
-    String oldest = kept.getFirst().id();
-    call.say(
+    call.printProgress(
+        "To revert: pivm guest restore " + guest.vmid() + " --backup " + backups.getLast().id());
+    String oldest = backups.getFirst().id();
+    call.printProgress(
         "To delete "
-            + (kept.size() == 1 ? "it" : "the oldest")
+            + (backups.size() == 1 ? "it" : "the oldest")
             + ", on "
             + guest.node()
             + ": "

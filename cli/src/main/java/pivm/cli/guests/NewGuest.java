@@ -54,7 +54,7 @@ import pivm.proxmox.json.Json;
  * any other; if the user declines, the manifest is restored.
  */
 final class NewGuest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
 
   /**
@@ -130,7 +130,7 @@ final class NewGuest {
     try {
       exit = apply(vmid, found);
     } finally {
-      if (exit != ExitCode.DONE && !isThere(vmid)) {
+      if (exit != ExitCode.DONE && !mayExist(vmid)) {
         takeBack(written);
       }
     }
@@ -159,7 +159,7 @@ final class NewGuest {
 
   private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
       throws IOException, InterruptedException {
-    call.say(
+    call.printProgress(
         "This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
     return new ProposalPrinter(call)
         .send(
@@ -185,7 +185,7 @@ final class NewGuest {
 
   private void takeBack(FileEdits written) {
     List<Path> left = written.undo();
-    call.say(
+    call.printProgress(
         left.isEmpty()
             ? "Its manifest entry was removed too."
             : "warning: "
@@ -198,13 +198,15 @@ final class NewGuest {
   }
 
   private int free(ClusterManager manager, Inventory seen) {
-    VisibilityNote.demand(seen, manager.connection().user(), "No VMID can be assigned");
+    VisibilityNote.requireFullVisibility(
+        seen, manager.connection().user(), "No VMID can be assigned");
     Set<Integer> taken = new HashSet<>(seen.guests().keySet());
     taken.addAll(seen.cluster().claims().keySet());
     manager.declared().guests().guests().forEach(one -> taken.add(one.vmid()));
-    int floor = call.settings().whole(SettingKeys.FIRST_VMID);
-    Duration kept = git == null ? NextIdCommand.KEPT : MERGING;
-    return NextIdCommand.take(manager.context().store(), floor, taken, Instant.now(), kept);
+    int floor = call.settings().integer(SettingKeys.FIRST_VMID);
+    Duration reservationTime = git == null ? NextIdCommand.RESERVATION_TIME : MERGING;
+    return NextIdCommand.take(
+        manager.context().store(), floor, taken, Instant.now(), reservationTime);
   }
 
   /**
@@ -213,8 +215,8 @@ final class NewGuest {
    */
   private static Set<String> defaults(String manifest) {
     var names = new HashSet<String>();
-    if (JsonTreeReader.parse(manifest) instanceof JsonTree.Obj whole
-        && member(whole, "defaults") instanceof JsonTree.Obj fields) {
+    if (JsonTreeReader.parse(manifest) instanceof JsonTree.Obj root
+        && member(root, "defaults") instanceof JsonTree.Obj fields) {
       fields.members().forEach(one -> names.add(one.name()));
       if (member(fields, "options") instanceof JsonTree.Obj options) {
         options.members().forEach(one -> names.add("options." + one.name()));
@@ -275,11 +277,11 @@ final class NewGuest {
     for (String file : KEYS) {
       Path key = home.resolve(".ssh").resolve(file);
       if (Files.isReadable(key)) {
-        call.say("Log in with your key " + key + ".");
+        call.printProgress("Log in with your key " + key + ".");
         return Files.readString(key).strip();
       }
     }
-    call.say("You have no ssh key; log in with: pivm guest console " + name);
+    call.printProgress("You have no ssh key; log in with: pivm guest console " + name);
     return null;
   }
 
@@ -293,12 +295,12 @@ final class NewGuest {
             resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
     try (ClusterManager manager = call.manager()) {
       Instant began = Instant.now();
-      ExitCode exit = new ApplyFlow(call, manager, request).untoldWhenDone().apply();
+      ExitCode exit = new ApplyFlow(call, manager, request).silentOnSuccess().apply();
       if (exit == ExitCode.DONE) {
         String address = address(manager, vmid);
         DesiredGuest guest = manager.declared().guests().guest(vmid);
         boolean open = guest == null || NewGuestNotes.login(guest) == null;
-        tell(vmid, address, open, Duration.between(began, Instant.now()));
+        printResult(vmid, address, open, Duration.between(began, Instant.now()));
       }
       return exit;
     }
@@ -307,13 +309,13 @@ final class NewGuest {
   /**
    * @param open true if the guest has a login
    */
-  private void tell(int vmid, @Nullable String address, boolean open, Duration took) {
+  private void printResult(int vmid, @Nullable String address, boolean open, Duration took) {
     if (call.output().json()) {
       call.output().json(Json.object().put("vmid", vmid).putIfPresent("address", address).build());
       return;
     }
-    String apart = call.output().terminal() ? "\n" : "";
-    call.output().line(apart + name + " is running after " + SpelledNumbers.passed(took) + ".");
+    String separator = call.output().terminal() ? "\n" : "";
+    call.output().line(separator + name + " is running after " + SpelledNumbers.passed(took) + ".");
     if (!open) {
       call.output().line("\npivm guest console " + name);
       return;
@@ -329,7 +331,7 @@ final class NewGuest {
   private static @Nullable String address(ClusterManager manager, int vmid)
       throws InterruptedException {
     var reader = new AddressReader(manager.connection().proxmox());
-    Instant end = Instant.now().plus(PATIENCE);
+    Instant end = Instant.now().plus(TIMEOUT);
     while (true) {
       ObservedGuest guest = seen(manager).guest(vmid);
       List<String> addresses =
@@ -345,7 +347,7 @@ final class NewGuest {
    * Returns true if the guest exists or its existence can't be checked. In either case, the guest's
    * manifest entry is kept.
    */
-  private boolean isThere(int vmid) {
+  private boolean mayExist(int vmid) {
     try (ClusterManager manager = call.manager()) {
       Inventory seen = seen(manager);
       return seen.guest(vmid) != null || !seen.wouldShow(vmid);

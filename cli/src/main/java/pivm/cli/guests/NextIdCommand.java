@@ -28,7 +28,7 @@ import pivm.proxmox.json.Json;
  * the VMID for a while.
  */
 public final class NextIdCommand implements Command {
-  static final Duration KEPT = Duration.ofMinutes(15);
+  static final Duration RESERVATION_TIME = Duration.ofMinutes(15);
 
   private final FollowedCluster followed;
 
@@ -50,12 +50,18 @@ public final class NextIdCommand implements Command {
     Store store;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory inventory = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      VisibilityNote.demand(inventory, connection.user(), "No VMID can be assigned");
+      VisibilityNote.requireFullVisibility(inventory, connection.user(), "No VMID can be assigned");
       taken.addAll(inventory.guests().keySet());
       taken.addAll(inventory.cluster().claims().keySet());
       store = connection.store(call.workspace());
     }
-    int id = take(store, call.settings().whole(SettingKeys.FIRST_VMID), taken, Instant.now(), KEPT);
+    int id =
+        take(
+            store,
+            call.settings().integer(SettingKeys.FIRST_VMID),
+            taken,
+            Instant.now(),
+            RESERVATION_TIME);
     if (call.output().json()) {
       call.output().json(Json.object().put("vmid", id).build());
     } else {
@@ -67,16 +73,17 @@ public final class NextIdCommand implements Command {
   /**
    * Reserves the lowest VMID that is neither used nor reserved.
    *
-   * @param kept duration of the reservation
+   * @param reservationTime duration of the reservation
    */
-  static int take(Store store, int floor, Set<Integer> taken, Instant now, Duration kept) {
-    Instant noted = now.plus(kept).minus(KEPT);
+  static int take(
+      Store store, int floor, Set<Integer> taken, Instant now, Duration reservationTime) {
+    Instant noted = now.plus(reservationTime).minus(RESERVATION_TIME);
     var id = new AtomicInteger(floor);
     store.change(
         "given-ids",
         before -> {
           SortedMap<String, Instant> given = RecordCodec.COMMON.map(Instant.class, before);
-          given.values().removeIf(at -> !at.plus(KEPT).isAfter(now));
+          given.values().removeIf(at -> !at.plus(RESERVATION_TIME).isAfter(now));
           while (taken.contains(id.get()) || given.containsKey(id.toString())) {
             id.incrementAndGet();
           }

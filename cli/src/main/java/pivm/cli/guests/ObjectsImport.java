@@ -77,13 +77,13 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
       }
     }
     if (found.changes().isEmpty() && found.unread().isEmpty() && !withGuests()) {
-      call.say("Nothing to import.");
+      call.printProgress("Nothing to import.");
     }
     if (found.changes().stream()
         .flatMap(change -> change.entries().stream())
         .flatMap(entry -> entry.members().values().stream())
         .anyMatch(Json.Obj.class::isInstance)) {
-      call.say(
+      call.printProgress(
           "note: secrets are written as references. PIVM only reads a secret when it re-creates the object or changes the object's user name.");
     }
     return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;

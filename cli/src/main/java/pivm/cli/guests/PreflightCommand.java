@@ -40,7 +40,7 @@ public final class PreflightCommand implements Command {
       var observer = manager.connection().observer();
       Inventory inventory = observer.observe(ObservationRequest.of(wanted));
       ObservedGuest guest = NamedGuest.in(inventory, vmid, manager.connection().place());
-      inventory = observer.details(inventory, PlanningNeeds.toJudge(wanted, inventory));
+      inventory = observer.details(inventory, PlanningNeeds.forReview(wanted, inventory));
       inventory = observer.withUses(inventory);
       ObservedGuest detailed = inventory.guest(vmid);
       Preflight check =

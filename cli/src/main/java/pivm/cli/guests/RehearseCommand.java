@@ -67,11 +67,11 @@ public final class RehearseCommand implements Command {
           new ApplyFlow(
               call, manager, new Request.Rehearse(vmids, share, call.parsed().text("--storage")));
       if (call.parsed().has("--dry-run")) {
-        tellLeft(call, flow.show().leftOut());
+        printSkipped(call, flow.show().leftOut());
         return flow.shown();
       }
       Instant began = manager.context().time().now();
-      ExitCode exit = flow.untoldWhenDone().apply();
+      ExitCode exit = flow.silentOnSuccess().apply();
       List<RehearsalResult> results = records(manager).since(began);
       show(call, manager, results, flow.outcome().proposal().leftOut());
       return exit;
@@ -96,7 +96,7 @@ public final class RehearseCommand implements Command {
                     manager.connection().proxmox())
                 .values());
     if (results.isEmpty()) {
-      call.say("No backup has been rehearsed yet. Next: pivm rehearse");
+      call.printProgress("No backup has been rehearsed yet. Next: pivm rehearse");
     }
     show(call, manager, results, new TreeMap<>());
     if (!call.output().json()) {
@@ -137,10 +137,10 @@ public final class RehearseCommand implements Command {
       output.line("");
       output.table(RehearsalText.table(results, names(manager), output.dates()));
     }
-    tellLeft(call, left);
+    printSkipped(call, left);
   }
 
-  private static void tellLeft(CommandCall call, SortedMap<Integer, String> left) {
-    left.forEach((vmid, reason) -> call.say(vmid + " is left out: " + reason));
+  private static void printSkipped(CommandCall call, SortedMap<Integer, String> left) {
+    left.forEach((vmid, reason) -> call.printProgress(vmid + " is left out: " + reason));
   }
 }

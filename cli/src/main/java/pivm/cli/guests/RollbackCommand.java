@@ -39,7 +39,7 @@ public final class RollbackCommand implements Command {
       Hold before = manager.answers().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
       if (!Objects.equals(manager.answers().holds().get(vmid), before)) {
-        call.say(
+        call.printProgress(
             "Guest "
                 + vmid
                 + " is on hold until its manifest entry changes. To release it earlier: pivm guest release "

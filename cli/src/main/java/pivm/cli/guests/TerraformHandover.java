@@ -116,7 +116,7 @@ final class TerraformHandover {
     List<TerraformState.Resource> taken =
         found.stream().filter(guest -> !open.contains(guest.vmid())).toList();
     if (!open.isEmpty()) {
-      call.say(
+      call.printProgress(
           "Terraform keeps "
               + CountedNouns.of(open.size(), "guest")
               + " for now, because there are still differences. To see them: pivm plan "
@@ -145,7 +145,7 @@ final class TerraformHandover {
   }
 
   private void forget(List<TerraformState.Resource> taken) {
-    call.say(
+    call.printProgress(
         "Planned "
             + CountedNouns.of(taken.size(), "guest")
             + ": no differences. Now remove "
@@ -163,12 +163,13 @@ final class TerraformHandover {
         call.output().line(command);
       }
     }
-    call.say(
+    call.printProgress(
         "\nOnly then delete their resource blocks from the configuration. If you delete the blocks first, "
             + state.program()
             + " apply would destroy the guests; if the blocks remain, it would create new ones.");
     if (!state.others().isEmpty()) {
-      call.say("Still managed by Terraform: " + String.join(", ", state.others().keySet()));
+      call.printProgress(
+          "Still managed by Terraform: " + String.join(", ", state.others().keySet()));
     }
   }
 

@@ -56,10 +56,10 @@ final class DoctorAccess {
   }
 
   void check() {
-    looking("/vms", "VM.Audit");
-    looking("/nodes", "Sys.Audit");
-    looking("/storage", "Datastore.Audit");
-    if (seen.rights().onlyLook()) {
+    checkReadPrivilege("/vms", "VM.Audit");
+    checkReadPrivilege("/nodes", "Sys.Audit");
+    checkReadPrivilege("/storage", "Datastore.Audit");
+    if (seen.rights().isReadOnly()) {
       report.fine(
           "privileges",
           "this token is read-only; to apply changes, set PIVM_TOKEN to the read-write token");
@@ -75,7 +75,7 @@ final class DoctorAccess {
     }
   }
 
-  private void looking(String path, String privilege) {
+  private void checkReadPrivilege(String path, String privilege) {
     if (seen.rights().has(path, privilege)) {
       report.fine(privilege, "on " + path);
     } else {
@@ -202,14 +202,14 @@ final class DoctorAccess {
       return;
     }
     try {
-      long there = ask("/nodes/" + node + "/time").asObject().integer("time", 0);
-      Duration apart = Duration.between(Instant.ofEpochSecond(there), Instant.now()).abs();
-      if (apart.compareTo(FAR) > 0) {
+      long nodeTime = ask("/nodes/" + node + "/time").asObject().integer("time", 0);
+      Duration skew = Duration.between(Instant.ofEpochSecond(nodeTime), Instant.now()).abs();
+      if (skew.compareTo(FAR) > 0) {
         report.bad(
             "clock",
             node
                 + " and this machine are "
-                + apart.toSeconds()
+                + skew.toSeconds()
                 + " s apart, which affects schedules and maintenance windows; use NTP on both");
       } else {
         report.fine("clock", "the same on " + node + " and this machine");

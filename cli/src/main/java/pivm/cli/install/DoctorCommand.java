@@ -64,16 +64,16 @@ public final class DoctorCommand implements Command {
   }
 
   private void state(Path folder) {
-    Path there = folder;
-    while (there.getParent() != null && !Files.exists(there)) {
-      there = there.getParent();
+    Path existingFolder = folder;
+    while (existingFolder.getParent() != null && !Files.exists(existingFolder)) {
+      existingFolder = existingFolder.getParent();
     }
-    if (!Files.isDirectory(there) || !Files.isWritable(there)) {
+    if (!Files.isDirectory(existingFolder) || !Files.isWritable(existingFolder)) {
       report.bad("state folder", folder + " is not writable; choose another with setup.STATE_DIR");
       return;
     }
     // Files.getFileStore searches for a mount point, which may not exist in a chroot.
-    long free = there.toFile().getUsableSpace();
+    long free = existingFolder.toFile().getUsableSpace();
     if (free < LEAST_SPACE) {
       report.bad(
           "state folder",

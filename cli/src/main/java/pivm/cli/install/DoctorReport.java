@@ -10,25 +10,25 @@ final class DoctorReport {
   private final TextTable.Builder table = TextTable.of("Check", "Result", "Detail");
   private final Set<ExitCode> ends = EnumSet.noneOf(ExitCode.class);
 
-  void fine(String what, String detail) {
-    table.row(what, "ok", detail);
+  void fine(String check, String detail) {
+    table.row(check, "ok", detail);
   }
 
   /** Adds an informational line, which doesn't count as a problem. */
-  void note(String what, String detail) {
-    table.row(what, "note", detail);
+  void note(String check, String detail) {
+    table.row(check, "note", detail);
   }
 
-  void bad(String what, String detail) {
-    bad(what, detail, ExitCode.FAILED);
+  void bad(String check, String detail) {
+    bad(check, detail, ExitCode.FAILED);
   }
 
   /**
    * @param end the exit code of commands that fail because of this problem
    */
-  void bad(String what, String detail, ExitCode end) {
+  void bad(String check, String detail, ExitCode end) {
     ends.add(end);
-    table.row(what, "WRONG", detail);
+    table.row(check, "WRONG", detail);
   }
 
   /** The exit code that other commands would fail with because of these problems. */

@@ -52,7 +52,7 @@ final class DoctorTimers {
   private void units(SetupParts parts) throws IOException {
     List<String> stale = new ArrayList<>();
     for (InstallPart unit : parts.written()) {
-      if (unit.look().state() != InstallPart.State.THERE) {
+      if (unit.inspect().state() != InstallPart.State.THERE) {
         stale.add(unit.name());
       }
     }

@@ -108,7 +108,7 @@ public final class Jobs {
         jobs,
         UnitKeys.REHEARSE,
         "rehearses backups",
-        "rehearse --share " + settings.whole(RehearsalKeys.SHARE),
+        "rehearse --share " + settings.integer(RehearsalKeys.SHARE),
         set(RehearsalKeys.SCHEDULE),
         // This job creates bridges, which the sandbox would forbid.
         Confinement.PACKAGES);

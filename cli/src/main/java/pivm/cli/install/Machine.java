@@ -28,7 +28,7 @@ import pivm.proxmox.command.CommandRunner;
  * @param node null if this is not a Proxmox VE node
  */
 public record Machine(
-    InstallLayout layout, SetupRecord made, Systemd systemd, @Nullable NodeAccess node) {
+    InstallLayout layout, SetupRecord setupRecord, Systemd systemd, @Nullable NodeAccess node) {
 
   public static void declare(CommandOptions options) {
     options
@@ -95,8 +95,8 @@ public record Machine(
               "As root: pivm " + call.parsed().command()),
           null);
     }
-    boolean looking = call.parsed().has("--dry-run");
-    if (!looking && !Files.isExecutable(Path.of(InstallLayout.PROGRAM))) {
+    boolean dryRun = call.parsed().has("--dry-run");
+    if (!dryRun && !Files.isExecutable(Path.of(InstallLayout.PROGRAM))) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(

@@ -24,10 +24,10 @@ import pivm.proxmox.json.Json;
  * @param next sorted by time
  * @param wrong the reason why the schedules can't be read; null if they can
  */
-public record NextTimers(Instant now, List<Next> next, @Nullable String wrong) {
+public record NextTimers(Instant now, List<NextRun> next, @Nullable String wrong) {
 
   /** An enabled timer. */
-  public record Next(ScheduledJob job, Instant at) {}
+  public record NextRun(ScheduledJob job, Instant at) {}
 
   /**
    * Returns null if {@code pivm setup} hasn't been run, or if the user isn't allowed to read the
@@ -53,18 +53,18 @@ public record NextTimers(Instant now, List<Next> next, @Nullable String wrong) {
    * @param on the jobs with enabled timers
    */
   public static NextTimers of(List<ScheduledJob> on, Instant now, ZoneId zone) {
-    var next = new ArrayList<Next>();
+    var next = new ArrayList<NextRun>();
     for (ScheduledJob job : on) {
       Instant at = CalendarExpression.parse(job.calendar(), zone).next(now);
       if (at != null) {
-        next.add(new Next(job, at));
+        next.add(new NextRun(job, at));
       }
     }
-    next.sort(Comparator.comparing(Next::at));
+    next.sort(Comparator.comparing(NextRun::at));
     return new NextTimers(now, List.copyOf(next), null);
   }
 
-  private Duration left(Next one) {
+  private Duration left(NextRun one) {
     return Duration.between(now, one.at());
   }
 

@@ -21,8 +21,8 @@ public final class NotifyCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     NoticeSender notices = NoticeSender.of(call.workspace(), "test");
-    List<String> ways = notices.ways();
-    if (ways.isEmpty()) {
+    List<String> channels = notices.channelNames();
+    if (channels.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
@@ -38,7 +38,8 @@ public final class NotifyCommand implements Command {
             List.of("Sent at " + TimeSource.system().now() + "."),
             "");
     List<String> refused = notices.test(notice);
-    ways.forEach(way -> call.output().line((refused.contains(way) ? "x " : "+ ") + way));
+    channels.forEach(
+        channel -> call.output().line((refused.contains(channel) ? "x " : "+ ") + channel));
     return refused.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
   }
 }

@@ -56,8 +56,8 @@ final class PersonalLogin {
     // Proxmox accepts a valid ticket in place of the password, so the password and the one-time
     // code only have to be sent once.
     String ticket;
-    try (var door = new HttpsProxmox(HttpsSettings.of(nodes, login("")))) {
-      ticket = ticket(door);
+    try (var api = new HttpsProxmox(HttpsSettings.of(nodes, login("")))) {
+      ticket = ticket(api);
     } catch (ProxmoxException.Unauthenticated refused) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
@@ -74,8 +74,8 @@ final class PersonalLogin {
     return new Credentials.Login(user, password);
   }
 
-  private String ticket(Proxmox door) {
-    LoginTicket ticket = LoginTicket.of(door, user, password());
+  private String ticket(Proxmox api) {
+    LoginTicket ticket = LoginTicket.of(api, user, password());
     if (!ticket.needsCode()) {
       return ticket.text();
     }
@@ -89,13 +89,13 @@ final class PersonalLogin {
               "Run it in a terminal, or log in as another user: --login USER@REALM"),
           null);
     }
-    return ticket.with(door, user, code).text();
+    return ticket.with(api, user, code).text();
   }
 
   private String password() {
     String reference = call.parsed().text("--password");
     if (reference != null) {
-      return kept(reference);
+      return readSecret(reference);
     }
     @Nullable String typed = prompt.secret("Password of " + user + ": ");
     if (typed == null) {
@@ -105,7 +105,7 @@ final class PersonalLogin {
     return typed;
   }
 
-  private String kept(String text) {
+  private String readSecret(String text) {
     SecretReference reference = SecretReference.parse(text);
     if (reference == null) {
       throw call.parsed()

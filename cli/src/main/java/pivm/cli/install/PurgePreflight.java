@@ -38,9 +38,10 @@ final class PurgePreflight {
    */
   List<Path> folders() {
     List<Path> folders = new ArrayList<>();
-    for (SetupRecord.Entry entry : machine.made().entries()) {
-      boolean whole = entry.name().equals(layout.install()) || entry.name().equals(layout.logs());
-      if (entry.what().equals("folder") && whole && Files.exists(layout.at(entry.name()))) {
+    for (SetupRecord.Entry entry : machine.setupRecord().entries()) {
+      boolean isPurged =
+          entry.name().equals(layout.install()) || entry.name().equals(layout.logs());
+      if (entry.what().equals("folder") && isPurged && Files.exists(layout.at(entry.name()))) {
         folders.add(layout.at(entry.name()));
       }
     }
@@ -136,7 +137,8 @@ final class PurgePreflight {
       return true;
     }
     if (given != null) {
-      call.say("\nThe id " + given + " is no longer valid, because the files have changed.");
+      call.printProgress(
+          "\nThe id " + given + " is no longer valid, because the files have changed.");
     }
     String typed =
         new Prompt(call)
@@ -147,7 +149,7 @@ final class PurgePreflight {
     if (layout.install().equals(typed)) {
       return true;
     }
-    call.say(
+    call.printProgress(
         typed != null
             ? "Declined. Nothing was changed."
             : "\nNothing was changed: this needs your approval. Run the same command with"

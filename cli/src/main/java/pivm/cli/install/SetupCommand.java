@@ -83,18 +83,18 @@ public final class SetupCommand implements Command {
     if (call.parsed().has("--enable-timers")) {
       wanted.addAll(parts.changingTimers());
     }
-    var installer = new PartInstaller(machine.made());
+    var installer = new PartInstaller(machine.setupRecord());
     List<Intent> plan = installer.plan(wanted);
     show(call, plan);
     notes(call, machine);
     if (call.parsed().has("--dry-run")) {
-      call.say("\nNothing was changed. The list above shows what pivm setup would do.");
+      call.printProgress("\nNothing was changed. The list above shows what pivm setup would do.");
       return ExitCode.DONE;
     }
     var prompt = new Prompt(call);
     if (plan.stream().noneMatch(SetupCommand::matters)) {
-      call.say("\nEverything is already set up.");
-    } else if (!prompt.agreed("Do this?")) {
+      call.printProgress("\nEverything is already set up.");
+    } else if (!prompt.confirmPlan("Do this?")) {
       return ExitCode.UNCONFIRMED;
     }
     try (var _ = new FileStore(layout.stateFolder()).lock("setup")) {
@@ -104,14 +104,14 @@ public final class SetupCommand implements Command {
     } catch (Store.Busy busy) {
       throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
-    call.say("\nNext: pivm doctor");
+    call.printProgress("\nNext: pivm doctor");
     return ExitCode.DONE;
   }
 
   /** Updates the installation after a package upgrade. */
   private static ExitCode upgrade(CommandCall call, Machine machine, SetupParts parts)
       throws IOException {
-    var installer = new PartInstaller(machine.made());
+    var installer = new PartInstaller(machine.setupRecord());
     List<Intent> plan =
         installer.plan(parts.outdated()).stream()
             .filter(intent -> intent.action() == Action.CHANGE)
@@ -123,7 +123,7 @@ public final class SetupCommand implements Command {
     if (call.parsed().has("--dry-run")) {
       return ExitCode.DONE;
     }
-    if (!new Prompt(call).agreed("Do this?")) {
+    if (!new Prompt(call).confirmPlan("Do this?")) {
       return ExitCode.UNCONFIRMED;
     }
     carryOut(call, installer, plan);
@@ -137,8 +137,8 @@ public final class SetupCommand implements Command {
 
   /** A default storage has to be chosen only when a new manifest is created. */
   private static @Nullable String storage(CommandCall call, InstallLayout layout) {
-    boolean there = Files.exists(layout.at(layout.install() + "/" + ManifestTree.GUESTS));
-    boolean asks = !there && !call.parsed().has("--dry-run");
+    boolean hasManifest = Files.exists(layout.at(layout.install() + "/" + ManifestTree.GUESTS));
+    boolean asks = !hasManifest && !call.parsed().has("--dry-run");
     return asks ? new StorageQuestion(call).answer() : call.parsed().text("--storage");
   }
 
@@ -147,7 +147,7 @@ public final class SetupCommand implements Command {
     for (Intent intent : plan) {
       if (intent.action() != Action.NOTHING || call.output().json()) {
         table.row(
-            word(intent.action()), intent.part().what(), intent.part().name(), intent.words());
+            word(intent.action()), intent.part().type(), intent.part().name(), intent.words());
       }
     }
     call.output().table(table.build());
@@ -165,7 +165,7 @@ public final class SetupCommand implements Command {
 
   private static void notes(CommandCall call, Machine machine) {
     if (machine.node() == null && !call.parsed().has("--no-proxmox")) {
-      call.say(
+      call.printProgress(
           "\nnote: this is not a Proxmox VE node, so no user and token can be created;"
               + " configure the cluster in the proxmox section of "
               + machine.layout().install()
@@ -179,8 +179,8 @@ public final class SetupCommand implements Command {
       installer.carryOut(
           plan,
           done -> {
-            String thing = done.part().what() + " " + done.part().name();
-            call.say("✓ " + word(done.action()) + " " + thing);
+            String description = done.part().type() + " " + done.part().name();
+            call.printProgress("✓ " + word(done.action()) + " " + description);
           });
     } catch (FileSystemException file) {
       throw file;
@@ -217,7 +217,7 @@ public final class SetupCommand implements Command {
       carryOut(call, installer, installer.plan(off));
       start(machine, off);
     } else {
-      call.say(
+      call.printProgress(
           "\nTimers that make changes remain disabled: "
               + names
               + ".\nCheck pivm plan first. Then run pivm setup --enable-timers, or systemctl"
@@ -231,8 +231,8 @@ public final class SetupCommand implements Command {
     if (!prompt.present()) {
       return null;
     }
-    var there = call.shell().in(machine.layout().at(machine.layout().install()));
-    ExitCode shown = new CommandLineInterface(there).run("plan");
+    var installShell = call.shell().in(machine.layout().at(machine.layout().install()));
+    ExitCode shown = new CommandLineInterface(installShell).run("plan");
     return shown == ExitCode.DONE
         ? prompt.answer("\nEnable the timers that apply this plan (" + names + ")? Type yes: ")
         : null;

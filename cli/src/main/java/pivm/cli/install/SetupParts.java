@@ -182,7 +182,7 @@ final class SetupParts {
     List<String> privileges = privileges(call);
     forImages().stream().filter(one -> !privileges.contains(one)).forEach(privileges::add);
     parts.add(new RolePart(root, role, privileges, user));
-    parts.add(new UserPart(root, user, machine.made()));
+    parts.add(new UserPart(root, user, machine.setupRecord()));
     parts.add(new GrantPart(root, user, role));
     parts.add(
         new TokenPart(
@@ -191,7 +191,7 @@ final class SetupParts {
             token,
             layout.at(layout.tokenFile()),
             layout.tokenFile(),
-            machine.made(),
+            machine.setupRecord(),
             call.parsed().has("--new-token")));
     settings(root, node, parts);
   }
@@ -201,9 +201,9 @@ final class SetupParts {
    * one.
    */
   private String recorded(
-      String what, Function<SetupRecord.Entry, String> which, String otherwise) {
-    return machine.made().entries().stream()
-        .filter(entry -> entry.what().equals(what))
+      String type, Function<SetupRecord.Entry, String> which, String otherwise) {
+    return machine.setupRecord().entries().stream()
+        .filter(entry -> entry.what().equals(type))
         .map(which)
         .reduce((_, last) -> last)
         .orElse(otherwise);
@@ -320,7 +320,7 @@ final class SetupParts {
 
   private FilePart generated(String path, String text) {
     String written =
-        machine.made().entries().stream()
+        machine.setupRecord().entries().stream()
             .filter(entry -> entry.what().equals("file") && entry.name().equals(path))
             .map(SetupRecord.Entry::detail)
             .findFirst()

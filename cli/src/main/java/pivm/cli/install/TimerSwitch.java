@@ -34,11 +34,11 @@ public final class TimerSwitch {
             found.layout().log());
     // The timers run these files as root.
     call.workspace().trusted(layout.at(layout.install()));
-    var machine = new Machine(layout, found.made(), found.systemd(), found.node());
+    var machine = new Machine(layout, found.setupRecord(), found.systemd(), found.node());
     List<ScheduledJob> jobs =
         Jobs.of(call, layout).stream().filter(job -> timers.contains(job.timer())).toList();
     var parts = new SetupParts(call, machine, jobs);
-    var installer = new PartInstaller(machine.made());
+    var installer = new PartInstaller(machine.setupRecord());
     List<PartInstaller.Intent> units = installer.plan(parts.units());
     for (PartInstaller.Intent unit : units) {
       if (unit.action() == PartInstaller.Action.LEAVE) {

@@ -63,11 +63,11 @@ final class TokenSetup {
   }
 
   private ExitCode make(Proxmox proxmox) throws IOException {
-    var made = SetupRecord.unwritten();
-    var installer = new PartInstaller(made);
+    var setupRecord = SetupRecord.unwritten();
+    var installer = new PartInstaller(setupRecord);
     List<ShownTokenPart> tokens = tokens(proxmox);
     List<Intent> plan =
-        installer.plan(parts(proxmox, made, tokens)).stream()
+        installer.plan(parts(proxmox, setupRecord, tokens)).stream()
             .filter(intent -> intent.changes() || intent.action() == Action.LEAVE)
             .toList();
     boolean makes = !call.parsed().has("--dry-run") && plan.stream().anyMatch(Intent::changes);
@@ -77,15 +77,16 @@ final class TokenSetup {
       SetupCommand.show(call, plan);
     }
     if (call.parsed().has("--dry-run")) {
-      call.say(
+      call.printProgress(
           "\nNothing was changed. The list above shows what pivm setup --token-only would do.");
       return ExitCode.DONE;
     }
     if (!makes) {
-      call.say("\nNothing to do. To create new secrets: pivm setup --token-only --new-token");
+      call.printProgress(
+          "\nNothing to do. To create new secrets: pivm setup --token-only --new-token");
       return ExitCode.DONE;
     }
-    if (!prompt.agreed("Do this?")) {
+    if (!prompt.confirmPlan("Do this?")) {
       return ExitCode.UNCONFIRMED;
     }
     try {
@@ -107,12 +108,13 @@ final class TokenSetup {
    * A token can't have more permissions than its user, so the user gets both roles, and each token
    * gets one of them.
    */
-  private List<InstallPart> parts(Proxmox proxmox, SetupRecord made, List<ShownTokenPart> tokens) {
+  private List<InstallPart> parts(
+      Proxmox proxmox, SetupRecord setupRecord, List<ShownTokenPart> tokens) {
     String user = user();
     List<InstallPart> parts = new ArrayList<>();
     parts.add(new RolePart(proxmox, role(), SetupParts.privileges(call), user));
     parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
-    parts.add(new UserPart(proxmox, user, made));
+    parts.add(new UserPart(proxmox, user, setupRecord));
     parts.add(new GrantPart(proxmox, user, AUDITOR));
     parts.add(new GrantPart(proxmox, user, role()));
     parts.add(new GrantPart(proxmox, user, LOG));
@@ -158,14 +160,14 @@ final class TokenSetup {
                   .build());
       return;
     }
-    call.say("\nThe secrets are shown only once: store them in your password manager.\n");
+    call.printProgress("\nThe secrets are shown only once: store them in your password manager.\n");
     export("PIVM_ENDPOINT", endpoint);
     export("PIVM_FINGERPRINT", fingerprint);
     for (ShownTokenPart token : tokens) {
       call.output().line("# " + (token.role().equals(AUDITOR) ? "to look" : "to change"));
       export("PIVM_TOKEN", token.secret());
     }
-    call.say("\nSet PIVM_TOKEN to one of the tokens. Next: pivm doctor");
+    call.printProgress("\nSet PIVM_TOKEN to one of the tokens. Next: pivm doctor");
   }
 
   private static Json json(ShownTokenPart token) {

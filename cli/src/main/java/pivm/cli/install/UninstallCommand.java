@@ -41,11 +41,12 @@ public final class UninstallCommand implements Command {
     Machine machine = Machine.of(call);
     boolean purge = call.parsed().has("--purge");
     var parts =
-        new InstallParts(machine.layout(), machine.made(), machine.systemd(), machine.proxmox());
-    var remover = new PartRemover(machine.made(), parts::of);
+        new InstallParts(
+            machine.layout(), machine.setupRecord(), machine.systemd(), machine.proxmox());
+    var remover = new PartRemover(machine.setupRecord(), parts::of);
     List<SetupRecord.Entry> plan = remover.plan(purge);
     if (plan.isEmpty() && !(purge && Files.exists(machine.layout().stateFolder()))) {
-      call.say("There is nothing to remove: pivm setup has not been run here.");
+      call.printProgress("There is nothing to remove: pivm setup has not been run here.");
       return ExitCode.DONE;
     }
     show(call, plan);
@@ -54,7 +55,8 @@ public final class UninstallCommand implements Command {
       call.output().text("\n" + purging.text());
     }
     if (call.parsed().has("--dry-run")) {
-      call.say("\nNothing was changed. The list above shows what pivm uninstall would remove.");
+      call.printProgress(
+          "\nNothing was changed. The list above shows what pivm uninstall would remove.");
       return ExitCode.DONE;
     }
     if (purge) {
@@ -62,7 +64,7 @@ public final class UninstallCommand implements Command {
     }
     if (purge
         ? !purging.confirmed(call)
-        : !new Prompt(call).agreed("Remove this? Manifests and history are kept.")) {
+        : !new Prompt(call).confirmPlan("Remove this? Manifests and history are kept.")) {
       return ExitCode.UNCONFIRMED;
     }
     return carryOut(call, machine, remover, plan, purge ? purging.folders() : List.of());
@@ -81,14 +83,15 @@ public final class UninstallCommand implements Command {
       List<SetupRecord.Entry> plan,
       List<Path> folders)
       throws IOException {
-    List<PartRemover.Gone> stayed = new ArrayList<>();
+    List<PartRemover.Removal> stayed = new ArrayList<>();
     Path state = machine.layout().stateFolder();
     try (var _ = FileStores.lockAll(state, "uninstall")) {
       stayed.addAll(
           remover.carryOut(
-              plan.stream().filter(entry -> !entry.kept()).toList(), gone -> tell(call, gone)));
+              plan.stream().filter(entry -> !entry.kept()).toList(),
+              gone -> printRemoval(call, gone)));
       machine.systemd().reload();
-      if (stayed.stream().noneMatch(PartRemover.Gone::failed)) {
+      if (stayed.stream().noneMatch(PartRemover.Removal::failed)) {
         for (Path folder : folders) {
           if (!folder.equals(state)) {
             deleteAll(folder);
@@ -96,21 +99,25 @@ public final class UninstallCommand implements Command {
         }
         stayed.addAll(
             remover.carryOut(
-                plan.stream().filter(SetupRecord.Entry::kept).toList(), gone -> tell(call, gone)));
+                plan.stream().filter(SetupRecord.Entry::kept).toList(),
+                gone -> printRemoval(call, gone)));
       }
     } catch (Store.Busy busy) {
       throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
-    boolean failed = stayed.stream().anyMatch(PartRemover.Gone::failed);
+    boolean failed = stayed.stream().anyMatch(PartRemover.Removal::failed);
     if (folders.contains(state) && !failed) {
       deleteAll(state);
     }
     if (failed) {
-      call.say("\nSome items could not be removed; see above. To retry, run the same command.");
+      call.printProgress(
+          "\nSome items could not be removed; see above. To retry, run the same command.");
       return ExitCode.PARTLY_DONE;
     }
-    call.say(
-        folders.isEmpty() ? "\nManifests and history are kept: " + kept(machine.layout()) : "");
+    call.printProgress(
+        folders.isEmpty()
+            ? "\nManifests and history are kept: " + remainingFolders(machine.layout())
+            : "");
     return ExitCode.DONE;
   }
 
@@ -120,18 +127,18 @@ public final class UninstallCommand implements Command {
     }
   }
 
-  private static String kept(InstallLayout layout) {
+  private static String remainingFolders(InstallLayout layout) {
     return Stream.of(layout.install(), layout.state())
         .filter(path -> Files.exists(layout.at(path)))
         .reduce((one, other) -> one + " and " + other)
         .orElse("there are none");
   }
 
-  private static void tell(CommandCall call, PartRemover.Gone gone) {
-    String thing = gone.entry().what() + " " + gone.entry().name();
-    call.say(
+  private static void printRemoval(CommandCall call, PartRemover.Removal gone) {
+    String description = gone.entry().what() + " " + gone.entry().name();
+    call.printProgress(
         gone.stayed().isEmpty()
-            ? "✓ removed " + thing
-            : (gone.failed() ? "✗ " : "· ") + thing + " stays: " + gone.stayed());
+            ? "✓ removed " + description
+            : (gone.failed() ? "✗ " : "· ") + description + " stays: " + gone.stayed());
   }
 }

@@ -24,7 +24,7 @@ public final class FmtCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException {
-    return ManifestEditLock.alone(call.workspace(), () -> format(call));
+    return ManifestEditLock.withLock(call.workspace(), () -> format(call));
   }
 
   private static ExitCode format(CommandCall call) throws IOException {

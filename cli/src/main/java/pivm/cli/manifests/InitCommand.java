@@ -35,24 +35,24 @@ public final class InitCommand implements Command {
         named.isEmpty()
             ? call.shell().directory()
             : call.shell().directory().resolve(named.getFirst()).normalize();
-    var made = new ArrayList<String>();
-    boolean there = Files.exists(folder.resolve(ManifestTree.GUESTS));
-    String storage = there ? null : new StorageQuestion(call).answer();
+    var created = new ArrayList<String>();
+    boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
+    String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage)) {
       // The scripts are written only for an installation, because they expect the program to be
       // next to them.
       if (!item.executable()) {
-        make(folder, item, made);
+        make(folder, item, created);
       }
     }
     if (!call.parsed().has("--no-git") && !Files.exists(folder.resolve(".git"))) {
-      git(folder, made);
+      git(folder, created);
     }
     call.output()
         .line(
-            made.isEmpty()
+            created.isEmpty()
                 ? folder + " is already complete."
-                : "Created in " + folder + ": " + String.join(", ", made));
+                : "Created in " + folder + ": " + String.join(", ", created));
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }
@@ -65,16 +65,16 @@ public final class InitCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static void make(Path folder, ManifestTree.Item item, List<String> made)
+  private static void make(Path folder, ManifestTree.Item item, List<String> created)
       throws IOException {
     Path file = folder.resolve(item.name());
     if (!Files.exists(file)) {
       SafeFile.write(file, item.text());
-      made.add(item.name());
+      created.add(item.name());
     }
   }
 
-  private static void git(Path folder, List<String> made) throws InterruptedException {
+  private static void git(Path folder, List<String> created) throws InterruptedException {
     try {
       Process git =
           new ProcessBuilder("git", "init", "--quiet", "--initial-branch=main", folder.toString())
@@ -82,10 +82,10 @@ public final class InitCommand implements Command {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       if (git.waitFor() == 0) {
-        made.add("a git repository");
+        created.add("a git repository");
       }
     } catch (IOException absent) {
-      made.add("no git repository, because git is not installed");
+      created.add("no git repository, because git is not installed");
     }
   }
 }

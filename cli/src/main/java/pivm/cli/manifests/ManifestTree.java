@@ -19,9 +19,9 @@ import pivm.proxmox.json.JsonText;
 public final class ManifestTree {
   public static final String GUESTS = GuestManifests.FOLDER + "/" + GuestManifests.FILE;
   private static final String IGNORED = "update-logs/\n";
-  private static final String CHARTER = "GEMINI.md";
+  private static final String INSTRUCTIONS_FILE = "GEMINI.md";
   private static final List<String> FILES =
-      List.of(CHARTER, "setup.sh", "uninstall.sh", "variables.json");
+      List.of(INSTRUCTIONS_FILE, "setup.sh", "uninstall.sh", "variables.json");
 
   /**
    * A file of the folder.
@@ -49,10 +49,12 @@ public final class ManifestTree {
       Path path = shell.shipped().resolve(file);
       if (Files.isRegularFile(path)) {
         items.add(shipped(shell, path));
-        if (file.equals(CHARTER)) {
+        if (file.equals(INSTRUCTIONS_FILE)) {
           // Other assistants look for the same instructions in AGENTS.md.
           items.add(
-              text("AGENTS.md", Files.readString(path).replace("# " + CHARTER, "# AGENTS.md")));
+              text(
+                  "AGENTS.md",
+                  Files.readString(path).replace("# " + INSTRUCTIONS_FILE, "# AGENTS.md")));
         }
       } else if (file.equals("variables.json")) {
         items.add(text(file, "{}\n"));
@@ -100,7 +102,7 @@ public final class ManifestTree {
     if (storage != null) {
       manifest.put("defaults", Json.object().put("storage", storage).build());
     }
-    Json.Obj whole = manifest.put("guests", Json.array(List.of())).build();
-    return ManifestFormatter.format(JsonText.write(whole));
+    Json.Obj document = manifest.put("guests", Json.array(List.of())).build();
+    return ManifestFormatter.format(JsonText.write(document));
   }
 }

@@ -44,7 +44,7 @@ public final class StorageQuestion {
     }
     List<String> good = DefaultStorage.suggestions(inventory);
     if (good.isEmpty()) {
-      call.say(
+      call.printProgress(
           "note: no storage in this cluster supports thin provisioning and snapshots for"
               + " both VMs and containers, so PIVM can't suggest a value for defaults.storage");
       return null;
@@ -62,7 +62,7 @@ public final class StorageQuestion {
                     + suggested
                     + "]: ");
     if (typed == null) {
-      call.say(
+      call.printProgress(
           "note: the disks of new guests could go on "
               + suggested
               + ", which supports thin provisioning and snapshots: \"defaults\": {\"storage\": \""
@@ -101,7 +101,7 @@ public final class StorageQuestion {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       return connection.observer().observe(ObservationRequest.of(Collections.emptySortedSet()));
     } catch (ProxmoxException unreachable) {
-      call.say("note: PIVM can't suggest a storage: " + unreachable.getMessage());
+      call.printProgress("note: PIVM can't suggest a storage: " + unreachable.getMessage());
       return null;
     }
   }

@@ -60,7 +60,7 @@ public final class BackupsCommand implements Command {
     }
     status
         .unread()
-        .forEach(part -> call.say("Not known: " + part.subject() + ": " + part.reason()));
+        .forEach(part -> call.printProgress("Not known: " + part.subject() + ": " + part.reason()));
     boolean known = status.unread().isEmpty() && status.in(State.UNKNOWN).isEmpty();
     boolean good =
         status.having(BackupGap.FAILED_REHEARSAL).isEmpty()

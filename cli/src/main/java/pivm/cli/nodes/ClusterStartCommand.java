@@ -39,7 +39,7 @@ final class ClusterStartCommand implements Command {
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
     try (ClusterManager manager = manager(call)) {
       if (manager.power().unfinished() == null) {
-        call.say("There is no cluster shutdown to undo; nothing to do.");
+        call.printProgress("There is no cluster shutdown to undo; nothing to do.");
         return ExitCode.DONE;
       }
       var flow = new ApplyFlow(call, manager, new Request.StartCluster(forget));
@@ -50,14 +50,14 @@ final class ClusterStartCommand implements Command {
       ExitCode exit = flow.apply();
       String left = flow.outcome().run() == null ? null : manager.power().unfinished();
       if (left != null) {
-        call.say("Not finished: " + left);
+        call.printProgress("Not finished: " + left);
       }
       return left != null && exit == ExitCode.DONE ? ExitCode.PARTLY_DONE : exit;
     }
   }
 
   private static void awaitNodes(CommandCall call, Instant until) throws InterruptedException {
-    String told = "";
+    String lastMessage = "";
     while (TimeSource.system().now().isBefore(until)) {
       String awaited;
       try (ClusterManager manager = call.manager()) {
@@ -68,9 +68,9 @@ final class ClusterStartCommand implements Command {
       if (awaited == null) {
         return;
       }
-      if (!awaited.equals(told)) {
-        call.say("Waiting for " + awaited + ".");
-        told = awaited;
+      if (!awaited.equals(lastMessage)) {
+        call.printProgress("Waiting for " + awaited + ".");
+        lastMessage = awaited;
       }
       TimeSource.system().sleep(PAUSE);
     }
@@ -82,7 +82,8 @@ final class ClusterStartCommand implements Command {
     try {
       workspace = new FollowedRepository().working(call, _ -> List.of());
     } catch (PivmException | IOException unreadable) {
-      call.say("The manifests from git can't be read, so PIVM uses the manifests in this folder.");
+      call.printProgress(
+          "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
       workspace = call.workspace();
     }
     return ClusterManager.open(workspace, call.caller());

@@ -81,9 +81,10 @@ public final class HealthCommand implements Command {
         seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
     if (full != null) {
-      call.say("\nNext: pivm guest show " + full.vmid() + "     shows how to grow its disk");
+      call.printProgress(
+          "\nNext: pivm guest show " + full.vmid() + "     shows how to grow its disk");
     } else if (details != null) {
-      call.say("\nNext: " + details + "     shows which guests are affected, and why");
+      call.printProgress("\nNext: " + details + "     shows which guests are affected, and why");
     }
     if (health.atRisk()) {
       return ExitCode.DIFFERENCES;
@@ -123,7 +124,7 @@ public final class HealthCommand implements Command {
     if (outages != null) {
       output.line("");
       show(call, outages.summary());
-      outages.sayUnread();
+      outages.printUnread();
     }
     if (!backups.guests().isEmpty()) {
       TextTable.Builder coverage = TextTable.of("Backups");
@@ -132,7 +133,7 @@ public final class HealthCommand implements Command {
       show(call, coverage.build());
     }
     for (UnreadPart unseen : health.unknown()) {
-      call.say("Not known: " + unseen.subject() + ": " + unseen.reason());
+      call.printProgress("Not known: " + unseen.subject() + ": " + unseen.reason());
     }
   }
 

@@ -19,9 +19,9 @@ import pivm.proxmox.json.Json;
  * Summarises the declared images, using only local data.
  *
  * @param wrong true if the manifest has errors
- * @param look the last check of the download sources; null if there was none
+ * @param lastCheck the last check of the download sources; null if there was none
  */
-record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck look) {
+record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck lastCheck) {
 
   /** Returns null if no images are declared. */
   static @Nullable ImageSummary of(CommandCall call, Store store) throws IOException {
@@ -37,33 +37,33 @@ record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck look)
     if (wrong) {
       return "the manifest has errors: pivm validate";
     }
-    if (look == null) {
+    if (lastCheck == null) {
       return declared + " declared, not checked yet: pivm plan images";
     }
     return declared
         + " declared; as of "
-        + DisplayUnits.time(age(look))
+        + DisplayUnits.time(age(lastCheck))
         + " ago, "
-        + look.there()
+        + lastCheck.there()
         + " present"
-        + (look.missing() == 0 ? "" : ", " + look.missing() + " to fetch")
-        + (look.unknowns() == 0
+        + (lastCheck.missing() == 0 ? "" : ", " + lastCheck.missing() + " to fetch")
+        + (lastCheck.unknowns() == 0
             ? ""
-            : ", " + look.unknowns() + " unknown, first " + look.unknown());
+            : ", " + lastCheck.unknowns() + " unknown, first " + lastCheck.unknown());
   }
 
-  private static Duration age(LastSourceCheck look) {
-    Duration age = Duration.between(look.at(), Instant.now());
+  private static Duration age(LastSourceCheck lastCheck) {
+    Duration age = Duration.between(lastCheck.at(), Instant.now());
     return age.isNegative() ? Duration.ZERO : age;
   }
 
   Json form() {
     Json.Builder form = Json.object().put("declared", declared);
-    if (look != null) {
-      form.put("there", look.there())
-          .put("missing", look.missing())
-          .put("unknown", look.unknowns())
-          .put("age", age(look).toSeconds());
+    if (lastCheck != null) {
+      form.put("there", lastCheck.there())
+          .put("missing", lastCheck.missing())
+          .put("unknown", lastCheck.unknowns())
+          .put("age", age(lastCheck).toSeconds());
     }
     return form.build();
   }

@@ -47,7 +47,7 @@ public final class ImagesListCommand implements Command {
           .line("No images are declared. To add some, edit " + ResourceKinds.IMAGES.path() + ".");
     } else {
       show(call, states);
-      call.say("\nTo list all files on a storage: pivm storages " + storage(states));
+      call.printProgress("\nTo list all files on a storage: pivm storages " + storage(states));
     }
     return ExitCode.DONE;
   }
@@ -66,7 +66,7 @@ public final class ImagesListCommand implements Command {
         TextTable.of(
                 "Image", "State", "Version", "Newest", "File", "Where", "Size", "Used by", "Note")
             .right("Size")
-            .whole("Where", "Size")
+            .noWrap("Where", "Size")
             .spare("Newest", "Size");
     for (ImageState one : states) {
       table.row(

@@ -44,7 +44,7 @@ public final class MetricsCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     var metrics = new MetricsText();
-    List<ManagedCluster> clusters = new ManagedClusters(call.workspace()).meant();
+    List<ManagedCluster> clusters = new ManagedClusters(call.workspace()).selected();
     boolean here = call.settings().text(SettingKeys.ENDPOINT) != null || clusters.isEmpty();
     if (here && clusters.size() < 2) {
       add(call.manager(), metrics);
@@ -58,7 +58,7 @@ public final class MetricsCommand implements Command {
         Workspace workspace = FollowedManifests.workspace(cluster.settings(), cluster.store());
         add(ClusterManager.open(workspace, call.caller()), metrics);
       } catch (ProxmoxException | PivmException away) {
-        call.say(cluster.sentence(String.valueOf(away.getMessage())));
+        call.printProgress(cluster.sentence(String.valueOf(away.getMessage())));
         metrics.away();
       }
     }

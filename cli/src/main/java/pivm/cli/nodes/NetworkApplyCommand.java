@@ -94,14 +94,14 @@ final class NetworkApplyCommand implements Command {
         }
       }
     }
-    call.say(
+    call.printProgress(
         "\n"
             + "Nothing is active yet: PIVM needs a root shell on the node to apply the changes with an automatic revert. The changes are pending on "
             + String.join(", ", nodes)
             + ", and a reboot there would activate them without an automatic revert.");
-    call.say(
+    call.printProgress(
         "Next: run pivm network apply on the node as root. To discard the pending changes instead:");
-    nodes.forEach(node -> call.say("  pvesh delete /nodes/" + node + "/network"));
+    nodes.forEach(node -> call.printProgress("  pvesh delete /nodes/" + node + "/network"));
     return ExitCode.NOT_PERMITTED;
   }
 
@@ -115,8 +115,8 @@ final class NetworkApplyCommand implements Command {
               call,
               "Changes to /etc/network/interfaces on " + stage.node(),
               NetworkPreview.of(manager.networkWorker(), stage));
-        } catch (ProxmoxException | NetworkPreview.Impossible cannot) {
-          call.say("warning: no diff for " + stage.node() + ": " + cannot.getMessage());
+        } catch (ProxmoxException | NetworkPreview.UnavailableException cannot) {
+          call.printProgress("warning: no diff for " + stage.node() + ": " + cannot.getMessage());
         }
       }
     }

@@ -72,7 +72,7 @@ final class NetworkSettleCommand implements Command {
     var request = new Request.RevertNetwork(node, SelectedResources.network(call, false));
     ExitCode exit = new ApplyFlow(call, manager, request).apply();
     if (exit == ExitCode.DONE && !call.output().json()) {
-      call.say(
+      call.printProgress(
           "The manifest still declares the newer network configuration, so pivm network apply would"
               + " apply it again. Change "
               + ResourceKinds.NETWORK.path()
@@ -85,7 +85,7 @@ final class NetworkSettleCommand implements Command {
       throws InterruptedException {
     try {
       return parts.back().status(node);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       throw failed(node, refused);
     }
   }
@@ -96,15 +96,15 @@ final class NetworkSettleCommand implements Command {
     try {
       String id = status.id();
       if (status.state() != NetworkRollback.State.ARMED || id == null) {
-        return told(call, node, status, over(node, status), ExitCode.FAILED);
+        return printResult(call, node, status, over(node, status), ExitCode.FAILED);
       }
       return keep ? confirm(call, node, id, parts) : rollBack(call, node, parts);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       throw failed(node, refused);
     }
   }
 
-  private PivmException failed(String node, NodeRollback.Refused refused) {
+  private PivmException failed(String node, NodeRollback.CommandFailedException refused) {
     return new PivmException(
         ExitCode.FAILED,
         List.of(
@@ -119,7 +119,7 @@ final class NetworkSettleCommand implements Command {
   }
 
   private static ExitCode confirm(CommandCall call, String node, String id, NetworkParts parts)
-      throws NodeRollback.Refused, InterruptedException {
+      throws NodeRollback.CommandFailedException, InterruptedException {
     String problem = parts.reach().problem(node);
     if (problem != null) {
       throw new PivmException(
@@ -136,15 +136,16 @@ final class NetworkSettleCommand implements Command {
     parts.back().confirm(node, id);
     parts.store().forget(node);
     NetworkRollback.Status now = parts.back().status(node);
-    return told(call, node, now, "The new network of " + node + " is confirmed.", ExitCode.DONE);
+    return printResult(
+        call, node, now, "The new network of " + node + " is confirmed.", ExitCode.DONE);
   }
 
   private static ExitCode rollBack(CommandCall call, String node, NetworkParts parts)
-      throws NodeRollback.Refused, InterruptedException {
+      throws NodeRollback.CommandFailedException, InterruptedException {
     parts.back().back(node);
     parts.store().forget(node);
     NetworkRollback.Status now = parts.back().status(node);
-    return told(
+    return printResult(
         call,
         node,
         now,
@@ -162,7 +163,7 @@ final class NetworkSettleCommand implements Command {
     };
   }
 
-  private static ExitCode told(
+  private static ExitCode printResult(
       CommandCall call,
       String node,
       NetworkRollback.Status status,

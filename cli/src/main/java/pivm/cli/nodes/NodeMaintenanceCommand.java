@@ -51,8 +51,8 @@ public final class NodeMaintenanceCommand implements Command {
         return cancel(call, manager.maintenance().schedule(), request.node());
       }
       if (!request.end() && StayingOptions.asks(call)) {
-        List<Evacuation.Fate> undecided =
-            manager.maintenance().forecast(request).guests().of(Evacuation.Way.UNDECIDED);
+        List<Evacuation.GuestMove> undecided =
+            manager.maintenance().forecast(request).guests().of(Evacuation.MoveMethod.UNDECIDED);
         request = request.with(StayingOptions.ask(call, request.staying(), undecided));
       }
       var flow = new ApplyFlow(call, manager, request);
@@ -117,7 +117,7 @@ public final class NodeMaintenanceCommand implements Command {
     if (ran) {
       now.sentences().forEach(line -> call.output().line(PrintableText.line(line) + "."));
     }
-    call.say("Next: pivm node maintenance " + node + " --end     when it is ready again");
+    call.printProgress("Next: pivm node maintenance " + node + " --end     when it is ready again");
   }
 
   private static Request.Maintenance request(CommandCall call, ClusterManager manager) {
@@ -158,7 +158,7 @@ public final class NodeMaintenanceCommand implements Command {
     Actor actor = manager.context().actor();
     if (!shown.planned().reviewed().openConfirmations().isEmpty()) {
       if (!prompt.present() || !(actor instanceof Actor.Human)) {
-        call.sayWhyNot(
+        call.printReason(
             "\nNothing was changed: this needs approval. Run pivm approve "
                 + shown.planned().plan().id()
                 + " in a terminal, then run this command again.");
@@ -166,12 +166,12 @@ public final class NodeMaintenanceCommand implements Command {
       }
       List<Answer> answers = prompt.approve(shown.planned(), false);
       if (answers == null) {
-        call.sayWhyNot("Nothing was changed.");
+        call.printReason("Nothing was changed.");
         return ExitCode.UNCONFIRMED;
       }
       manager.approvals().approve(shown, answers);
     }
-    call.say(
+    call.printProgress(
         "Waiting for the maintenance window, "
             + call.output().dates().next(opens)
             + ". Keep this command running, or press Ctrl-C to cancel.");
@@ -185,11 +185,11 @@ public final class NodeMaintenanceCommand implements Command {
     if (own != null) {
       schedule.put(own);
     }
-    BooleanSupplier stands = () -> own == null || own.equals(schedule.of(request.node()));
+    BooleanSupplier isActive = () -> own == null || own.equals(schedule.of(request.node()));
     Runnable cancel =
         () -> {
           try {
-            if (own != null && stands.getAsBoolean()) {
+            if (own != null && isActive.getAsBoolean()) {
               schedule.cancel(request.node());
             }
           } finally {
@@ -197,31 +197,31 @@ public final class NodeMaintenanceCommand implements Command {
           }
         };
     try (CtrlC _ = CtrlC.runs(cancel)) {
-      while (!manager.context().window().open() && stands.getAsBoolean()) {
+      while (!manager.context().window().open() && isActive.getAsBoolean()) {
         manager.context().time().sleep(Duration.ofSeconds(5));
       }
     }
-    if (stands.getAsBoolean()) {
+    if (isActive.getAsBoolean()) {
       return null;
     }
-    call.sayWhyNot("The scheduled maintenance has been cancelled or replaced.");
+    call.printReason("The scheduled maintenance has been cancelled or replaced.");
     return ExitCode.UNCONFIRMED;
   }
 
   private static ExitCode cancel(CommandCall call, MaintenanceSchedule schedule, String node) {
     ScheduledMaintenance scheduled = schedule.of(node);
     if (scheduled == null) {
-      call.say(
+      call.printProgress(
           "No maintenance of "
               + node
               + " is scheduled. To bring a node back: pivm node maintenance "
               + node
               + " --end");
     } else if (call.parsed().has("--dry-run")) {
-      call.say(scheduled.words(call.output().dates()) + ".");
+      call.printProgress(scheduled.words(call.output().dates()) + ".");
     } else {
       schedule.cancel(node);
-      call.say("The scheduled maintenance of " + node + " is cancelled.");
+      call.printProgress("The scheduled maintenance of " + node + " is cancelled.");
     }
     return ExitCode.DONE;
   }

@@ -43,15 +43,16 @@ public final class NodesCommand implements Command {
    * @param memory null if unknown
    * @param room the room left, in bytes; negative if more is allocated than the rail allows
    */
-  private record Room(Node node, NodeMemory.@Nullable Known memory, long allocated, long room) {
+  private record NodeCapacity(
+      Node node, NodeMemory.@Nullable Known memory, long allocated, long room) {
 
-    static Room of(Inventory seen, Node node, RailPolicy policy) {
+    static NodeCapacity of(Inventory seen, Node node, RailPolicy policy) {
       NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
       if (memory == null) {
-        return new Room(node, null, 0, 0);
+        return new NodeCapacity(node, null, 0, 0);
       }
       long allocated = memory.promised(policy.ramBasis());
-      return new Room(node, memory, allocated, RebalancingMove.room(memory, policy));
+      return new NodeCapacity(node, memory, allocated, RebalancingMove.room(memory, policy));
     }
   }
 
@@ -74,8 +75,8 @@ public final class NodesCommand implements Command {
           .nodes(online)
           .forEach(load -> loads.put(load.node(), load));
     }
-    List<Room> nodes = new ArrayList<>();
-    seen.nodes().values().forEach(node -> nodes.add(Room.of(seen, node, policy)));
+    List<NodeCapacity> nodes = new ArrayList<>();
+    seen.nodes().values().forEach(node -> nodes.add(NodeCapacity.of(seen, node, policy)));
     CommandOutput output = call.output();
     if (output.json()) {
       output.json(Json.array(nodes.stream().map(node -> (Json) form(node, seen, loads)).toList()));
@@ -86,7 +87,7 @@ public final class NodesCommand implements Command {
     output.table(table(nodes, seen, policy, loads));
     RebalancingMove relief = RebalancingMove.of(seen, policy);
     if (relief != null) {
-      call.say(
+      call.printProgress(
           "\nNext: "
               + call.workspace()
                   .command("guest migrate " + word(relief.guest(), seen) + " " + relief.target()));
@@ -107,52 +108,52 @@ public final class NodesCommand implements Command {
 
   /** Describes the problems or, if there are none, names the node with the most free memory. */
   private static String answer(
-      List<Room> nodes, Inventory seen, Map<String, NodeLoad> loads, LoadText text) {
-    List<String> said = new ArrayList<>();
+      List<NodeCapacity> nodes, Inventory seen, Map<String, NodeLoad> loads, LoadText text) {
+    List<String> messages = new ArrayList<>();
     if (Boolean.FALSE.equals(seen.cluster().quorate())) {
-      said.add("The cluster has no quorum: nothing can be changed.");
+      messages.add("The cluster has no quorum: nothing can be changed.");
     }
-    for (Room one : nodes) {
+    for (NodeCapacity one : nodes) {
       if (seen.cluster().isOutOfService(one.node().name())) {
-        said.add(one.node().name() + " is out of service.");
+        messages.add(one.node().name() + " is out of service.");
       } else if (!one.node().online()) {
-        said.add(one.node().name() + " is offline.");
+        messages.add(one.node().name() + " is offline.");
       } else if (one.memory() == null) {
-        said.add("The memory of " + one.node().name() + " could not be read.");
+        messages.add("The memory of " + one.node().name() + " could not be read.");
       } else if (one.room() < 0) {
         String over = DisplayUnits.roughly(-one.room());
-        said.add(one.node().name() + " has no room: it is " + over + " over the limit.");
+        messages.add(one.node().name() + " has no room: it is " + over + " over the limit.");
       }
     }
     loads.forEach((name, load) -> {
       String shortage = text.shortage(load);
       if (shortage != null) {
-        said.add(name + " " + shortage + ".");
+        messages.add(name + " " + shortage + ".");
       }
     });
-    if (said.isEmpty()) {
-      Room most = nodes.getFirst();
-      for (Room one : nodes) {
+    if (messages.isEmpty()) {
+      NodeCapacity most = nodes.getFirst();
+      for (NodeCapacity one : nodes) {
         most = one.room() > most.room() ? one : most;
       }
-      said.add(
+      messages.add(
           (nodes.size() == 1 ? "" : "All " + nodes.size() + " nodes are online. Most room: ")
               + most.node().name()
               + (nodes.size() == 1 ? " has room for " : ", ")
               + DisplayUnits.roughly(most.room())
               + ".");
     }
-    return String.join(" ", said);
+    return String.join(" ", messages);
   }
 
   private static TextTable table(
-      List<Room> nodes, Inventory seen, RailPolicy policy, Map<String, NodeLoad> loads) {
+      List<NodeCapacity> nodes, Inventory seen, RailPolicy policy, Map<String, NodeLoad> loads) {
     TextTable.Builder table =
         TextTable.of(
                 "Node", "Memory allocated", "Free", "Room", "Total", "CPU", "Waits for", "Running")
             .right("Free", "Room", "Total", "CPU")
             .spare("Memory allocated", "CPU", "Total", "Waits for");
-    for (Room one : nodes) {
+    for (NodeCapacity one : nodes) {
       NodeMemory.Known memory = one.memory();
       if (memory == null) {
         String why = one.node().online() ? "unknown" : "offline";
@@ -178,8 +179,8 @@ public final class NodesCommand implements Command {
   /** Draws allocated memory, free memory, and the reserve that the rail keeps free. */
   private static String bar(long allocated, long total, int headroom) {
     int full = (int) Math.min(CELLS, (allocated * CELLS + total - 1) / total);
-    int kept = Math.min(CELLS - full, CELLS * headroom / 100);
-    return "█".repeat(full) + "·".repeat(CELLS - full - kept) + "░".repeat(kept);
+    int reserved = Math.min(CELLS - full, CELLS * headroom / 100);
+    return "█".repeat(full) + "·".repeat(CELLS - full - reserved) + "░".repeat(reserved);
   }
 
   private static String running(Node node, Inventory seen) {
@@ -189,14 +190,14 @@ public final class NodesCommand implements Command {
 
   /** Returns the number of running guests and the total number of guests on a node. */
   private static long[] counts(Node node, Inventory seen) {
-    var there =
+    var nodeGuests =
         seen.guests().values().stream()
             .filter(guest -> guest.node().equals(node.name()) && !guest.template())
             .toList();
-    return new long[] {there.stream().filter(one -> one.running()).count(), there.size()};
+    return new long[] {nodeGuests.stream().filter(one -> one.running()).count(), nodeGuests.size()};
   }
 
-  private static Json.Obj form(Room one, Inventory seen, Map<String, NodeLoad> loads) {
+  private static Json.Obj form(NodeCapacity one, Inventory seen, Map<String, NodeLoad> loads) {
     NodeMemory.Known memory = one.memory();
     Double cpu = one.node().cpu();
     long[] counts = counts(one.node(), seen);

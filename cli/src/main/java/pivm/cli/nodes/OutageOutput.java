@@ -37,9 +37,10 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
         .orElse(null);
   }
 
-  void sayUnread() {
+  void printUnread() {
     for (UnreadPart unseen : forecast.unread()) {
-      call.say("Not included in the prediction: " + unseen.subject() + ": " + unseen.reason());
+      call.printProgress(
+          "Not included in the prediction: " + unseen.subject() + ": " + unseen.reason());
     }
   }
 
@@ -73,7 +74,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
         output.line("");
         output.table(new OutageText(output.dates()).table(outage));
       }
-      sayUnread();
+      printUnread();
     }
     if (outage.harmful()) {
       return ExitCode.DIFFERENCES;

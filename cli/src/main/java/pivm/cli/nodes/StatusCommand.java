@@ -196,7 +196,7 @@ public final class StatusCommand implements Command {
 
   private static String lastRun(CommandCall call, Run last, @Nullable String holder) {
     return holder == null
-        ? HistoryCommand.told(call, last)
+        ? HistoryCommand.describe(call, last)
         : "still running, since " + HistoryCommand.begun(call, last) + ": " + holder;
   }
 

@@ -47,7 +47,7 @@ final class StatusRows {
       return headline.text();
     }
     boolean well = report.inSync() && !health.atRisk() && health.unknown().isEmpty();
-    return report.standing() + (well ? " No node or storage is near its limit." : "");
+    return report.status() + (well ? " No node or storage is near its limit." : "");
   }
 
   /** Adds the offline nodes and the affected guests. */
@@ -56,18 +56,18 @@ final class StatusRows {
       if (node.online()) {
         continue;
       }
-      List<ObservedGuest> there =
+      List<ObservedGuest> nodeGuests =
           seen.guests().values().stream()
               .filter(guest -> guest.node().equals(node.name()) && !guest.template())
               .toList();
       List<String> stay = new ArrayList<>();
-      for (ObservedGuest guest : there) {
+      for (ObservedGuest guest : nodeGuests) {
         if (guest.ha() == null || !guest.ha().keepsRunning()) {
           stay.add(guest.name());
         }
       }
-      if (there.size() > stay.size()) {
-        int moved = there.size() - stay.size();
+      if (nodeGuests.size() > stay.size()) {
+        int moved = nodeGuests.size() - stay.size();
         add("HA", "starts " + moved + " of its guests on other nodes; see ha-manager status");
       }
       if (!stay.isEmpty()) {

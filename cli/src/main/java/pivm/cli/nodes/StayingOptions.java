@@ -52,14 +52,15 @@ final class StayingOptions {
    * Asks what to do with each guest. If the user answers "refuse", the remaining guests are left
    * undecided, so the plan is blocked.
    */
-  static StayingGuests ask(CommandCall call, StayingGuests given, List<Evacuation.Fate> undecided) {
+  static StayingGuests ask(
+      CommandCall call, StayingGuests given, List<Evacuation.GuestMove> undecided) {
     var prompt = new Prompt(call);
     StayingGuests all = given;
-    for (Evacuation.Fate fate : undecided) {
-      String node = fate.guest().node();
+    for (Evacuation.GuestMove move : undecided) {
+      String node = move.guest().node();
       String typed =
           prompt.answer(
-              PrintableText.line(fate.guest().subject() + " can't move: " + fate.reason())
+              PrintableText.line(move.guest().subject() + " can't move: " + move.reason())
                   + ".\n  shutdown  shut it down until "
                   + node
                   + " is back\n  stay      leave it running, so "
@@ -69,7 +70,7 @@ final class StayingOptions {
       if (!word.equals("shutdown") && !word.equals("stay")) {
         break;
       }
-      all = all.and(fate.guest().vmid(), word.equals("shutdown"));
+      all = all.and(move.guest().vmid(), word.equals("shutdown"));
     }
     return all;
   }

@@ -184,11 +184,11 @@ public final class StoragesCommand implements Command {
                       : dates.moment(Instant.ofEpochSecond(volume.created()))));
     }
     call.output().table(table.build());
-    boolean whole = read == contentOf(name, seen).volumes().size();
-    if (!whole) {
-      call.say("warning: the content of " + name + " could not be read on every node.");
+    boolean complete = read == contentOf(name, seen).volumes().size();
+    if (!complete) {
+      call.printProgress("warning: the content of " + name + " could not be read on every node.");
     }
-    return whole ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    return complete ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   private static String owner(Storage.Volume volume, Inventory seen) {

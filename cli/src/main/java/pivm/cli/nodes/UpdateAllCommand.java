@@ -41,21 +41,21 @@ final class UpdateAllCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    boolean goesOn = call.parsed().has("--continue");
+    boolean resume = call.parsed().has("--continue");
     try (ClusterManager manager =
         ClusterManager.open(
             new FollowedRepository().working(call, UpdateAllCommand::asRoot), call.caller())) {
-      UpdateAllRun whole = manager.updateAll();
-      if (whole.began() == null && (goesOn || call.parsed().has("--last"))) {
-        call.say("pivm update all has not been run from here yet.");
+      UpdateAllRun updateRun = manager.updateAll();
+      if (updateRun.began() == null && (resume || call.parsed().has("--last"))) {
+        call.printProgress("pivm update all has not been run from here yet.");
         return ExitCode.DONE;
       }
       if (call.parsed().has("--last")) {
-        report(call, whole, new TreeMap<>());
+        report(call, updateRun, new TreeMap<>());
         return ExitCode.DONE;
       }
       StayingGuests staying = StayingOptions.read(call, manager);
-      if (StayingOptions.asks(call) && !goesOn) {
+      if (StayingOptions.asks(call) && !resume) {
         var nodes = new Request.UpdateHosts(List.of(), false, staying);
         staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(nodes));
       }
@@ -63,20 +63,20 @@ final class UpdateAllCommand implements Command {
           new ApplyFlow(
               call,
               manager,
-              new Request.UpdateAll(goesOn, staying, call.parsed().has("--all-vms")));
+              new Request.UpdateAll(resume, staying, call.parsed().has("--all-vms")));
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()
           || manager.declared().of(ResourceKinds.HOST_UPDATES).dryRun()
           || call.settings().flag(SettingKeys.LXC_DRY_RUN)
           || call.settings().flag(SettingKeys.HOST_DRY_RUN)) {
-        UpdateGuestsCommand.tellLeft(call, "guest", flow.show().leftOut());
+        UpdateGuestsCommand.printSkipped(call, "guest", flow.show().leftOut());
         return flow.shown();
       }
       ExitCode exit = flow.apply();
-      whole.patching().expire(manifest, TimeSource.system().now());
-      if (goesOn || flow.outcome().run() != null) {
-        report(call, whole, flow.outcome().proposal().leftOut());
+      updateRun.patching().expire(manifest, TimeSource.system().now());
+      if (resume || flow.outcome().run() != null) {
+        report(call, updateRun, flow.outcome().proposal().leftOut());
       }
       return exit;
     }
@@ -91,11 +91,11 @@ final class UpdateAllCommand implements Command {
 
   /** Reports all parts of the update, including those that ran before an interruption. */
   private static void report(
-      CommandCall call, UpdateAllRun whole, SortedMap<Integer, String> left) {
+      CommandCall call, UpdateAllRun updateRun, SortedMap<Integer, String> left) {
     Instant now = TimeSource.system().now();
-    Json.Arr containers = whole.patching().last(GuestType.LXC, whole.began(), now);
-    Json.Arr vms = whole.patching().last(GuestType.QEMU, whole.began(), now);
-    Json.Arr hosts = whole.hosts().last(whole.began(), now);
+    Json.Arr containers = updateRun.patching().last(GuestType.LXC, updateRun.began(), now);
+    Json.Arr vms = updateRun.patching().last(GuestType.QEMU, updateRun.began(), now);
+    Json.Arr hosts = updateRun.hosts().last(updateRun.began(), now);
     if (call.output().json()) {
       call.output()
           .json(
@@ -117,6 +117,6 @@ final class UpdateAllCommand implements Command {
         call.output().table(table);
       }
     }
-    UpdateGuestsCommand.tellLeft(call, "guest", left);
+    UpdateGuestsCommand.printSkipped(call, "guest", left);
   }
 }

@@ -72,7 +72,7 @@ public final class UpdateGuestsCommand implements Command {
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
       if (type == GuestType.QEMU && named.isEmpty() && manifest.vms().isEmpty()) {
         if (call.caller().actor() instanceof Actor.Timer) {
-          call.say("No VM is selected for updates.");
+          call.printProgress("No VM is selected for updates.");
           return ExitCode.DONE;
         }
         throw new PivmException(
@@ -87,7 +87,7 @@ public final class UpdateGuestsCommand implements Command {
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()
           || call.settings().flag(SettingKeys.LXC_DRY_RUN)) {
-        tellLeft(call, type.manifestName(), flow.show().leftOut());
+        printSkipped(call, type.manifestName(), flow.show().leftOut());
         return flow.shown();
       }
       Instant began = TimeSource.system().now();
@@ -112,21 +112,21 @@ public final class UpdateGuestsCommand implements Command {
   }
 
   private ExitCode last(CommandCall call) {
-    ReadOnlyStore kept = ReadOnlyStore.of(call);
+    ReadOnlyStore readOnlyStore = ReadOnlyStore.of(call);
     Json.Arr last =
         UpdateParts.containers(
-                call.workspace(), kept.store(), pivm.proxmox.command.NodeShell.none())
+                call.workspace(), readOnlyStore.store(), pivm.proxmox.command.NodeShell.none())
             .last(type, null, Instant.now());
     if (call.output().json()) {
       call.output().json(last);
-      return kept.end();
+      return readOnlyStore.end();
     }
     if (last.elements().isEmpty()) {
       call.output().line("No " + noun() + " has been patched from here yet.");
-      return kept.end();
+      return readOnlyStore.end();
     }
     call.output().table(ages(last));
-    return kept.end();
+    return readOnlyStore.end();
   }
 
   private TextTable ages(Json.Arr last) {
@@ -141,9 +141,10 @@ public final class UpdateGuestsCommand implements Command {
     return table.build();
   }
 
-  static void tellLeft(CommandCall call, String noun, SortedMap<Integer, String> left) {
+  static void printSkipped(CommandCall call, String noun, SortedMap<Integer, String> left) {
     if (!call.output().json()) {
-      left.forEach((vmid, reason) -> call.say(noun + " " + vmid + " is left out: " + reason));
+      left.forEach(
+          (vmid, reason) -> call.printProgress(noun + " " + vmid + " is left out: " + reason));
     }
   }
 
@@ -169,6 +170,6 @@ public final class UpdateGuestsCommand implements Command {
       call.output().line("");
       call.output().table(ContainerPatching.table(type, results));
     }
-    tellLeft(call, type.manifestName(), left);
+    printSkipped(call, type.manifestName(), left);
   }
 }

@@ -47,19 +47,19 @@ public final class UpdateHostsCommand implements Command {
     if (call.parsed().has("--last")) {
       return last(call);
     }
-    boolean goesOn = call.parsed().has("--continue");
+    boolean resume = call.parsed().has("--continue");
     try (ClusterManager manager =
         ClusterManager.open(
             new FollowedRepository().working(call, UpdateHostsCommand::asRoot), call.caller())) {
-      if (goesOn && manager.hostUpdates().open().isEmpty()) {
-        call.say("No host update was interrupted; nothing to do.");
+      if (resume && manager.hostUpdates().open().isEmpty()) {
+        call.printProgress("No host update was interrupted; nothing to do.");
         return ExitCode.DONE;
       }
       StayingGuests staying = StayingOptions.read(call, manager);
-      var request = new Request.UpdateHosts(call.parsed().parameters(), goesOn, staying);
+      var request = new Request.UpdateHosts(call.parsed().parameters(), resume, staying);
       if (StayingOptions.asks(call)) {
         staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(request));
-        request = new Request.UpdateHosts(request.nodes(), goesOn, staying);
+        request = new Request.UpdateHosts(request.nodes(), resume, staying);
       }
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")
@@ -82,9 +82,9 @@ public final class UpdateHostsCommand implements Command {
   }
 
   private static ExitCode last(CommandCall call) {
-    ReadOnlyStore kept = ReadOnlyStore.of(call);
+    ReadOnlyStore readOnlyStore = ReadOnlyStore.of(call);
     Json.Arr last =
-        UpdateParts.hosts(kept.store(), NodeShell.none(), null).last(null, Instant.now());
+        UpdateParts.hosts(readOnlyStore.store(), NodeShell.none(), null).last(null, Instant.now());
     if (call.output().json()) {
       call.output().json(last);
     } else if (last.elements().isEmpty()) {
@@ -99,7 +99,7 @@ public final class UpdateHostsCommand implements Command {
       }
       call.output().table(table.build());
     }
-    return kept.end();
+    return readOnlyStore.end();
   }
 
   private static void showPackages(CommandCall call, @Nullable TextTable packages) {

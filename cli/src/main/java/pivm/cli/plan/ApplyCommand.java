@@ -31,20 +31,20 @@ public final class ApplyCommand implements Command {
             Integer.MAX_VALUE,
             SelectedResources.EXAMPLES + "; or a saved plan")
         .flag("--dry-run", "only show the plan and the results of the safety rails");
-    MannerOptions.declareAll(options);
+    RunOptionFlags.declareAll(options);
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    Saved plan = saved(call);
+    SavedPlan plan = saved(call);
     try (ClusterManager manager = call.manager()) {
       Request request =
           plan == null
               ? SelectedResources.toApply(call, manager)
               : SelectedResources.of(call, plan.resources());
       var flow =
-          new ApplyFlow(call, manager, request.in(MannerOptions.of(call)))
+          new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call)))
               .of(plan == null ? null : plan.id());
       if (call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN)) {
         flow.show();
@@ -59,15 +59,15 @@ public final class ApplyCommand implements Command {
    *
    * @param resources the kinds that it changes
    */
-  private record Saved(String id, SortedSet<ResourceKind<?>> resources) {}
+  private record SavedPlan(String id, SortedSet<ResourceKind<?>> resources) {}
 
   /** Returns the saved plan named on the command line; null if resource kinds are named instead. */
-  private static @Nullable Saved saved(CommandCall call) throws IOException {
+  private static @Nullable SavedPlan saved(CommandCall call) throws IOException {
     List<String> words = call.parsed().parameters();
     if (words.size() == 1) {
       Path file = call.shell().directory().resolve(words.getFirst());
       if (Files.isRegularFile(file)) {
-        Saved saved = read(Files.readString(file));
+        SavedPlan saved = read(Files.readString(file));
         if (saved == null) {
           throw call.parsed().usage(words.getFirst() + " is not a saved plan");
         }
@@ -77,13 +77,13 @@ public final class ApplyCommand implements Command {
     return null;
   }
 
-  private static @Nullable Saved read(String text) {
+  private static @Nullable SavedPlan read(String text) {
     try {
       Json.Obj plan = JsonText.read(text).asObject();
       String id = plan.text("id");
       var kinds = new TreeSet<String>();
       plan.get("changes").objects().forEach(change -> kinds.add(change.text("kind", "guests")));
-      return id == null ? null : new Saved(id, ResourceKinds.planned(kinds));
+      return id == null ? null : new SavedPlan(id, ResourceKinds.planned(kinds));
     } catch (JsonText.Malformed | IllegalArgumentException noPlan) {
       return null;
     }

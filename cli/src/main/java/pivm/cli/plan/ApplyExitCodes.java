@@ -12,7 +12,7 @@ final class ApplyExitCodes {
   /** Returns the exit code for a plan that is only shown. */
   static Optional<ExitCode> ofPlan(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
-    if (reviewed.onlyLooks() || reviewed.notPermitted()) {
+    if (reviewed.isReadOnly() || reviewed.notPermitted()) {
       return Optional.of(ExitCode.NOT_PERMITTED);
     }
     if (reviewed.blocked()) {

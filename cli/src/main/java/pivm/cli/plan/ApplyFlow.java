@@ -46,12 +46,12 @@ public final class ApplyFlow implements ApplyClient {
   private final Request request;
   private @Nullable String awaited;
   private boolean shows = true;
-  private boolean tells = true;
+  private boolean printsResult = true;
   private boolean asks = true;
   private boolean someLeftOut;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
-  private @Nullable PlanReport agreed;
+  private @Nullable PlanReport approvedPlan;
   private @Nullable RunSummary summary;
 
   public ApplyFlow(CommandCall call, ClusterManager manager, Request request) {
@@ -104,8 +104,8 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /** Doesn't print the result of a successful run, because the calling command prints its own. */
-  public ApplyFlow untoldWhenDone() {
-    tells = false;
+  public ApplyFlow silentOnSuccess() {
+    printsResult = false;
     return this;
   }
 
@@ -143,7 +143,7 @@ public final class ApplyFlow implements ApplyClient {
     ended = outcome;
     RunResult run = outcome.run();
     if (manager.context().actor() instanceof Actor.Timer) {
-      TimerNotices.tell(call, manager, outcome, summary);
+      TimerNotices.send(call, manager, outcome, summary);
     }
     if (run == null) {
       return left;
@@ -165,7 +165,7 @@ public final class ApplyFlow implements ApplyClient {
   public void settled(List<RunResumer.Report> reports) {
     for (RunResumer.Report report : reports) {
       for (RunResumer.Finding finding : report.findings()) {
-        call.say(
+        call.printProgress(
             "Checked interrupted run "
                 + report.run()
                 + ": "
@@ -175,7 +175,7 @@ public final class ApplyFlow implements ApplyClient {
                 + " ("
                 + finding.evidence()
                 + ")");
-        finding.remarks().forEach(remark -> call.say("  " + remark));
+        finding.remarks().forEach(remark -> call.printProgress("  " + remark));
       }
     }
   }
@@ -191,12 +191,12 @@ public final class ApplyFlow implements ApplyClient {
     UndoPrinter.show(call, manager.workspace(), prepared);
     ReviewedPlan reviewed = planned.reviewed();
     if (PlanPrinter.report(planned).isEmpty()) {
-      return !prepared.editsManifests() || new Prompt(call).agreed("Change the manifest?")
+      return !prepared.editsManifests() || new Prompt(call).confirmPlan("Change the manifest?")
           ? nothingToDo(planned)
           : leave(ExitCode.UNCONFIRMED);
     }
-    if (reviewed.onlyLooks()) {
-      call.sayWhyNot(
+    if (reviewed.isReadOnly()) {
+      call.printReason(
           "\nNothing was changed: this token is read-only.\nNext: run it again with"
               + " PIVM_TOKEN set to the read-write token");
       return leave(ExitCode.NOT_PERMITTED);
@@ -205,11 +205,11 @@ public final class ApplyFlow implements ApplyClient {
     if (reviewed.stopped() || nothing) {
       return blocked(planned, "Nothing was changed: everything is blocked or waiting.");
     }
-    boolean whole = request.atomic() || call.parsed().has("--atomic");
-    if (whole && reviewed.blocked()) {
+    boolean atomic = request.atomic() || call.parsed().has("--atomic");
+    if (atomic && reviewed.blocked()) {
       return blocked(planned, "Nothing was changed, because part of the plan is blocked.");
     }
-    return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, whole);
+    return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, atomic);
   }
 
   /**
@@ -218,7 +218,7 @@ public final class ApplyFlow implements ApplyClient {
    */
   private void remarks(PreparedPlan prepared) {
     if (!(request instanceof Request.Maintenance) || call.output().json()) {
-      prepared.settled().forEach(one -> call.say(one + "."));
+      prepared.settled().forEach(one -> call.printProgress(one + "."));
       return;
     }
     prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
@@ -226,7 +226,7 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   private PlanDecision blocked(PlanningResult planned, String sentence) {
-    call.sayWhyNot("\n" + sentence);
+    call.printReason("\n" + sentence);
     next(planned);
     return leave(ApplyExitCodes.ofPlan(planned).orElse(ExitCode.PARTLY_DONE));
   }
@@ -249,7 +249,7 @@ public final class ApplyFlow implements ApplyClient {
 
   private PlanDecision leave(ExitCode exit) {
     left = exit;
-    return new PlanDecision.Leave();
+    return new PlanDecision.Cancel();
   }
 
   private PlanDecision nothingToDo(PlanningResult planned) {
@@ -268,7 +268,7 @@ public final class ApplyFlow implements ApplyClient {
   private void next(PlanningResult planned) {
     String next = PlanPrinter.next(planned);
     if (!next.isEmpty()) {
-      call.say(next);
+      call.printProgress(next);
     }
   }
 
@@ -278,29 +278,29 @@ public final class ApplyFlow implements ApplyClient {
     if (planned.answered() || !asks) {
       return new PlanDecision.Run();
     }
-    boolean asksRest = planned.reviewed().blocked() && prompt.present() && !goesOn();
-    boolean agreed =
-        asksRest ? prompt.yes(PlanPrinter.applyTheRest(planned)) : prompt.agreed(QUESTION);
-    return agreed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
+    boolean asksRest = planned.reviewed().blocked() && prompt.present() && !skipsBlocked();
+    boolean confirmed =
+        asksRest ? prompt.yes(PlanPrinter.applyTheRest(planned)) : prompt.confirmPlan(QUESTION);
+    return confirmed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
   }
 
-  private boolean goesOn() {
+  private boolean skipsBlocked() {
     return call.parsed().has("--yes") || call.parsed().has("--skip-blocked");
   }
 
   /**
-   * @param whole true if nothing is done unless all questions are approved
+   * @param atomic true if nothing is done unless all questions are approved
    */
-  private PlanDecision ask(PlanningResult planned, boolean whole) {
+  private PlanDecision ask(PlanningResult planned, boolean atomic) {
     ReviewedPlan reviewed = planned.reviewed();
     Actor actor = manager.context().actor();
     var prompt = new Prompt(call);
     if (!prompt.present() || !(actor instanceof Actor.Human)) {
-      boolean rest = call.parsed().has("--yes") && !whole && !reviewed.runnable().isEmpty();
-      prompt.tell(planned, actor, rest);
+      boolean rest = call.parsed().has("--yes") && !atomic && !reviewed.runnable().isEmpty();
+      prompt.printApprovalHint(planned, actor, rest);
       return rest ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
     }
-    if (reviewed.blocked() && !goesOn() && !prompt.yes(PlanPrinter.applyTheRest(planned))) {
+    if (reviewed.blocked() && !skipsBlocked() && !prompt.yes(PlanPrinter.applyTheRest(planned))) {
       return leave(ExitCode.UNCONFIRMED);
     }
     Instant opens = planned.request().window().open() ? null : planned.request().window().opens();
@@ -318,8 +318,8 @@ public final class ApplyFlow implements ApplyClient {
     }
     boolean some = !chosen.given().isEmpty() || !reviewed.runnable().isEmpty();
     String left = String.join(", ", declined) + (declined.size() == 1 ? " is" : " are");
-    if (whole || !some || !prompt.yes(left + " left alone. Apply the rest?")) {
-      call.sayWhyNot("Declined. Nothing was changed.");
+    if (atomic || !some || !prompt.yes(left + " left alone. Apply the rest?")) {
+      call.printReason("Declined. Nothing was changed.");
       return leave(ExitCode.UNCONFIRMED);
     }
     return chosen;
@@ -332,22 +332,22 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public void begins(PreparedPlan answered) {
-    agreed = PlanPrinter.report(answered.planned());
+    approvedPlan = PlanPrinter.report(answered.planned());
   }
 
   @Override
-  public Following follow(StopSignal stop) {
-    var run = new RunProgress(agreed, call.output().dates());
+  public ProgressListener follow(StopSignal stop) {
+    var run = new RunProgress(approvedPlan, call.output().dates());
     RunProgressView progress = RunProgressView.of(call, run);
     InterruptHandler interruption = InterruptHandler.asking(stop, progress::stopping);
-    return new Following() {
+    return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
         progress.on(event);
         if (event instanceof RunEvent.RunEnded end) {
           RunSummary ended = run.summary(end);
           summary = ended;
-          if (!call.output().json() && (tells || !ApplyExitCodes.isFlawless(end.result()))) {
+          if (!call.output().json() && (printsResult || !ApplyExitCodes.isFlawless(end.result()))) {
             call.output().text(SummaryText.of(ended, call.output().screen()));
           }
         }
@@ -364,14 +364,14 @@ public final class ApplyFlow implements ApplyClient {
   private ExitCode verify(PlanningResult now, RunResult result) {
     PlanReport report = PlanPrinter.report(now);
     if (report.inSync()) {
-      if (!tells) {
+      if (!printsResult) {
         return ExitCode.DONE;
       }
-      say("Verified: " + (report.reported().isEmpty() ? "no differences." : report.standing()));
+      print("Verified: " + (report.reported().isEmpty() ? "no differences." : report.status()));
       return ExitCode.DONE;
     }
     if (report.isEmpty()) {
-      say(report.standing() + " Nothing else differs.");
+      print(report.status() + " Nothing else differs.");
       next(now);
       return PlanPrinter.left(now);
     }
@@ -379,10 +379,11 @@ public final class ApplyFlow implements ApplyClient {
         report.changes().stream().filter(one -> one.action() != ChangeAction.PENDING).count();
     int blocked = report.summary().blocked();
     if (open == 0 && blocked > 0) {
-      say(CountedNouns.of(blocked, "change is", "changes are") + " blocked: pivm plan shows why.");
+      print(
+          CountedNouns.of(blocked, "change is", "changes are") + " blocked: pivm plan shows why.");
       return ExitCode.PARTLY_DONE;
     }
-    say(
+    print(
         CountedNouns.of(open, "difference is left", "differences are left")
             + ": pivm plan shows them, and pivm history "
             + result.run()
@@ -390,7 +391,7 @@ public final class ApplyFlow implements ApplyClient {
     return ExitCode.PARTLY_DONE;
   }
 
-  private void say(String sentence) {
+  private void print(String sentence) {
     if (!call.output().json()) {
       call.output().line(sentence);
     }

@@ -73,22 +73,24 @@ public final class ApproveCommand implements Command {
                   + " in your own shell."),
           null);
     }
-    PlanRecord kept;
+    PlanRecord storedPlan;
     try (ClusterManager manager = call.manager()) {
       var records = new PlanRecords(manager.context().store());
-      kept = find(records, id);
-      if (kept.ofAssistant()) {
+      storedPlan = find(records, id);
+      if (storedPlan.ofAssistant()) {
         return declined == null
-            ? AssistantApproval.approve(call, records, kept)
-            : AssistantApproval.decline(call, records, kept);
+            ? AssistantApproval.approve(call, records, storedPlan)
+            : AssistantApproval.decline(call, records, storedPlan);
       }
     }
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
-        ClusterManager.open(call.workspace().at(kept.directory(), kept.options()), call.caller())) {
-      PreparedPlan prepared = manager.plan(kept.request());
-      if (!prepared.planned().plan().id().equals(kept.id())) {
-        call.say("Plan " + kept.id() + " is out of date. This is the current plan:");
+        ClusterManager.open(
+            call.workspace().at(storedPlan.directory(), storedPlan.options()), call.caller())) {
+      PreparedPlan prepared = manager.plan(storedPlan.request());
+      if (!prepared.planned().plan().id().equals(storedPlan.id())) {
+        call.printProgress(
+            "Plan " + storedPlan.id() + " is out of date. This is the current plan:");
       }
       return declined == null ? approve(call, manager, prepared) : decline(call, manager, prepared);
     }
@@ -134,8 +136,8 @@ public final class ApproveCommand implements Command {
       TextTable.Builder table = TextTable.of("ID", "Approved", "By", "Until");
       for (Answer one : approvals) {
         Instant until = one.at().plus(Answer.VALID).truncatedTo(ChronoUnit.SECONDS);
-        String what = one.question().question() + (one.backup() ? ", after a backup" : "");
-        table.row(one.question().id(), what, one.by(), until.toString());
+        String description = one.question().question() + (one.backup() ? ", after a backup" : "");
+        table.row(one.question().id(), description, one.by(), until.toString());
       }
       for (PlanRecord one : scheduled) {
         Instant start = Objects.requireNonNull(LaterStart.of(one.resolved())).at();
@@ -192,21 +194,21 @@ public final class ApproveCommand implements Command {
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
-    List<Question> standing = Rails.consents(prepared.planned().request());
-    if (!standing.isEmpty() && !call.output().json()) {
+    List<Question> permissions = Rails.permissions(prepared.planned().request());
+    if (!permissions.isEmpty() && !call.output().json()) {
       call.output()
           .line(
               "\nYou are also approving the following for as long as these manifest entries stay the same:");
-      standing.forEach(one ->
+      permissions.forEach(one ->
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
     var prompt = new Prompt(call);
-    List<Answer> answers = prompt.approve(prepared.planned(), !standing.isEmpty());
+    List<Answer> answers = prompt.approve(prepared.planned(), !permissions.isEmpty());
     if (answers == null) {
       if (prompt.declined()) {
         decline(call, manager, prepared);
       } else {
-        call.sayWhyNot("Nothing was approved.");
+        call.printReason("Nothing was approved.");
       }
       return ExitCode.UNCONFIRMED;
     }

@@ -31,51 +31,53 @@ import pivm.proxmox.TimeSource;
  */
 final class AssistantApproval {
   /** Declines a plan, or cancels it if it is scheduled. */
-  static ExitCode decline(CommandCall call, PlanRecords records, PlanRecord kept) {
+  static ExitCode decline(CommandCall call, PlanRecords records, PlanRecord storedPlan) {
     String done =
-        switch (AssistantPlanDecline.decline(records.store(), kept, call.caller().actor())) {
+        switch (AssistantPlanDecline.decline(records.store(), storedPlan, call.caller().actor())) {
           case DECLINED -> "Declined: ";
           case CANCELLED -> "Cancelled: ";
           case TOO_LATE ->
               throw new PivmException(
                   ExitCode.FAILED,
                   "Plan "
-                      + kept.id()
+                      + storedPlan.id()
                       + " can no longer be declined: it isn't waiting for approval or for its start time.");
         };
-    call.output().line(done + PlanTopic.words(kept));
+    call.output().line(done + PlanTopic.words(storedPlan));
     return ExitCode.DONE;
   }
 
   /** Approves a plan, including its manifest changes and their effects. */
-  static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord kept)
+  static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord storedPlan)
       throws InterruptedException {
-    if (kept.state() != State.OPEN) {
+    if (storedPlan.state() != State.OPEN) {
       throw new PivmException(
           ExitCode.FAILED,
-          "Plan " + kept.id() + " can no longer be approved: it has been applied or has changed.");
+          "Plan "
+              + storedPlan.id()
+              + " can no longer be approved: it has been applied or has changed.");
     }
-    Workspace workspace = call.workspace().at(kept.directory(), kept.options());
+    Workspace workspace = call.workspace().at(storedPlan.directory(), storedPlan.options());
     var prompt = new Prompt(call);
-    if (ScheduledPlans.includes(kept)) {
-      return schedule(call, prompt, workspace, kept);
+    if (ScheduledPlans.includes(storedPlan)) {
+      return schedule(call, prompt, workspace, storedPlan);
     }
     List<String> timers;
-    try (PlanDraft draft = PlanDraft.toApprove(workspace, kept, CommandCall.version())) {
-      if (!draft.isStill(kept)) {
-        String why = draft.whyChanged(kept);
-        records.expire(kept.id(), why);
+    try (PlanDraft draft = PlanDraft.toApprove(workspace, storedPlan, CommandCall.version())) {
+      if (!draft.isStill(storedPlan)) {
+        String why = draft.whyChanged(storedPlan);
+        records.expire(storedPlan.id(), why);
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
-                + kept.id()
+                + storedPlan.id()
                 + " has changed. "
                 + why
                 + " Nothing was approved; ask the assistant to plan again.");
       }
-      String by = PrintableText.line(kept.by().replace(':', ' '));
-      call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
-      PreparedPlan prepared = draft.proposal();
+      String by = PrintableText.line(storedPlan.by().replace(':', ' '));
+      call.output().line("Planned by " + by + ": " + PlanTopic.words(storedPlan));
+      PreparedPlan prepared = draft.prepared();
       if (prepared != null && !prepared.planned().plan().isEmpty()) {
         PlanPrinter.ofAssistant(call, prepared.planned());
         prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
@@ -83,45 +85,45 @@ final class AssistantApproval {
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
       // These lines contain commands that the user may copy, so they must not be wrapped.
       PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
-      List<String> lasting = ApprovalNeed.consents(kept.resolved());
+      List<String> lasting = ApprovalNeed.permissions(storedPlan.resolved());
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       List<Answer> answers =
           prompt.approve(prepared == null ? null : prepared.planned(), !lasting.isEmpty());
       if (answers == null) {
         boolean declined =
             prompt.declined()
-                && AssistantPlanDecline.decline(records.store(), kept, call.caller().actor())
+                && AssistantPlanDecline.decline(records.store(), storedPlan, call.caller().actor())
                     == AssistantPlanDecline.Outcome.DECLINED;
-        call.sayWhyNot(
+        call.printReason(
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
-      if (!draft.approve(records, kept, call.caller().actor(), answers)) {
+      if (!draft.approve(records, storedPlan, call.caller().actor(), answers)) {
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
-                + kept.id()
+                + storedPlan.id()
                 + " has just been withdrawn, replaced or started. Nothing was approved.");
       }
       timers = draft.schedules().toEnable(draft);
     }
-    if (LaterStart.isAutomatic(kept.resolved())) {
-      return schedule(call, prompt, workspace, kept);
+    if (LaterStart.isAutomatic(storedPlan.resolved())) {
+      return schedule(call, prompt, workspace, storedPlan);
     }
     if (!timers.isEmpty()
         && prompt.yes(
             "Apply it now, and enable "
                 + String.join(", ", timers)
                 + "? Updates then run unattended on this schedule.")) {
-      return applyAndEnable(call, records, kept.id(), timers);
+      return applyAndEnable(call, records, storedPlan.id(), timers);
     }
-    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, kept));
+    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, storedPlan));
     return ExitCode.DONE;
   }
 
   private static ExitCode schedule(
-      CommandCall call, Prompt prompt, Workspace workspace, PlanRecord kept) {
-    String timer = ScheduledPlans.timerToEnable(workspace, kept);
+      CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
+    String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
     if (timer != null
         && prompt.yes(
             "Enable "
@@ -129,8 +131,8 @@ final class AssistantApproval {
                 + "? It only starts plans that a person has approved for a set time.")) {
       enable(call, List.of(timer));
     }
-    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, kept));
-    call.output().line("To cancel: " + workspace.command("approve --withdraw " + kept.id()));
+    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, storedPlan));
+    call.output().line("To cancel: " + workspace.command("approve --withdraw " + storedPlan.id()));
     return ExitCode.DONE;
   }
 

@@ -54,23 +54,23 @@ public final class ChangesCommand implements Command {
                   since, manager.connection().proxmox(), manager.context().shell(), seen)
               .withOwnEdits(new History(manager.context().store()), since, seen);
       var runs = new TaskRuns(new History(manager.context().store()), since);
-      List<ActivityEntry> deeds =
-          all.deeds().stream()
+      List<ActivityEntry> activities =
+          all.entries().stream()
               .filter(entry -> guests.isEmpty() || guests.contains(entry.vmid()))
               .filter(entry -> !call.parsed().has("--others") || runs.of(entry) == null)
               .filter(entry -> isBy(entry, call.parsed().text("--by")))
               .toList();
-      show(call, since, deeds, runs);
+      show(call, since, activities, runs);
       if (!all.gaps().isEmpty()) {
-        call.say("\nNot known:");
-        all.gaps().forEach(gap -> call.say("  " + gap));
+        call.printProgress("\nNot known:");
+        all.gaps().forEach(gap -> call.printProgress("  " + gap));
       }
       return all.gaps().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
     }
   }
 
-  private static boolean isBy(ActivityEntry entry, @Nullable String who) {
-    return who == null || entry.by().equals(who) || entry.by().startsWith(who + "!");
+  private static boolean isBy(ActivityEntry entry, @Nullable String user) {
+    return user == null || entry.by().equals(user) || entry.by().startsWith(user + "!");
   }
 
   private static @Nullable String run(ActivityEntry entry, TaskRuns runs) {
@@ -79,41 +79,42 @@ public final class ChangesCommand implements Command {
   }
 
   private static void show(
-      CommandCall call, Instant since, List<ActivityEntry> deeds, TaskRuns runs) {
+      CommandCall call, Instant since, List<ActivityEntry> activities, TaskRuns runs) {
     if (call.output().json()) {
       call.output()
-          .json(Json.array(deeds.stream().map(entry -> (Json) form(entry, runs)).toList()));
+          .json(Json.array(activities.stream().map(entry -> (Json) form(entry, runs)).toList()));
       return;
     }
     var people = new LinkedHashSet<String>();
-    deeds.forEach(entry -> people.add(entry.by().replaceFirst("!.*", "")));
+    activities.forEach(entry -> people.add(entry.by().replaceFirst("!.*", "")));
     call.output()
         .line(
-            deeds.isEmpty()
+            activities.isEmpty()
                 ? "No changes have been recorded since " + call.output().dates().moment(since) + "."
-                : CountedNouns.of(deeds.size(), "change")
+                : CountedNouns.of(activities.size(), "change")
                     + " since "
                     + call.output().dates().moment(since)
                     + ", by "
                     + String.join(", ", people)
                     + ".");
-    if (deeds.isEmpty()) {
+    if (activities.isEmpty()) {
       return;
     }
     call.output().line("");
-    TextTable.Builder table = TextTable.of("When", "Who", "What").whole("When");
-    for (ActivityEntry entry : deeds) {
+    TextTable.Builder table = TextTable.of("When", "Who", "What").noWrap("When");
+    for (ActivityEntry entry : activities) {
       String run = run(entry, runs);
-      String who = run == null ? entry.by() : "PIVM, run " + Run.shortId(run);
-      table.row(call.output().dates().moment(entry.at()), who, PrintableText.line(what(entry)));
+      String author = run == null ? entry.by() : "PIVM, run " + Run.shortId(run);
+      table.row(
+          call.output().dates().moment(entry.at()), author, PrintableText.line(describe(entry)));
     }
     call.output().table(table.build());
   }
 
-  private static String what(ActivityEntry entry) {
-    return entry.about()
-        + (entry.about().isEmpty() ? "" : ": ")
-        + entry.what()
+  private static String describe(ActivityEntry entry) {
+    return entry.subject()
+        + (entry.subject().isEmpty() ? "" : ": ")
+        + entry.description()
         + (entry.failed() ? " (failed)" : "");
   }
 
@@ -121,8 +122,8 @@ public final class ChangesCommand implements Command {
     return Json.object()
         .put("at", entry.at().toString())
         .put("by", entry.by())
-        .put("about", entry.about())
-        .put("what", entry.what())
+        .put("about", entry.subject())
+        .put("what", entry.description())
         .put("failed", entry.failed())
         .put("task", entry.task().startsWith("UPID:") ? entry.task() : "")
         .put("run", run(entry, runs))

@@ -67,7 +67,7 @@ public final class DriftCommand implements Command {
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
       planned = manager.plan(SelectedResources.toPlan(call, manager)).planned();
-      manager.openRestarts().forEach(one -> call.say(one + "."));
+      manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
         authors = authors(planned, manager);
@@ -85,7 +85,7 @@ public final class DriftCommand implements Command {
     if (call.format() != CommandCall.Format.TABLE) {
       call.output().table(forPrograms(plan));
     } else if (none && plan.coverage().complete()) {
-      call.output().line(PlanPrinter.report(planned).standing());
+      call.output().line(PlanPrinter.report(planned).status());
     } else {
       call.output().line(answer(plan));
       call.output().line("");
@@ -149,19 +149,19 @@ public final class DriftCommand implements Command {
   private static String answer(Plan plan) {
     long guests = plan.changes().stream().filter(change -> change.vmid() != null).count();
     long others = plan.changes().size() - guests;
-    String said =
+    String summary =
         guests > 0 || others == 0
             ? CountedNouns.of(guests, "guest differs", "guests differ") + " from git."
             : "";
     if (others > 0) {
-      said += (said.isEmpty() ? "" : " ") + CountedNouns.of(others, "other difference") + ".";
+      summary += (summary.isEmpty() ? "" : " ") + CountedNouns.of(others, "other difference") + ".";
     }
     if (!plan.obstacles().isEmpty()) {
-      said +=
+      summary +=
           " " + CountedNouns.of(plan.obstacles().size(), "entry", "entries") + " can't be planned.";
     }
     int unseen = plan.coverage().unseen().size();
-    return unseen == 0 ? said : said + " " + unseen + " could not be checked.";
+    return unseen == 0 ? summary : summary + " " + unseen + " could not be checked.";
   }
 
   private static TextTable forPeople(
@@ -171,14 +171,14 @@ public final class DriftCommand implements Command {
       DateText dates) {
     TextTable.Builder table =
         TextTable.of("Guest", "Field", "Proxmox", "Git", "Seen since", "By")
-            .whole("Seen since")
+            .noWrap("Seen since")
             .spare("By")
             .spare("Seen since");
     for (Change change : plan.changes()) {
       String name = name(change);
-      boolean whole =
+      boolean createsOrDestroys =
           change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
-      if (whole || change.fields().isEmpty()) {
+      if (createsOrDestroys || change.fields().isEmpty()) {
         String first = since(change, null, since, dates);
         table.row(name, "", is(change.action()), wanted(change.action()), first, "");
         continue;
@@ -257,7 +257,7 @@ public final class DriftCommand implements Command {
       }
     }
     if (!plan.changes().isEmpty()) {
-      call.say("\nNext: pivm plan     shows what an apply would change");
+      call.printProgress("\nNext: pivm plan     shows what an apply would change");
     }
   }
 
@@ -269,7 +269,7 @@ public final class DriftCommand implements Command {
   }
 
   private static void answers(CommandCall call, String reset, String update, String ignore) {
-    call.say(
+    call.printProgress(
         "\nReset to git   " + reset + "\nUpdate git     " + update + "\nIgnore         " + ignore);
   }
 

@@ -24,7 +24,7 @@ public interface FollowedCluster {
    * Returns the workspace of the applied commit, or a workspace with empty manifests if no commit
    * has been applied yet.
    */
-  @Nullable Workspace sofar(CommandCall call) throws InterruptedException;
+  @Nullable Workspace appliedWorkspace(CommandCall call) throws InterruptedException;
 
   /**
    * Returns the repository in which changes are proposed; null if the cluster doesn't follow git.
@@ -40,10 +40,10 @@ public interface FollowedCluster {
    *     also appear in this machine's own manifests
    * @throws pivm.engine.PivmException if that commit can't be read, or contains other commands
    */
-  Workspace working(CommandCall call, AsRoot asRoot) throws IOException, InterruptedException;
+  Workspace working(CommandCall call, RootCommands asRoot) throws IOException, InterruptedException;
 
   /** The commands that a manifest tells PIVM to run as root. */
-  interface AsRoot {
+  interface RootCommands {
     List<String> in(Workspace workspace) throws IOException;
   }
 
@@ -52,7 +52,7 @@ public interface FollowedCluster {
    * it runs in a folder that has its own manifests. The manifests that {@code pivm setup} installed
    * on this machine are ignored once the cluster follows a repository.
    */
-  static boolean meant(CommandCall call) {
+  static boolean usesRepository(CommandCall call) {
     Workspace workspace = call.workspace();
     Path tree = workspace.tree();
     return workspace.option("--manifest") == null
@@ -65,12 +65,12 @@ public interface FollowedCluster {
    * manifests directly.
    */
   default @Nullable GitProposals proposals(CommandCall call) {
-    return meant(call) ? repository(call) : null;
+    return usesRepository(call) ? repository(call) : null;
   }
 
   /** Returns the workspace that holds the manifests for this call. */
   default Workspace workspace(CommandCall call) throws InterruptedException {
-    Workspace workspace = meant(call) ? applied(call) : null;
+    Workspace workspace = usesRepository(call) ? applied(call) : null;
     return workspace == null ? call.workspace() : workspace;
   }
 
@@ -84,7 +84,7 @@ public interface FollowedCluster {
    * manifest.
    */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
-    Workspace workspace = meant(call) ? sofar(call) : null;
+    Workspace workspace = usesRepository(call) ? appliedWorkspace(call) : null;
     return ClusterManager.open(workspace == null ? call.workspace() : workspace, call.caller());
   }
 }

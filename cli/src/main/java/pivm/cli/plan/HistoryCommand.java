@@ -39,9 +39,9 @@ public final class HistoryCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    List<ReadOnlyStore> kept = ReadOnlyStore.orAll(call);
-    ExitCode end = kept.getFirst().end();
-    List<History> histories = kept.stream().map(one -> new History(one.store())).toList();
+    List<ReadOnlyStore> stores = ReadOnlyStore.orAll(call);
+    ExitCode end = stores.getFirst().end();
+    List<History> histories = stores.stream().map(one -> new History(one.store())).toList();
     List<String> named = call.parsed().parameters();
     Run run = named.isEmpty() ? null : run(histories, named.getFirst());
     if (run != null) {
@@ -89,14 +89,14 @@ public final class HistoryCommand implements Command {
   }
 
   private static List<Run> asked(CommandCall call, List<Run> runs) {
-    String who = call.parsed().text("--by");
+    String actorFilter = call.parsed().text("--by");
     String since = call.parsed().text("--since");
     Instant from =
         since == null ? Instant.MIN : call.parsed().moment("--since", since, call.output().dates());
     return runs.stream()
         .filter(run -> {
           JournalRecord.RunStarted start = run.started();
-          return (who == null || (start != null && by(start).contains(who)))
+          return (actorFilter == null || (start != null && by(start).contains(actorFilter)))
               && (since == null || (start != null && !start.at().isBefore(from)));
         })
         .toList();
@@ -108,23 +108,23 @@ public final class HistoryCommand implements Command {
     return start == null
         ? List.of()
         : start.changes().stream()
-            .filter(change -> guest == null || PastChanges.isAbout(change, guest))
+            .filter(change -> guest == null || PastChanges.concerns(change, guest))
             .toList();
   }
 
   private static TextTable forPeople(
       CommandCall call, List<Run> all, List<Run> runs, @Nullable String guest) {
     TextTable.Builder table =
-        TextTable.of("Run", "When", "By", "Result").whole("Run", "When").spare("By");
+        TextTable.of("Run", "When", "By", "Result").noWrap("Run", "When").spare("By");
     for (Run run : runs) {
       JournalRecord.RunStarted start = run.started();
       List<String> changes = changes(run, guest);
-      String what = CompletedWork.of(run, changes);
+      String description = CompletedWork.of(run, changes);
       table.row(
           shortId(run, all),
           start == null ? "" : call.output().dates().moment(start.at()),
           start == null ? "" : by(start),
-          outcome(run, changes) + (what.isEmpty() ? "" : ": " + what));
+          outcome(run, changes) + (description.isEmpty() ? "" : ": " + description));
     }
     return table.build();
   }
@@ -166,13 +166,13 @@ public final class HistoryCommand implements Command {
   }
 
   /** Describes when a run took place and what it changed. */
-  public static String told(CommandCall call, Run run) {
+  public static String describe(CommandCall call, Run run) {
     JournalRecord.RunStarted start = run.started();
-    String what = CompletedWork.of(run, changes(run, null));
+    String description = CompletedWork.of(run, changes(run, null));
     return (start == null ? run.id() : call.output().dates().moment(start.at()))
         + ", "
         + outcome(run, changes(run, null))
-        + (what.isEmpty() ? "" : ": " + what);
+        + (description.isEmpty() ? "" : ": " + description);
   }
 
   private static TextTable table(List<Run> runs) {
@@ -222,7 +222,7 @@ public final class HistoryCommand implements Command {
       output.line("  " + PrintableText.line(step + remark.text()));
     }
     TextTable.Builder table =
-        TextTable.of("Step", "Result", "Command", "Task", "Why").whole("Command").spare("Task");
+        TextTable.of("Step", "Result", "Command", "Task", "Why").noWrap("Command").spare("Task");
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       table.row(

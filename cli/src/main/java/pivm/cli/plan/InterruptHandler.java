@@ -17,7 +17,7 @@ public final class InterruptHandler implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread hook;
 
-  private InterruptHandler(StopSignal stop, Runnable told) {
+  private InterruptHandler(StopSignal stop, Runnable onInterrupt) {
     hook =
         Thread.ofPlatform()
             .unstarted(() -> {
@@ -25,17 +25,18 @@ public final class InterruptHandler implements AutoCloseable {
               // no signal is lost. Without the handler, Java would keep waiting for this shutdown
               // hook.
               CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
-              told.run();
+              onInterrupt.run();
               stop.ask();
               await();
             });
   }
 
   /**
-   * @param told tells the user that the run is ending, and that pressing Ctrl-C again ends the wait
+   * @param onInterrupt tells the user that the run is ending, and that pressing Ctrl-C again ends
+   *     the wait
    */
-  public static InterruptHandler asking(StopSignal stop, Runnable told) {
-    var interruption = new InterruptHandler(stop, told);
+  public static InterruptHandler asking(StopSignal stop, Runnable onInterrupt) {
+    var interruption = new InterruptHandler(stop, onInterrupt);
     Runtime.getRuntime().addShutdownHook(interruption.hook);
     return interruption;
   }
@@ -55,7 +56,7 @@ public final class InterruptHandler implements AutoCloseable {
     ended.countDown();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException goingDown) {
+    } catch (IllegalStateException shuttingDown) {
       // the shutdown hook waits for this thread
     }
   }

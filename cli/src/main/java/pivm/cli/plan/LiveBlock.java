@@ -9,8 +9,8 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.progress.RunProgress;
-import pivm.engine.report.progress.RunProgress.Now;
 import pivm.engine.report.progress.RunProgress.Running;
+import pivm.engine.report.progress.RunProgress.Status;
 import pivm.engine.run.progress.RunEvent;
 
 /**
@@ -78,7 +78,7 @@ final class LiveBlock implements RunProgressView {
     }
   }
 
-  private List<String> lines(Now now) {
+  private List<String> lines(Status now) {
     int width = Math.min(shell.terminal().width() - 1, WIDEST);
     List<String> lines = new ArrayList<>();
     if (!now.answer().isEmpty()) {

@@ -57,7 +57,8 @@ public final class PlanCommand implements Command {
       manager.approvals().keep(prepared);
     } catch (UncheckedIOException unwritable) {
       if (!prepared.planned().reviewed().openConfirmations().isEmpty()) {
-        call.say("warning: --confirm won't work for this plan: " + unwritable.getMessage() + ".");
+        call.printProgress(
+            "warning: --confirm won't work for this plan: " + unwritable.getMessage() + ".");
       }
     }
   }
@@ -80,7 +81,7 @@ public final class PlanCommand implements Command {
       GitSource git = GitSource.of(manager.context().store());
       follows = git != null && git.pauseAt(manager.context().time().now()) == null;
     }
-    prepared.settled().forEach(one -> call.say(one + "."));
+    prepared.settled().forEach(one -> call.printProgress(one + "."));
     Instant applied = applied(call);
     if (guests.size() == 1 && call.format() == CommandCall.Format.TABLE) {
       PlanPrinter.details(call, planned, guests.first());
@@ -93,19 +94,19 @@ public final class PlanCommand implements Command {
     String page = call.parsed().text("--html");
     if (page != null) {
       SafeFile.write(call.shell().directory().resolve(page), PlanHtml.of(report));
-      call.say("Written as a page: " + page);
+      call.printProgress("Written as a page: " + page);
     }
     String file = call.parsed().text("--save");
     if (file != null) {
       SafeFile.write(
           call.shell().directory().resolve(file), JsonText.write(PlanJson.of(report)) + "\n");
-      call.say("Saved as " + file + ". Next: pivm apply " + file);
+      call.printProgress("Saved as " + file + ". Next: pivm apply " + file);
     } else if (tried != ExitCode.FAILED
         && call.format() == CommandCall.Format.TABLE
         && !PlanPrinter.next(planned).isEmpty()) {
-      call.say("\n" + next(call, planned, follows));
+      call.printProgress("\n" + next(call, planned, follows));
       if (applied != null && !planned.reviewed().openConfirmations().isEmpty()) {
-        call.say(
+        call.printProgress(
             "      pivm approve "
                 + planned.plan().id()
                 + "     approve it now; it will be applied "
@@ -122,7 +123,7 @@ public final class PlanCommand implements Command {
     if (!follows || !PlanPrinter.isApplyNext(planned.reviewed())) {
       return PlanPrinter.next(planned);
     }
-    return FollowedCluster.meant(call)
+    return FollowedCluster.usesRepository(call)
         ? "Next: pivm drift     shows how to resolve the drift"
         : "Next: commit and push it, because the cluster follows git";
   }
@@ -137,7 +138,7 @@ public final class PlanCommand implements Command {
         ? null
         : timers.next().stream()
             .filter(next -> next.job().command().getFirst().equals("apply"))
-            .map(NextTimers.Next::at)
+            .map(NextTimers.NextRun::at)
             .findFirst()
             .orElse(null);
   }

@@ -84,7 +84,7 @@ public final class PlanPrinter {
   public static void details(CommandCall call, PlanningResult planned, int vmid) {
     PlanReport report = report(planned);
     String details = PlanDetails.of(report, vmid, call.output().screen());
-    call.output().text(details.isEmpty() ? report.standing() + "\n" : details);
+    call.output().text(details.isEmpty() ? report.status() + "\n" : details);
   }
 
   public static String preflight(Preflight check) {
@@ -119,12 +119,12 @@ public final class PlanPrinter {
   /** Returns the command that the user should run next; empty if there is none. */
   public static String next(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
-    if (reviewed.onlyLooks()) {
+    if (reviewed.isReadOnly()) {
       return APPLY
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
     if (isApplyNext(reviewed)) {
-      return APPLY + about(planned);
+      return APPLY + applyHint(planned);
     }
     if (reviewed.blocked()) {
       return unblocking(reviewed).orElse("Next: change the manifest, then pivm plan");
@@ -149,10 +149,10 @@ public final class PlanPrinter {
   /** True if {@link #next} suggests applying the plan. */
   static boolean isApplyNext(ReviewedPlan reviewed) {
     boolean runs = !reviewed.runnable().isEmpty() || !reviewed.openConfirmations().isEmpty();
-    return reviewed.onlyLooks() || (runs && !reviewed.stopped());
+    return reviewed.isReadOnly() || (runs && !reviewed.stopped());
   }
 
-  private static String about(PlanningResult planned) {
+  private static String applyHint(PlanningResult planned) {
     int questions = planned.reviewed().openConfirmations().size();
     int unseen = planned.plan().coverage().unseen().size();
     if (questions > 0) {

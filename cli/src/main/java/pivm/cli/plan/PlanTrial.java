@@ -41,9 +41,9 @@ record PlanTrial(CommandCall call) implements ApplyClient {
       report = TrialReport.of(outcome, began, manager.context());
     }
     show(call.output(), report);
-    boolean whole =
-        report.untried().isEmpty() && report.results().stream().allMatch(RehearsalResult::cameBack);
-    return report.broke() ? ExitCode.FAILED : whole ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    boolean allPassed =
+        report.untried().isEmpty() && report.results().stream().allMatch(RehearsalResult::passed);
+    return report.broke() ? ExitCode.FAILED : allPassed ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   private static void show(CommandOutput output, TrialReport report) {
@@ -66,27 +66,28 @@ record PlanTrial(CommandCall call) implements ApplyClient {
   @Override
   public void settled(List<RunResumer.Report> reports) {
     reports.forEach(
-        report -> call.say("Cleaned up after the interrupted run " + report.run() + "."));
+        report -> call.printProgress("Cleaned up after the interrupted run " + report.run() + "."));
   }
 
   @Override
   public PlanDecision decide(PreparedPlan prepared) {
     return prepared.planned().reviewed().runnable().isEmpty()
-        ? new PlanDecision.Leave()
+        ? new PlanDecision.Cancel()
         : new PlanDecision.Run();
   }
 
   @Override
-  public Following follow(StopSignal stop) {
+  public ProgressListener follow(StopSignal stop) {
     InterruptHandler interruption =
-        InterruptHandler.asking(stop, () -> call.say("Stopping: removing the copies first."));
-    return new Following() {
+        InterruptHandler.asking(
+            stop, () -> call.printProgress("Stopping: removing the copies first."));
+    return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
         if (event instanceof RunEvent.StepLog log) {
-          call.say("… " + PrintableText.line(log.line()));
+          call.printProgress("… " + PrintableText.line(log.line()));
         } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
-          call.say("… waits " + PrintableText.line(waiting.reason()));
+          call.printProgress("… waits " + PrintableText.line(waiting.reason()));
         }
       }
 

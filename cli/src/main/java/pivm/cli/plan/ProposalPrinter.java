@@ -25,20 +25,20 @@ public record ProposalPrinter(CommandCall call) {
     } else {
       PlanPrinter.ofMerge(call, draft.planned());
     }
-    Proposals.Sent sent = proposals.send(draft);
+    Proposals.SentProposal sent = proposals.send(draft);
     call.output().line("");
     if (sent.page() != null) {
       call.output().line("Proposed: " + sent.page());
-      call.say("It will be applied when it is merged.");
+      call.printProgress("It will be applied when it is merged.");
       return ExitCode.DONE;
     }
     call.output().line("Proposed as branch " + sent.branch() + ".");
-    call.say("It will be applied when it is merged into " + sent.into() + ":");
-    call.say("  " + sent.merging());
+    call.printProgress("It will be applied when it is merged into " + sent.into() + ":");
+    call.printProgress("  " + sent.merging());
     return ExitCode.DONE;
   }
 
-  private static Json form(Proposals.Draft draft, Proposals.Sent sent) {
+  private static Json form(Proposals.Draft draft, Proposals.SentProposal sent) {
     return Json.object()
         .put("branch", sent.branch())
         .put("into", sent.into())

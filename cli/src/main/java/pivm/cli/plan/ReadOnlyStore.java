@@ -37,13 +37,13 @@ public record ReadOnlyStore(Store store, ExitCode end) {
       if (ProxmoxFailure.exit(silent) != ExitCode.UNREACHABLE) {
         throw silent;
       }
-      var kept = new ReadOnlyStore(only(call, silent), ExitCode.UNREACHABLE);
-      call.say("warning: " + String.valueOf(silent.getMessage()).strip());
+      var readOnlyStore = new ReadOnlyStore(only(call, silent), ExitCode.UNREACHABLE);
+      call.printProgress("warning: " + String.valueOf(silent.getMessage()).strip());
       if (!isNamed(call)) {
-        call.say(
+        call.printProgress(
             "This data was recorded earlier on this machine and may belong to another cluster.");
       }
-      return kept;
+      return readOnlyStore;
     }
   }
 
@@ -61,7 +61,7 @@ public record ReadOnlyStore(Store store, ExitCode end) {
         throw silent;
       }
       List<ReadOnlyStore> all = all(call, silent, ExitCode.UNREACHABLE);
-      call.say("warning: " + String.valueOf(silent.getMessage()).strip());
+      call.printProgress("warning: " + String.valueOf(silent.getMessage()).strip());
       return all;
     }
   }
@@ -72,7 +72,7 @@ public record ReadOnlyStore(Store store, ExitCode end) {
     if (known.size() < 2 || isNamed(call)) {
       throw outOfReach;
     }
-    call.say(
+    call.printProgress(
         "The output covers all "
             + known.size()
             + " clusters that PIVM has managed from this machine.");

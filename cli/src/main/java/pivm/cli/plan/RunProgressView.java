@@ -40,11 +40,11 @@ interface RunProgressView extends RunEventListener, AutoCloseable {
           run.on(event);
           lines.on(event);
         },
-        call::say);
+        call::printProgress);
   }
 
   /** Hands events on. */
-  record Plain(RunEventListener to, Consumer<String> say) implements RunProgressView {
+  record Plain(RunEventListener to, Consumer<String> printer) implements RunProgressView {
     @Override
     public void on(RunEvent event) {
       synchronized (this) {
@@ -54,7 +54,7 @@ interface RunProgressView extends RunEventListener, AutoCloseable {
 
     @Override
     public void stopping() {
-      say.accept(
+      printer.accept(
           "Stopping: running steps will finish, but no new ones start. Press Ctrl-C again to"
               + " stop waiting");
     }

@@ -100,7 +100,7 @@ public final class SelectedResources {
     }
     int seconds =
         given == null
-            ? call.settings().whole(SettingKeys.NETWORK_SECONDS)
+            ? call.settings().integer(SettingKeys.NETWORK_SECONDS)
             : Integer.parseInt(given);
     return new NetworkOptions(
         Math.max(seconds, pivm.engine.kinds.network.NetworkRollback.LEAST_SECONDS),

@@ -17,7 +17,8 @@ final class SummaryText {
     int names = summary.lines().stream().mapToInt(line -> line.name().length()).max().orElse(0);
     for (RunSummary.Line line : summary.lines()) {
       text.append(row(line, names, width, screen.style()));
-      line.log().forEach(said -> text.append("    ").append(PrintableText.line(said)).append('\n'));
+      line.log()
+          .forEach(logLine -> text.append("    ").append(PrintableText.line(logLine)).append('\n'));
     }
     return text.toString();
   }

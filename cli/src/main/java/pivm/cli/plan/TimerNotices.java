@@ -26,7 +26,7 @@ final class TimerNotices {
   /**
    * @param summary the summary of the timer's run; null if nothing was run
    */
-  static void tell(
+  static void send(
       CommandCall call, ClusterManager manager, ApplyOutcome outcome, @Nullable RunSummary summary)
       throws InterruptedException {
     NoticeSender notices = NoticeSender.of(call.workspace(), manager.connection().place());
@@ -36,11 +36,11 @@ final class TimerNotices {
     notices.again(now);
     if (run != null && summary != null) {
       boolean failed = run.count(StepStatus.FAILED) + run.count(StepStatus.UNSETTLED) > 0;
-      notices.tell(PlanNotices.of(summary, failed, run.run()).on(pages), now);
+      notices.sendOnce(PlanNotices.of(summary, failed, run.run()).on(pages), now);
     }
     for (Notice notice :
         PlanNotices.of(PlanPrinter.report(outcome.proposal().planned()), call.output().dates())) {
-      notices.tell(notice.on(pages), now);
+      notices.sendOnce(notice.on(pages), now);
     }
   }
 
@@ -58,7 +58,7 @@ final class TimerNotices {
   static void drift(CommandCall call, ClusterManager manager, String answer, List<String> fields)
       throws InterruptedException {
     NoticeSender.of(call.workspace(), manager.connection().place())
-        .tell(
+        .sendOnce(
             new Notice(Notice.Event.DRIFT, answer, fields, "pivm drift")
                 .on(PageAddress.of(call.workspace())),
             TimeSource.system().now());

@@ -39,7 +39,7 @@ public final class UndoCommand implements Command {
     GitProposals git = followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       Request.Undo request = manager.undo(call.parsed().parameters());
-      call.say("Undoing run " + request.run() + ".");
+      call.printProgress("Undoing run " + request.run() + ".");
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")) {
         flow.show();
@@ -50,7 +50,7 @@ public final class UndoCommand implements Command {
       if (git != null && exit == ExitCode.DONE && !edits.isEmpty()) {
         var guests = new TreeSet<Integer>();
         edits.forEach(edit -> guests.add(edit.vmid()));
-        new DoneByHand(call, manager)
+        new ManualGuestChange(call, manager)
             .propose(
                 git,
                 Hold.Cause.CHANGED,

@@ -24,24 +24,24 @@ final class UndoPrinter {
    */
   static void show(CommandCall call, Workspace workspace, PreparedPlan prepared) {
     if (!prepared.remains().isEmpty()) {
-      tell(call, "\nCan't be undone");
+      print(call, "\nCan't be undone");
       for (UndoRemainder one : prepared.remains()) {
-        tell(call, "  x " + one.subject() + ": " + one.what());
+        print(call, "  x " + one.subject() + ": " + one.what());
         if (!one.way().isEmpty()) {
-          tell(call, "      " + one.way());
+          print(call, "      " + one.way());
         }
       }
     }
     if (prepared.editsManifests()) {
       boolean merged = workspace.settings().text(GitKeys.URL) != null;
-      tell(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
+      print(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
       for (EntryEdit edit : prepared.edits()) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());
       }
       alike.forEach(
-          (words, vmids) -> tell(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
-      prepared.objectEdits().forEach(edit -> tell(call, "  " + PreparedPlan.words(edit)));
+          (words, vmids) -> print(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
+      prepared.objectEdits().forEach(edit -> print(call, "  " + PreparedPlan.words(edit)));
     }
   }
 
@@ -49,9 +49,9 @@ final class UndoPrinter {
     return vmids.stream().map(String::valueOf).toList();
   }
 
-  private static void tell(CommandCall call, String line) {
+  private static void print(CommandCall call, String line) {
     if (call.output().json()) {
-      call.say(PrintableText.text(line));
+      call.printProgress(PrintableText.text(line));
     } else {
       call.output().line(PrintableText.text(line));
     }

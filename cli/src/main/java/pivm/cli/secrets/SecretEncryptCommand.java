@@ -73,7 +73,7 @@ public final class SecretEncryptCommand implements Command {
                 + recipients.size()
                 + " keys.");
     if (entry(desired, vmids.first()).type() == GuestType.QEMU) {
-      call.say(
+      call.printProgress(
           "To set it on an existing VM: pivm guest set "
               + words.getFirst()
               + " --secret-refresh cloud_init.password");

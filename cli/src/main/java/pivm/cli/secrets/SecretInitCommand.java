@@ -35,9 +35,9 @@ public final class SecretInitCommand implements Command {
       return ExitCode.DONE;
     }
     AgeKey offline = AgeKey.fresh();
-    ClusterKey made = ClusterKey.make(store, offline.recipient());
-    if (!made.recipients().contains(offline.recipient())) {
-      SecretRecipients.write(call, made.recipients());
+    ClusterKey clusterKey = ClusterKey.make(store, offline.recipient());
+    if (!clusterKey.recipients().contains(offline.recipient())) {
+      SecretRecipients.write(call, clusterKey.recipients());
       call.output().line("Another command has just created the key.");
       return ExitCode.DONE;
     }
@@ -48,13 +48,13 @@ public final class SecretInitCommand implements Command {
     call.output().line("");
     call.output().line(offline.secret());
     call.output().line("");
-    SecretRecipients.write(call, made.recipients());
+    SecretRecipients.write(call, clusterKey.recipients());
     call.output()
         .line(
             "The list of recipients for secrets is in "
                 + call.shell().relative(SecretRecipients.file(call))
                 + ". Commit this file.");
-    call.say("Next: pivm secret encrypt GUEST");
+    call.printProgress("Next: pivm secret encrypt GUEST");
     return ExitCode.DONE;
   }
 }

@@ -114,7 +114,7 @@ public final class CommandSocket implements AutoCloseable {
   private void answer(SocketChannel caller) {
     try (caller) {
       ForwardedCommand command = ForwardedCommand.read(Channels.newInputStream(caller));
-      if (!isOwn(caller) || !here.suit(command) || !onlyLooks(command) || !room.tryAcquire()) {
+      if (!isOwn(caller) || !here.suit(command) || !isReadOnly(command) || !room.tryAcquire()) {
         send(caller, 'n', new byte[0], 0, 0);
         return;
       }
@@ -134,11 +134,12 @@ public final class CommandSocket implements AutoCloseable {
     return user.equals(System.getProperty("user.name"));
   }
 
-  private boolean onlyLooks(ForwardedCommand command) {
-    var nowhere = OutputStream.nullOutputStream();
+  private boolean isReadOnly(ForwardedCommand command) {
+    var discard = OutputStream.nullOutputStream();
     try {
       CommandCall call =
-          new CommandLineInterface(command.shell(nowhere, nowhere)).look(command.arguments());
+          new CommandLineInterface(command.shell(discard, discard))
+              .parseReadOnly(command.arguments());
       return call != null && suitable.test(call);
     } catch (PivmException wrong) {
       return false;
@@ -149,7 +150,7 @@ public final class CommandSocket implements AutoCloseable {
     send(caller, 'y', new byte[0], 0, 0);
     Thread runs = Thread.currentThread();
     Thread.ofVirtual().start(() -> endWith(caller, runs));
-    var shell = command.shell(new Pieces(caller, 'o'), new Pieces(caller, 'e'));
+    var shell = command.shell(new ChunkedOutput(caller, 'o'), new ChunkedOutput(caller, 'e'));
     ExitCode exit = new CommandLineInterface(shell).run(command.arguments());
     byte[] code = Integer.toString(exit.code()).getBytes(StandardCharsets.US_ASCII);
     send(caller, 'x', code, 0, code.length);
@@ -185,11 +186,11 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /** One of the command's output streams. */
-  private static final class Pieces extends OutputStream {
+  private static final class ChunkedOutput extends OutputStream {
     private final SocketChannel to;
     private final char kind;
 
-    Pieces(SocketChannel to, char kind) {
+    ChunkedOutput(SocketChannel to, char kind) {
       this.to = to;
       this.kind = kind;
     }

@@ -58,9 +58,9 @@ final class PageListener implements AutoCloseable {
     builder.environment().clear();
     Process process = builder.start();
     give(process, pem);
-    var said =
+    var reader =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    String port = said.readLine();
+    String port = reader.readLine();
     if (port == null || !port.matches("\\d+")) {
       process.destroy();
       throw new PivmException(

@@ -28,7 +28,7 @@ public final class ServeCommand implements Command {
   private static final String USUAL = "127.0.0.1:8007";
 
   /** How often to check for new clusters and renewed certificates. */
-  private static final long LOOK_SECONDS = 10;
+  private static final long POLL_SECONDS = 10;
 
   @Override
   public void declare(CommandOptions options) {
@@ -46,7 +46,7 @@ public final class ServeCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "serve a web page that can change the cluster");
     var served = new ServedClusters(call);
-    Map<String, ClusterApis.Place> clusters = served.places();
+    Map<String, ClusterApis.Components> clusters = served.places();
     if (clusters.isEmpty()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -63,18 +63,18 @@ public final class ServeCommand implements Command {
   private static ExitCode serve(
       CommandCall call,
       ServedClusters served,
-      Map<String, ClusterApis.Place> clusters,
+      Map<String, ClusterApis.Components> clusters,
       ServeFolder place)
       throws IOException, InterruptedException {
     Path socket = place.socket(PageProcess.MANAGER);
     Path assistants = place.socket(PageProcess.ASSISTANTS);
-    try (var desks = new ClusterApis(CommandCall.version(), TimeSource.system());
+    try (var apis = new ClusterApis(CommandCall.version(), TimeSource.system());
         var tools = new AssistantApi(CommandCall.version());
-        var _ = ServiceSocket.serveAll(socket, "rw-------", ClusterService.class, desks::services);
+        var _ = ServiceSocket.serveAll(socket, "rw-------", ClusterService.class, apis::services);
         var _ =
             ServiceSocket.serveAll(
                 assistants, "rw-------", AssistantService.class, tools::services)) {
-      desks.keep(clusters);
+      apis.keep(clusters);
       tools.keep(served.sites());
       place.give(socket);
       place.give(assistants);
@@ -88,8 +88,8 @@ public final class ServeCommand implements Command {
         String host = address.substring(0, address.lastIndexOf(':'));
         call.output().line(scheme + host + ":" + pages.port() + "/");
         PageAddress.keep(call.workspace(), scheme + reached(call, host) + ":" + pages.port());
-        call.say("Log in with a Proxmox account. Press Ctrl-C to stop the server.");
-        return wait(place, pages, certificate, served, desks, tools);
+        call.printProgress("Log in with a Proxmox account. Press Ctrl-C to stop the server.");
+        return wait(place, pages, certificate, served, apis, tools);
       }
     }
   }
@@ -97,11 +97,11 @@ public final class ServeCommand implements Command {
   /** Returns the host name for the page's URL. */
   private static String reached(CommandCall call, String host) {
     List<String> names = call.parsed().texts("--name");
-    boolean anywhere = host.equals("0.0.0.0") || host.equals("[::]") || host.isEmpty();
+    boolean isWildcard = host.equals("0.0.0.0") || host.equals("[::]") || host.isEmpty();
     try {
       return !names.isEmpty()
           ? names.getFirst()
-          : anywhere ? InetAddress.getLocalHost().getHostName() : host;
+          : isWildcard ? InetAddress.getLocalHost().getHostName() : host;
     } catch (UnknownHostException nameless) {
       // The host name can't be resolved, but the page still works.
       return "localhost";
@@ -117,7 +117,7 @@ public final class ServeCommand implements Command {
       PageListener pages,
       ShownCertificate certificate,
       ServedClusters served,
-      ClusterApis desks,
+      ClusterApis apis,
       AssistantApi tools)
       throws IOException, InterruptedException {
     AgentRunner agents =
@@ -125,15 +125,15 @@ public final class ServeCommand implements Command {
             served.call(),
             cluster ->
                 event -> {
-                  ClusterApi desk = desks.desk(cluster.name());
-                  if (desk != null) {
-                    desk.events().on(event);
+                  ClusterApi api = apis.api(cluster.name());
+                  if (api != null) {
+                    api.events().on(event);
                   }
                 },
             cluster -> {
-              ClusterApi desk = desks.desk(cluster.name());
-              if (desk != null) {
-                desk.agentReported();
+              ClusterApi api = apis.api(cluster.name());
+              if (api != null) {
+                api.agentReported();
               }
             });
     Runtime.getRuntime()
@@ -141,23 +141,23 @@ public final class ServeCommand implements Command {
             Thread.ofPlatform()
                 .unstarted(() -> {
                   pages.close();
-                  desks.close();
+                  apis.close();
                   agents.end();
                   place.close();
                 }));
-    while (!pages.process().waitFor(LOOK_SECONDS, TimeUnit.SECONDS)) {
+    while (!pages.process().waitFor(POLL_SECONDS, TimeUnit.SECONDS)) {
       String renewed = certificate.renewed();
       if (renewed != null) {
         pages.renew(renewed);
       }
-      keepUp(served, desks, tools);
+      keepUp(served, apis, tools);
     }
     return ExitCode.FAILED;
   }
 
-  private static void keepUp(ServedClusters served, ClusterApis desks, AssistantApi tools) {
+  private static void keepUp(ServedClusters served, ClusterApis apis, AssistantApi tools) {
     try {
-      desks.keep(served.places());
+      apis.keep(served.places());
       tools.keep(served.sites());
     } catch (PivmException edited) {
       // The settings may be incomplete while they are being edited; keep using the previous

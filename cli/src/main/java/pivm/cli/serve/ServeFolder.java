@@ -40,7 +40,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     }
     String obstacle = obstacle();
     if (obstacle != null) {
-      call.say("warning: the listening process runs as root, " + obstacle);
+      call.printProgress("warning: the listening process runs as root, " + obstacle);
       return shared(call);
     }
     Files.createDirectories(OF_ROOT);

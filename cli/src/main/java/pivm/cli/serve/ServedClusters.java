@@ -39,7 +39,7 @@ record ServedClusters(CommandCall call) {
     SortedMap<String, @Nullable ManagedCluster> all = new TreeMap<>();
     String own = call.settings().text(SettingKeys.ENDPOINT);
     boolean known = own == null || call.workspace().option(Workspace.CLUSTER) != null;
-    for (ManagedCluster cluster : new ManagedClusters(call.workspace()).meant()) {
+    for (ManagedCluster cluster : new ManagedClusters(call.workspace()).selected()) {
       known |= Objects.equals(cluster.settings().settings().text(SettingKeys.ENDPOINT), own);
       all.put(cluster.name(), cluster);
     }
@@ -50,8 +50,8 @@ record ServedClusters(CommandCall call) {
   }
 
   /** Returns the data needed to serve each cluster's API, keyed by cluster name. */
-  Map<String, ClusterApis.Place> places() {
-    Map<String, ClusterApis.Place> places = new TreeMap<>();
+  Map<String, ClusterApis.Components> places() {
+    Map<String, ClusterApis.Components> places = new TreeMap<>();
     all()
         .forEach((name, cluster) ->
             places.put(
@@ -62,13 +62,13 @@ record ServedClusters(CommandCall call) {
     return places;
   }
 
-  private static ClusterApis.Place place(ManagedCluster cluster) {
+  private static ClusterApis.Components place(ManagedCluster cluster) {
     Workspace settings = cluster.settings();
     return place(
         basis(cluster),
         settings,
         () -> FollowedManifests.shown(settings, cluster.store()),
-        () -> look(settings),
+        () -> wakeAgent(settings),
         new GitProposals(settings, CommandCall.version(), TimeSource.system()));
   }
 
@@ -83,7 +83,7 @@ record ServedClusters(CommandCall call) {
   Map<String, AssistantApi.Site> sites() {
     SortedMap<String, @Nullable ManagedCluster> all = all();
     if (all.size() < 2) {
-      return Map.of("", alone(all.isEmpty() ? null : all.get(all.firstKey())));
+      return Map.of("", singleSite(all.isEmpty() ? null : all.get(all.firstKey())));
     }
     Map<String, AssistantApi.Site> sites = new TreeMap<>();
     all.forEach((name, cluster) ->
@@ -98,7 +98,7 @@ record ServedClusters(CommandCall call) {
    * If there is only one cluster, the local settings are used, provided that they point to that
    * cluster.
    */
-  private AssistantApi.Site alone(@Nullable ManagedCluster only) {
+  private AssistantApi.Site singleSite(@Nullable ManagedCluster only) {
     return only == null
             || Objects.equals(
                 only.settings().settings().text(SettingKeys.ENDPOINT),
@@ -113,14 +113,14 @@ record ServedClusters(CommandCall call) {
     Workspace now() throws InterruptedException;
   }
 
-  private static ClusterApis.Place place(
+  private static ClusterApis.Components place(
       String basis,
       Workspace settings,
       Manifests site,
-      Runnable look,
+      Runnable wakeUp,
       @Nullable Proposals proposals) {
     String realms = Objects.requireNonNullElse(settings.settings().text(SettingKeys.REALMS), "");
-    return new ClusterApis.Place(
+    return new ClusterApis.Components(
         basis,
         actor ->
             ClusterManager.open(
@@ -128,12 +128,12 @@ record ServedClusters(CommandCall call) {
                 new ManagerCaller(actor, CommandCall.version(), NetworkConfirmation.NOBODY)),
         ConfiguredEndpoints.named(settings.settings()),
         Set.copyOf(List.of(realms.strip().split("[,\\s]+"))),
-        look,
+        wakeUp,
         proposals);
   }
 
   /** Tells the agent that the repository may have changed. */
-  private static void look(Workspace settings) {
+  private static void wakeAgent(Workspace settings) {
     try {
       WakeUpSignal.of(settings).give();
     } catch (IOException unwritable) {

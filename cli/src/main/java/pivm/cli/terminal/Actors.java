@@ -46,9 +46,9 @@ public final class Actors {
    */
   public static Actor of(CommandEnvironment shell) {
     Map<String, String> environment = shell.environment();
-    String said = environment.getOrDefault("PIVM_ACTOR", "");
-    String detail = said.contains(":") ? said.substring(said.indexOf(':') + 1) : "";
-    if (said.startsWith("assistant")) {
+    String actorName = environment.getOrDefault("PIVM_ACTOR", "");
+    String detail = actorName.contains(":") ? actorName.substring(actorName.indexOf(':') + 1) : "";
+    if (actorName.startsWith("assistant")) {
       return new Actor.Assistant(detail.isEmpty() ? "assistant" : detail);
     }
     for (var client : CLIENTS) {
@@ -56,11 +56,11 @@ public final class Actors {
         return new Actor.Assistant(client.getValue());
       }
     }
-    if (said.startsWith("timer")) {
+    if (actorName.startsWith("timer")) {
       return new Actor.Timer(detail.isEmpty() ? "timer" : detail);
     }
-    if (!said.isEmpty() && !said.equals("human")) {
-      return new Actor.Assistant(PrintableText.line(said));
+    if (!actorName.isEmpty() && !actorName.equals("human")) {
+      return new Actor.Assistant(PrintableText.line(actorName));
     }
     return new Actor.Human(System.getProperty("user.name", "unknown"));
   }
@@ -69,16 +69,16 @@ public final class Actors {
    * Refuses the action if the caller is an assistant. This check prevents mistakes; it doesn't
    * protect against an assistant with root access.
    *
-   * @param what the action, worded to follow "only a person can"
+   * @param action the action, worded to follow "only a person can"
    * @throws PivmException for an assistant
    */
-  public static void needPerson(CommandCall call, String what) {
+  public static void needPerson(CommandCall call, String action) {
     if (of(call.shell()) instanceof Actor.Assistant assistant) {
       throw new PivmException(
           ExitCode.UNCONFIRMED,
           List.of(
               "Nothing was changed: only a person can "
-                  + what
+                  + action
                   + ", and this command was run by "
                   + assistant.client()
                   + ".",

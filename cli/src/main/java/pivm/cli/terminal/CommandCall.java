@@ -53,7 +53,7 @@ public final class CommandCall {
                 shell.shipped(),
                 shell.environment(),
                 parsed.places(),
-                this::say));
+                this::printProgress));
   }
 
   private static Format format(ParsedArguments parsed) {
@@ -93,9 +93,9 @@ public final class CommandCall {
   }
 
   /** Prints a progress message, unless {@code --quiet} was given. */
-  public void say(String told) {
+  public void printProgress(String message) {
     if (!quiet()) {
-      String sentence = hints().in(told);
+      String sentence = hints().in(message);
       Terminal terminal = shell.terminal();
       shell.err().println(terminal.err() ? WrappedText.fit(sentence, terminal.width()) : sentence);
     }
@@ -105,11 +105,11 @@ public final class CommandCall {
    * Prints the reason why nothing was done. With {@code --quiet}, the reason is still printed, but
    * on a single line.
    */
-  public void sayWhyNot(String told) {
+  public void printReason(String message) {
     if (quiet()) {
-      shell.err().println(told.strip().lines().findFirst().orElse(""));
+      shell.err().println(message.strip().lines().findFirst().orElse(""));
     } else {
-      say(told);
+      printProgress(message);
     }
   }
 

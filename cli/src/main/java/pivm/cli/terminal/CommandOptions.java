@@ -16,18 +16,18 @@ public final class CommandOptions {
   public static final String CLUSTER_TIMEOUT = "--cluster-timeout";
 
   private final CommandSpec spec;
-  private final boolean told;
+  private final boolean showsCommonOptions;
 
   private String label = "";
   private int least;
   private int most;
 
   /**
-   * @param told true if the help should include the common options
+   * @param showsCommonOptions true if the help should include the common options
    */
-  private CommandOptions(CommandSpec spec, boolean told) {
+  private CommandOptions(CommandSpec spec, boolean showsCommonOptions) {
     this.spec = spec;
-    this.told = told;
+    this.showsCommonOptions = showsCommonOptions;
   }
 
   /**
@@ -186,7 +186,7 @@ public final class CommandOptions {
   }
 
   private void common(OptionSpec option) {
-    spec.addOption(told ? option : OptionSpec.builder(option).hidden(true).build());
+    spec.addOption(showsCommonOptions ? option : OptionSpec.builder(option).hidden(true).build());
   }
 
   /**

@@ -100,8 +100,8 @@ public final class CommandOutput {
   }
 
   /** Writes one or more sentences. */
-  public void line(String told) {
-    String text = hints.in(told);
+  public void line(String message) {
+    String text = hints.in(message);
     shell.out().println(terminal() ? WrappedText.fit(text, width()) : text);
   }
 }

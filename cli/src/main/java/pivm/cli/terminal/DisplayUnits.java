@@ -32,8 +32,8 @@ public final class DisplayUnits {
     return duration.toMinutes() > 0 ? duration.toMinutes() + " min" : duration.toSeconds() + " s";
   }
 
-  public static @Nullable Double share(@Nullable Long part, @Nullable Long whole) {
-    return part == null || whole == null || whole == 0 ? null : (double) part / whole;
+  public static @Nullable Double share(@Nullable Long part, @Nullable Long total) {
+    return part == null || total == null || total == 0 ? null : (double) part / total;
   }
 
   private DisplayUnits() {}

@@ -20,7 +20,7 @@ import pivm.proxmox.command.NodeCommand;
 
 /** The arguments after the command's name. */
 public final class ParsedArguments {
-  private static final Set<String> UNSAID =
+  private static final Set<String> OMITTED_OPTIONS =
       Set.of("--yes", "--confirm", "--token", "--json", "--output", "--quiet");
 
   private static final List<String> PLACES =
@@ -58,7 +58,7 @@ public final class ParsedArguments {
     parameters().forEach(word -> line.append(' ').append(NodeCommand.quoted(word)));
     for (var option : result.matchedOptions()) {
       String name = option.longestName();
-      if (UNSAID.contains(name)) {
+      if (OMITTED_OPTIONS.contains(name)) {
         continue;
       }
       if (option.arity().max() == 0) {

@@ -45,23 +45,23 @@ public final class Prompt {
    * Returns true if a person approves the plan that was just shown, either at the prompt or with
    * {@code --yes}. Otherwise, prints why no changes were made.
    */
-  public boolean agreed(String question) {
+  public boolean confirmPlan(String question) {
     if (call.parsed().has("--yes")) {
       return true;
     }
     if (!present()) {
-      call.sayWhyNot("\nNothing was changed: without a terminal, this needs --yes.");
+      call.printReason("\nNothing was changed: without a terminal, this needs --yes.");
       return false;
     }
-    return said(question);
+    return confirmInPerson(question);
   }
 
   /** Asks for a confirmation that only a person at the terminal can give. */
-  public boolean said(String question) {
+  public boolean confirmInPerson(String question) {
     if ("yes".equals(answer("\n" + question + " Type yes: "))) {
       return true;
     }
-    call.sayWhyNot("Declined. Nothing was changed.");
+    call.printReason("Declined. Nothing was changed.");
     return false;
   }
 
@@ -102,7 +102,7 @@ public final class Prompt {
     List<Question> open = planned.reviewed().openConfirmations();
     List<Answer> answers = new ArrayList<>();
     for (Question question : open) {
-      if (!question.isAboutAll()) {
+      if (!question.isAboutWholePlan()) {
         call.shell().err().println();
         answers.add(
             question.restart() && waits
@@ -110,11 +110,11 @@ public final class Prompt {
                 : confirm(question, planned.request()));
       }
     }
-    if (open.stream().anyMatch(Question::isAboutAll)) {
+    if (open.stream().anyMatch(Question::isAboutWholePlan)) {
       var decision = new PlanDecision.Run(answers, leftOut(answers));
       PlanningResult chosen = planned.without(decision.leftOut()).answering(decision.given());
       for (Question question : chosen.reviewed().openConfirmations()) {
-        if (question.isAboutAll()) {
+        if (question.isAboutWholePlan()) {
           call.shell().err().println();
           answers.add(confirm(question, chosen.request()));
         }
@@ -246,15 +246,15 @@ public final class Prompt {
    *
    * @param rest true if something else is done meanwhile
    */
-  public void tell(PlanningResult planned, Actor actor, boolean rest) {
+  public void printApprovalHint(PlanningResult planned, Actor actor, boolean rest) {
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
     if (actor instanceof Actor.Assistant) {
-      call.sayWhyNot(begin + "this needs a person's approval: pivm approve " + id);
+      call.printReason(begin + "this needs a person's approval: pivm approve " + id);
       return;
     }
-    boolean yes = call.parsed().has("--yes") || planned.asksAboutAll();
-    call.sayWhyNot(
+    boolean yes = call.parsed().has("--yes") || planned.needsApprovalForAll();
+    call.printReason(
         begin
             + "this needs approval: pivm approve "
             + id

@@ -20,7 +20,7 @@ public final class ProxmoxFailure {
     return new PivmException(exit(refusal), lines(refusal), refusal);
   }
 
-  private static String what(ProxmoxException refusal) {
+  private static String describe(ProxmoxException refusal) {
     ApiCall call = refusal.call();
     String message = String.valueOf(refusal.getMessage()).strip();
     return call == null || refusal.concernsAllCalls()
@@ -75,7 +75,7 @@ public final class ProxmoxFailure {
   public static List<String> lines(ProxmoxException refusal) {
     return refusal instanceof ProxmoxException.Untrusted untrusted
         ? untrusted(untrusted)
-        : List.of(what(refusal), RefusalAdvice.on(refusal));
+        : List.of(describe(refusal), RefusalAdvice.on(refusal));
   }
 
   private ProxmoxFailure() {}

@@ -23,7 +23,7 @@ public final class TerminalEcho implements AutoCloseable {
     stty("echo");
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException ending) {
+    } catch (IllegalStateException shuttingDown) {
       return; // the hook runs
     }
   }

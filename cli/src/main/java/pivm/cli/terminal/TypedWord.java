@@ -37,7 +37,7 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   @Override
-  public synchronized @Nullable Word said(String node) {
+  public synchronized @Nullable Decision decision(String node) {
     if (!listening) {
       listening = true;
       // Discards input that was typed before the question.
@@ -45,10 +45,10 @@ final class TypedWord implements NetworkConfirmation {
     }
     for (String line = typed.poll(); line != null; line = typed.poll()) {
       if (line.equals(node)) {
-        return Word.KEEP;
+        return Decision.KEEP;
       }
       if (line.equals("back")) {
-        return Word.TAKE_BACK;
+        return Decision.TAKE_BACK;
       }
     }
     return null;

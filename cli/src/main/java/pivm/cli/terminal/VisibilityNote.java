@@ -34,11 +34,14 @@ public final class VisibilityNote {
    *
    * @throws PivmException if some guests may be hidden
    */
-  public static void demand(Inventory inventory, @Nullable String user, String what) {
+  public static void requireFullVisibility(
+      Inventory inventory, @Nullable String user, String action) {
     String gap = gap(inventory);
     if (gap != null) {
       throw new PivmException(
-          ExitCode.NOT_PERMITTED, List.of(what + ": " + gap + ".", remedy(inventory, user)), null);
+          ExitCode.NOT_PERMITTED,
+          List.of(action + ": " + gap + ".", remedy(inventory, user)),
+          null);
     }
   }
 

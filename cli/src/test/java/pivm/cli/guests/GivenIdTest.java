@@ -25,10 +25,10 @@ class GivenIdTest {
   @Test
   void aNumberThatWasProposedIsKeptForLonger() {
     assertThat(take(NOW, Duration.ofDays(14))).isEqualTo(100);
-    assertThat(take(NOW, NextIdCommand.KEPT)).isEqualTo(102);
+    assertThat(take(NOW, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
     Instant later = NOW.plus(Duration.ofDays(13));
-    assertThat(take(later, NextIdCommand.KEPT)).isEqualTo(102);
-    assertThat(take(later.plus(Duration.ofDays(2)), NextIdCommand.KEPT)).isEqualTo(100);
+    assertThat(take(later, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
+    assertThat(take(later.plus(Duration.ofDays(2)), NextIdCommand.RESERVATION_TIME)).isEqualTo(100);
   }
 
   @Test
@@ -37,7 +37,7 @@ class GivenIdTest {
     store.change(
         "given-ids",
         _ -> JsonText.read("{\"100\":\"2026-12-23T11:50:00Z\",\"103\":\"2026-12-23T11:45:00Z\"}"));
-    assertThat(take(NOW, NextIdCommand.KEPT)).isEqualTo(102);
+    assertThat(take(NOW, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
     assertThat(JsonText.write(store.read("given-ids")))
         .isEqualTo("{\"100\":\"2026-12-23T11:50:00Z\",\"102\":\"2026-12-23T12:00:00Z\"}");
   }

@@ -24,7 +24,7 @@ public record FilePart(
     implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "file";
   }
 
@@ -49,17 +49,17 @@ public record FilePart(
   }
 
   @Override
-  public Look look() throws IOException {
+  public Inspection inspect() throws IOException {
     if (!Files.exists(place)) {
-      return Look.of(State.MISSING);
+      return Inspection.of(State.MISSING);
     }
     String now = kept ? text : Files.readString(place);
     if (now.equals(text)) {
-      return Look.of(State.THERE);
+      return Inspection.of(State.THERE);
     }
     return written.isEmpty() || written.equals(mark(now))
-        ? new Look(State.OTHER, "its content differs")
-        : new Look(
+        ? new Inspection(State.OTHER, "its content differs")
+        : new Inspection(
             State.BARRED,
             "it was edited, so it is kept; to restore the original, delete the file and run this command again");
   }

@@ -15,7 +15,7 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
     implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "folder";
   }
 
@@ -25,13 +25,13 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
   }
 
   @Override
-  public Look look() {
+  public Inspection inspect() {
     if (Files.isDirectory(place)) {
-      return Look.of(State.THERE);
+      return Inspection.of(State.THERE);
     }
     return Files.exists(place)
-        ? new Look(State.BARRED, "a file with this name already exists")
-        : Look.of(State.MISSING);
+        ? new Inspection(State.BARRED, "a file with this name already exists")
+        : Inspection.of(State.MISSING);
   }
 
   @Override

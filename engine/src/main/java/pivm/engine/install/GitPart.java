@@ -16,7 +16,7 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
     implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "git";
   }
 
@@ -31,20 +31,21 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
   }
 
   @Override
-  public Look look() throws IOException {
+  public Inspection inspect() throws IOException {
     if (Files.exists(place.resolve(".git"))) {
-      return Look.of(State.THERE);
+      return Inspection.of(State.THERE);
     }
     if (repository != null && Files.isDirectory(place)) {
       try (var inside = Files.newDirectoryStream(place)) {
         if (inside.iterator().hasNext()) {
-          return new Look(State.BARRED, "it is not empty, so " + repository + " can't be cloned");
+          return new Inspection(
+              State.BARRED, "it is not empty, so " + repository + " can't be cloned");
         }
       }
     }
     return run("--version") == null
-        ? Look.of(State.MISSING)
-        : new Look(State.BARRED, "git is not installed");
+        ? Inspection.of(State.MISSING)
+        : new Inspection(State.BARRED, "git is not installed");
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class GrantPart implements InstallPart {
   }
 
   @Override
-  public String what() {
+  public String type() {
     return "grant";
   }
 
@@ -35,12 +35,12 @@ public final class GrantPart implements InstallPart {
   @Override
   public boolean fromOtherSetup() {
     String comment = access.user(user);
-    return UserPart.ALONE.equals(comment) || UserPart.WITH_ROLE.equals(comment);
+    return UserPart.WITHOUT_ROLE.equals(comment) || UserPart.WITH_ROLE.equals(comment);
   }
 
   @Override
-  public Look look() {
-    return Look.of(
+  public Inspection inspect() {
+    return Inspection.of(
         access.grants().contains(new ProxmoxAccess.Grant("/", "user", user, role))
             ? State.THERE
             : State.MISSING);
@@ -57,7 +57,7 @@ public final class GrantPart implements InstallPart {
 
   @Override
   public String remove() throws IOException {
-    if (look().state() == State.MISSING) {
+    if (inspect().state() == State.MISSING) {
       return "";
     }
     List<String> tokens = access.tokens(user);

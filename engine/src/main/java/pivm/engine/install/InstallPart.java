@@ -26,14 +26,14 @@ public interface InstallPart {
    *
    * @param words the difference or the obstacle; may be empty
    */
-  record Look(State state, String words) {
-    static Look of(State state) {
-      return new Look(state, "");
+  record Inspection(State state, String words) {
+    static Inspection of(State state) {
+      return new Inspection(state, "");
     }
   }
 
   /** The type of the object in one word: {@code folder}, {@code role}. */
-  String what();
+  String type();
 
   /** The object's path or ID. */
   String name();
@@ -61,7 +61,7 @@ public interface InstallPart {
     return false;
   }
 
-  Look look() throws IOException;
+  Inspection inspect() throws IOException;
 
   /** Creates or corrects the object. */
   void make() throws IOException;

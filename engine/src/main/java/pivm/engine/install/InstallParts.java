@@ -11,7 +11,7 @@ import pivm.proxmox.command.CommandRunner;
  */
 public final class InstallParts {
   private final InstallLayout layout;
-  private final SetupRecord made;
+  private final SetupRecord setupRecord;
   private final Systemd systemd;
   private final @Nullable Proxmox root;
 
@@ -19,9 +19,9 @@ public final class InstallParts {
    * @param root a connection to Proxmox as root; null if this machine isn't a node
    */
   public InstallParts(
-      InstallLayout layout, SetupRecord made, Systemd systemd, @Nullable Proxmox root) {
+      InstallLayout layout, SetupRecord setupRecord, Systemd systemd, @Nullable Proxmox root) {
     this.layout = layout;
-    this.made = made;
+    this.setupRecord = setupRecord;
     this.systemd = systemd;
     this.root = root;
   }
@@ -39,39 +39,39 @@ public final class InstallParts {
           new SettingsPart(layout.at(name), name, new java.util.LinkedHashMap<>(), List.of());
       case "timer" -> new TimerPart(layout.at(InstallLayout.UNITS), name, systemd);
       case "role", "user", "grant", "token" ->
-          root == null ? new Elsewhere(entry) : onProxmox(entry, root);
+          root == null ? new UnreachablePart(entry) : onProxmox(entry, root);
       default -> null;
     };
   }
 
-  private InstallPart onProxmox(SetupRecord.Entry entry, Proxmox way) {
+  private InstallPart onProxmox(SetupRecord.Entry entry, Proxmox api) {
     String name = entry.name();
     return switch (entry.what()) {
-      case "role" -> new RolePart(way, name, List.of(), entry.detail());
-      case "user" -> new UserPart(way, name, made);
+      case "role" -> new RolePart(api, name, List.of(), entry.detail());
+      case "user" -> new UserPart(api, name, setupRecord);
       case "grant" -> {
         String[] words = entry.detail().split(" ", 2);
-        yield new GrantPart(way, words[0], words[words.length - 1]);
+        yield new GrantPart(api, words[0], words[words.length - 1]);
       }
       default -> {
         int mark = name.indexOf('!');
         String file = entry.detail();
         yield new TokenPart(
-            way,
+            api,
             name.substring(0, Math.max(0, mark)),
             name.substring(mark + 1),
             layout.at(file),
             file,
-            made,
+            setupRecord,
             false);
       }
     };
   }
 
   /** A Proxmox object that can't be removed, because this machine has no connection to Proxmox. */
-  private record Elsewhere(SetupRecord.Entry entry) implements InstallPart {
+  private record UnreachablePart(SetupRecord.Entry entry) implements InstallPart {
     @Override
-    public String what() {
+    public String type() {
       return entry.what();
     }
 
@@ -81,8 +81,8 @@ public final class InstallParts {
     }
 
     @Override
-    public Look look() {
-      return new Look(State.BARRED, "this is not a Proxmox VE node");
+    public Inspection inspect() {
+      return new Inspection(State.BARRED, "this is not a Proxmox VE node");
     }
 
     @Override

@@ -15,7 +15,7 @@ public record LinkPart(Path place, String path, String target, boolean kept)
     implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "link";
   }
 
@@ -25,15 +25,15 @@ public record LinkPart(Path place, String path, String target, boolean kept)
   }
 
   @Override
-  public Look look() throws IOException {
+  public Inspection inspect() throws IOException {
     if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
-      return Look.of(State.MISSING);
+      return Inspection.of(State.MISSING);
     }
     boolean same =
         Files.isSymbolicLink(place) && Files.readSymbolicLink(place).toString().equals(target);
     return same
-        ? Look.of(State.THERE)
-        : new Look(State.BARRED, "a different file with this name already exists");
+        ? Inspection.of(State.THERE)
+        : new Inspection(State.BARRED, "a different file with this name already exists");
   }
 
   @Override

@@ -34,10 +34,10 @@ public final class PartInstaller {
     }
   }
 
-  private final SetupRecord made;
+  private final SetupRecord setupRecord;
 
-  public PartInstaller(SetupRecord made) {
-    this.made = made;
+  public PartInstaller(SetupRecord setupRecord) {
+    this.setupRecord = setupRecord;
   }
 
   /** Determines the necessary actions without changing anything. */
@@ -50,45 +50,45 @@ public final class PartInstaller {
   }
 
   private Intent intent(InstallPart part) throws IOException {
-    SetupRecord.Entry known = made.find(part);
-    InstallPart.Look look = part.look();
-    return switch (look.state()) {
+    SetupRecord.Entry known = setupRecord.find(part);
+    InstallPart.Inspection inspection = part.inspect();
+    return switch (inspection.state()) {
       case MISSING ->
           known != null && known.progress() == Progress.MADE && part.respectsRemoval()
               ? new Intent(
                   part, Action.LEAVE, "it was removed manually, so it won't be created again")
-              : new Intent(part, Action.MAKE, look.words());
+              : new Intent(part, Action.MAKE, inspection.words());
       case THERE -> {
         boolean ours = known == null ? part.fromOtherSetup() : known.progress() == Progress.MAKING;
-        yield new Intent(part, ours ? Action.CLAIM : Action.NOTHING, look.words());
+        yield new Intent(part, ours ? Action.CLAIM : Action.NOTHING, inspection.words());
       }
       case OTHER ->
           new Intent(
               part,
               known != null || part.fromOtherSetup() ? Action.CHANGE : Action.LEAVE,
-              look.words());
-      case BARRED -> new Intent(part, Action.LEAVE, look.words());
+              inspection.words());
+      case BARRED -> new Intent(part, Action.LEAVE, inspection.words());
     };
   }
 
   /**
    * Carries out the planned actions. Each part is checked again immediately before its action runs.
    *
-   * @param tell receives each action that changed something
+   * @param listener receives each action that changed something
    */
-  public void carryOut(List<Intent> planned, Consumer<Intent> tell) throws IOException {
+  public void carryOut(List<Intent> planned, Consumer<Intent> listener) throws IOException {
     for (Intent before : planned) {
       if (before.action() == Action.NOTHING || before.action() == Action.LEAVE) {
         continue;
       }
       Intent now = intent(before.part());
       if (now.changes()) {
-        made.write(now.part(), Progress.MAKING);
+        setupRecord.write(now.part(), Progress.MAKING);
         now.part().make();
       }
       if (now.changes() || now.action() == Action.CLAIM) {
-        made.write(now.part(), Progress.MADE);
-        tell.accept(now);
+        setupRecord.write(now.part(), Progress.MADE);
+        listener.accept(now);
       }
     }
   }

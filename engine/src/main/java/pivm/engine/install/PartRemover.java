@@ -17,57 +17,60 @@ public final class PartRemover {
    * @param stayed the reason why it was kept; empty if it was removed
    * @param failed true if it should have been removed
    */
-  public record Gone(SetupRecord.Entry entry, String stayed, boolean failed) {}
+  public record Removal(SetupRecord.Entry entry, String stayed, boolean failed) {}
 
-  private final SetupRecord made;
+  private final SetupRecord setupRecord;
 
   /** Returns the part for an entry; null if its type is unknown. */
   private final Function<SetupRecord.Entry, @Nullable InstallPart> parts;
 
-  public PartRemover(SetupRecord made, Function<SetupRecord.Entry, @Nullable InstallPart> parts) {
-    this.made = made;
+  public PartRemover(
+      SetupRecord setupRecord, Function<SetupRecord.Entry, @Nullable InstallPart> parts) {
+    this.setupRecord = setupRecord;
     this.parts = parts;
   }
 
   /** Returns the objects to remove. */
   public List<SetupRecord.Entry> plan(boolean purge) {
-    return made.entries().reversed().stream().filter(entry -> purge || !entry.kept()).toList();
+    return setupRecord.entries().reversed().stream()
+        .filter(entry -> purge || !entry.kept())
+        .toList();
   }
 
   /**
    * Removes the objects. If one object can't be removed, the others are still removed.
    *
-   * @param tell receives each result
+   * @param listener receives each result
    * @return the objects that were kept
    */
-  public List<Gone> carryOut(List<SetupRecord.Entry> planned, Consumer<Gone> tell)
+  public List<Removal> carryOut(List<SetupRecord.Entry> planned, Consumer<Removal> listener)
       throws IOException {
-    List<Gone> stayed = new ArrayList<>();
+    List<Removal> stayed = new ArrayList<>();
     for (SetupRecord.Entry entry : planned) {
-      Gone gone = remove(entry);
+      Removal gone = remove(entry);
       if (gone.stayed().isEmpty()) {
-        made.write(
+        setupRecord.write(
             new SetupRecord.Entry(entry.what(), entry.name(), Progress.REMOVED, "", entry.kept()));
       } else {
         stayed.add(gone);
       }
-      tell.accept(gone);
+      listener.accept(gone);
     }
     return stayed;
   }
 
-  private Gone remove(SetupRecord.Entry entry) {
+  private Removal remove(SetupRecord.Entry entry) {
     InstallPart part = parts.apply(entry);
     if (part == null) {
-      return new Gone(
+      return new Removal(
           entry,
           "it was created by a newer version of PIVM, so this version can't remove it",
           true);
     }
     try {
-      return new Gone(entry, part.remove(), false);
+      return new Removal(entry, part.remove(), false);
     } catch (IOException failed) {
-      return new Gone(entry, String.valueOf(failed.getMessage()), true);
+      return new Removal(entry, String.valueOf(failed.getMessage()), true);
     }
   }
 }

@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 final class ProxmoxAccess {
 
   /** An entry of the access control list. */
-  record Grant(String path, String type, String who, String role) {}
+  record Grant(String path, String type, String principal, String role) {}
 
   private final Proxmox proxmox;
 
@@ -80,11 +80,11 @@ final class ProxmoxAccess {
   }
 
   /** Runs a call and converts a refusal to an IOException. */
-  static void attempt(String what, Runnable call) throws java.io.IOException {
+  static void attempt(String action, Runnable call) throws java.io.IOException {
     try {
       call.run();
     } catch (ProxmoxException refused) {
-      throw new java.io.IOException(what + ": " + refused.getMessage(), refused);
+      throw new java.io.IOException(action + ": " + refused.getMessage(), refused);
     }
   }
 }

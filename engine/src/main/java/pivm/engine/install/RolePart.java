@@ -25,7 +25,7 @@ public final class RolePart implements InstallPart {
   }
 
   @Override
-  public String what() {
+  public String type() {
     return "role";
   }
 
@@ -45,15 +45,15 @@ public final class RolePart implements InstallPart {
   }
 
   @Override
-  public Look look() {
+  public Inspection inspect() {
     List<String> now = access.role(name);
     if (now == null) {
-      return Look.of(State.MISSING);
+      return Inspection.of(State.MISSING);
     }
     List<String> missing = missing(now);
     return missing.isEmpty()
-        ? Look.of(State.THERE)
-        : new Look(
+        ? Inspection.of(State.THERE)
+        : new Inspection(
             State.OTHER,
             "it lacks "
                 + String.join(", ", missing)
@@ -91,7 +91,7 @@ public final class RolePart implements InstallPart {
     }
     for (ProxmoxAccess.Grant grant : access.grants()) {
       if (grant.role().equals(name)) {
-        return grant.who() + " has it on " + grant.path();
+        return grant.principal() + " has it on " + grant.path();
       }
     }
     ProxmoxAccess.attempt(

@@ -17,10 +17,10 @@ import java.util.Map;
  * @param text the current version of the script
  */
 public record ScriptPart(Path place, String path, String text) implements InstallPart {
-  private static final String AGREED = " --yes";
+  private static final String YES_OPTION = " --yes";
 
   @Override
-  public String what() {
+  public String type() {
     return "file";
   }
 
@@ -35,29 +35,29 @@ public record ScriptPart(Path place, String path, String text) implements Instal
   }
 
   @Override
-  public Look look() throws IOException {
-    return !Files.exists(place) || Files.readString(place).equals(mended())
-        ? Look.of(State.THERE)
-        : new Look(
+  public Inspection inspect() throws IOException {
+    return !Files.exists(place) || Files.readString(place).equals(repairedText())
+        ? Inspection.of(State.THERE)
+        : new Inspection(
             State.OTHER,
             "it runs pivm without --yes, so nothing is changed when a timer starts it");
   }
 
-  private String mended() throws IOException {
+  private String repairedText() throws IOException {
     Map<String, String> lines = new HashMap<>();
     text.lines()
-        .filter(line -> line.contains(AGREED))
-        .forEach(line -> lines.put(line.replace(AGREED, ""), line));
-    List<String> mended = new ArrayList<>();
+        .filter(line -> line.contains(YES_OPTION))
+        .forEach(line -> lines.put(line.replace(YES_OPTION, ""), line));
+    List<String> repaired = new ArrayList<>();
     for (String line : Files.readString(place).split("\n", -1)) {
-      mended.add(lines.getOrDefault(line, line));
+      repaired.add(lines.getOrDefault(line, line));
     }
-    return String.join("\n", mended);
+    return String.join("\n", repaired);
   }
 
   @Override
   public void make() throws IOException {
-    FilePart.replace(place, mended(), Files.getPosixFilePermissions(place));
+    FilePart.replace(place, repairedText(), Files.getPosixFilePermissions(place));
   }
 
   @Override

@@ -24,7 +24,7 @@ public record SettingsPart(
     implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "settings";
   }
 
@@ -39,14 +39,14 @@ public record SettingsPart(
   }
 
   @Override
-  public Look look() throws IOException {
+  public Inspection inspect() throws IOException {
     if (!Files.exists(place)) {
-      return Look.of(State.MISSING);
+      return Inspection.of(State.MISSING);
     }
     Map<String, Json> missing = missing();
     return missing.isEmpty()
-        ? Look.of(State.THERE)
-        : new Look(State.MISSING, String.join(", ", missing.keySet()));
+        ? Inspection.of(State.THERE)
+        : new Inspection(State.MISSING, String.join(", ", missing.keySet()));
   }
 
   private SequencedMap<String, Json> missing() throws IOException {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.FileLines;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -45,7 +45,7 @@ public final class SetupRecord {
   private static final RecordCodec CODEC =
       RecordCodec.COMMON
           .withFlat(Entry.class)
-          .with(Spelling.word(Progress.class, one -> one.name().toLowerCase(Locale.ROOT)));
+          .with(Adapter.word(Progress.class, one -> one.name().toLowerCase(Locale.ROOT)));
   private static final Entry EMPTY = new Entry("", "", Progress.MAKING, "", false);
 
   private final @Nullable Path file;
@@ -94,8 +94,8 @@ public final class SetupRecord {
     }
   }
 
-  private static String key(String what, String name) {
-    return what + " " + name;
+  private static String key(String type, String name) {
+    return type + " " + name;
   }
 
   /** Returns the existing objects in the order in which they were created. */
@@ -105,11 +105,11 @@ public final class SetupRecord {
 
   /** Returns the entry for an object; null if set-up didn't create it. */
   @Nullable Entry find(InstallPart part) {
-    return entries.get(key(part.what(), part.name()));
+    return entries.get(key(part.type(), part.name()));
   }
 
   void write(InstallPart part, Progress progress) throws IOException {
-    write(new Entry(part.what(), part.name(), progress, part.detail(), part.kept()));
+    write(new Entry(part.type(), part.name(), progress, part.detail(), part.kept()));
   }
 
   void write(Entry entry) throws IOException {

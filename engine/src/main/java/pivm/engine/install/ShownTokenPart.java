@@ -37,7 +37,7 @@ public final class ShownTokenPart implements InstallPart {
   }
 
   @Override
-  public String what() {
+  public String type() {
     return "token";
   }
 
@@ -69,13 +69,13 @@ public final class ShownTokenPart implements InstallPart {
   }
 
   @Override
-  public Look look() {
+  public Inspection inspect() {
     if (!access.tokens(user).contains(token)) {
-      return new Look(State.MISSING, "with the roles " + role + " and " + other + " on /");
+      return new Inspection(State.MISSING, "with the roles " + role + " and " + other + " on /");
     }
     return renew
-        ? new Look(State.OTHER, "the old secret stops working")
-        : new Look(
+        ? new Inspection(State.OTHER, "the old secret stops working")
+        : new Inspection(
             State.BARRED,
             "it already exists, and its secret can't be shown again; use --new-token to replace the token");
   }
@@ -83,11 +83,11 @@ public final class ShownTokenPart implements InstallPart {
   @Override
   public void make() throws IOException {
     String at = "/access/users/" + user + "/token/" + token;
-    boolean there = access.tokens(user).contains(token);
+    boolean exists = access.tokens(user).contains(token);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {
-          if (there) {
+          if (exists) {
             access.call(ApiCall.delete(at));
           }
           Json answer = access.call(ApiCall.post(at).with("privsep", true));

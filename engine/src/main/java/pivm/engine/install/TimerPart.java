@@ -15,7 +15,7 @@ import java.nio.file.Path;
 public record TimerPart(Path units, String name, Systemd systemd) implements InstallPart {
 
   @Override
-  public String what() {
+  public String type() {
     return "timer";
   }
 
@@ -40,8 +40,8 @@ public record TimerPart(Path units, String name, Systemd systemd) implements Ins
   }
 
   @Override
-  public Look look() {
-    return Look.of(isOn() ? State.THERE : State.MISSING);
+  public Inspection inspect() {
+    return Inspection.of(isOn() ? State.THERE : State.MISSING);
   }
 
   private Path link() {

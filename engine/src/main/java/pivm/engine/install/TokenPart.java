@@ -18,7 +18,7 @@ public final class TokenPart implements InstallPart {
   private final String token;
   private final Path place;
   private final String path;
-  private final SetupRecord made;
+  private final SetupRecord setupRecord;
   private final boolean renew;
 
   /**
@@ -32,19 +32,19 @@ public final class TokenPart implements InstallPart {
       String token,
       Path place,
       String path,
-      SetupRecord made,
+      SetupRecord setupRecord,
       boolean renew) {
     this.access = new ProxmoxAccess(root);
     this.user = user;
     this.token = token;
     this.place = place;
     this.path = path;
-    this.made = made;
+    this.setupRecord = setupRecord;
     this.renew = renew;
   }
 
   @Override
-  public String what() {
+  public String type() {
     return "token";
   }
 
@@ -64,37 +64,39 @@ public final class TokenPart implements InstallPart {
   }
 
   @Override
-  public Look look() throws IOException {
-    boolean there = access.tokens(user).contains(token);
-    if (!there) {
-      return Look.of(State.MISSING);
+  public Inspection inspect() throws IOException {
+    boolean exists = access.tokens(user).contains(token);
+    if (!exists) {
+      return Inspection.of(State.MISSING);
     }
-    if (secretIsThere()) {
-      return renew ? new Look(State.OTHER, "a new token was requested") : Look.of(State.THERE);
+    if (hasSecret()) {
+      return renew
+          ? new Inspection(State.OTHER, "a new token was requested")
+          : Inspection.of(State.THERE);
     }
-    SetupRecord.Entry known = made.find(this);
+    SetupRecord.Entry known = setupRecord.find(this);
     boolean neverUsed = known != null && known.progress() == SetupRecord.Progress.MAKING;
     return renew || neverUsed
-        ? new Look(State.OTHER, "its secret is lost")
-        : new Look(
+        ? new Inspection(State.OTHER, "its secret is lost")
+        : new Inspection(
             State.BARRED,
             "it exists, and "
                 + path
                 + " does not contain its secret; use --new-token to create a new token");
   }
 
-  private boolean secretIsThere() throws IOException {
+  private boolean hasSecret() throws IOException {
     return Files.isRegularFile(place) && Files.readString(place).startsWith(name() + "=");
   }
 
   @Override
   public void make() throws IOException {
     String at = "/access/users/" + user + "/token/" + token;
-    boolean there = access.tokens(user).contains(token);
+    boolean exists = access.tokens(user).contains(token);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {
-          if (there) {
+          if (exists) {
             access.call(ApiCall.delete(at));
           }
           Json answer = access.call(ApiCall.post(at).with("privsep", false));

@@ -12,21 +12,21 @@ import pivm.proxmox.Proxmox;
  * out which objects already exist.
  */
 public final class UserPart implements InstallPart {
-  static final String ALONE = "made by pivm setup";
+  static final String WITHOUT_ROLE = "made by pivm setup";
   static final String WITH_ROLE = "made by pivm setup, with its role";
 
   private final ProxmoxAccess access;
   private final String id;
-  private final SetupRecord made;
+  private final SetupRecord setupRecord;
 
-  public UserPart(Proxmox root, String id, SetupRecord made) {
+  public UserPart(Proxmox root, String id, SetupRecord setupRecord) {
     this.access = new ProxmoxAccess(root);
     this.id = id;
-    this.made = made;
+    this.setupRecord = setupRecord;
   }
 
   @Override
-  public String what() {
+  public String type() {
     return "user";
   }
 
@@ -38,24 +38,24 @@ public final class UserPart implements InstallPart {
   @Override
   public boolean fromOtherSetup() {
     @Nullable String comment = access.user(id);
-    return ALONE.equals(comment) || WITH_ROLE.equals(comment);
+    return WITHOUT_ROLE.equals(comment) || WITH_ROLE.equals(comment);
   }
 
   @Override
-  public Look look() {
-    return Look.of(access.user(id) == null ? State.MISSING : State.THERE);
+  public Inspection inspect() {
+    return Inspection.of(access.user(id) == null ? State.MISSING : State.THERE);
   }
 
   @Override
   public void make() throws IOException {
-    boolean role = made.entries().stream().anyMatch(entry -> entry.what().equals("role"));
+    boolean role = setupRecord.entries().stream().anyMatch(entry -> entry.what().equals("role"));
     ProxmoxAccess.attempt(
         "the user " + id + " can't be created",
         () ->
             access.call(
                 ApiCall.post("/access/users")
                     .with("userid", id)
-                    .with("comment", role ? WITH_ROLE : ALONE)));
+                    .with("comment", role ? WITH_ROLE : WITHOUT_ROLE)));
   }
 
   @Override
@@ -68,7 +68,7 @@ public final class UserPart implements InstallPart {
       return "it has other tokens: " + String.join(", ", tokens);
     }
     for (ProxmoxAccess.Grant grant : access.grants()) {
-      if (grant.who().equals(id)) {
+      if (grant.principal().equals(id)) {
         return "it has the role " + grant.role() + " on " + grant.path();
       }
     }

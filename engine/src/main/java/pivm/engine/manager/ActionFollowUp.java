@@ -24,25 +24,25 @@ public final class ActionFollowUp {
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
     DesiredGuest.Power power = action.power();
     for (DesiredGuest guest : entries.guests()) {
-      List<String> said = power == null ? new ArrayList<>() : switched(guest, power);
+      List<String> assignments = power == null ? new ArrayList<>() : switched(guest, power);
       if (action instanceof GuestActionPlanner.Migrate(String node)
           && guest.node() != null
           && !guest.node().equals(node)) {
-        said.add("node=" + node);
+        assignments.add("node=" + node);
       }
-      if (!said.isEmpty()) {
-        fields.put(guest.vmid(), said);
+      if (!assignments.isEmpty()) {
+        fields.put(guest.vmid(), assignments);
       }
     }
     return fields;
   }
 
   private static List<String> switched(DesiredGuest guest, DesiredGuest.Power power) {
-    List<String> said = new ArrayList<>();
+    List<String> assignments = new ArrayList<>();
     boolean declared =
         guest.power() == DesiredGuest.Power.RUNNING || guest.power() == DesiredGuest.Power.STOPPED;
     if (declared && guest.power() != power) {
-      said.add("state=" + power.name().toLowerCase(Locale.ROOT));
+      assignments.add("state=" + power.name().toLowerCase(Locale.ROOT));
     }
     // Starting or stopping a guest under HA changes its requested HA state (pve-ha-manager,
     // src/PVE/HA/Config.pm), unless HA ignores the guest.
@@ -50,9 +50,9 @@ public final class ActionFollowUp {
     String state = ha == null ? null : ha.state();
     String wanted = power == DesiredGuest.Power.RUNNING ? "started" : "stopped";
     if (state != null && !List.of("none", "ignored", wanted).contains(state)) {
-      said.add("ha.state=" + wanted);
+      assignments.add("ha.state=" + wanted);
     }
-    return said;
+    return assignments;
   }
 
   private ActionFollowUp() {}

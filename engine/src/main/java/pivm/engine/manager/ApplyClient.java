@@ -26,17 +26,17 @@ public interface ApplyClient {
   }
 
   /** Called with the approved plan right before it is run. */
-  default void begins(PreparedPlan agreed) {}
+  default void begins(PreparedPlan approved) {}
 
   /**
    * Starts following the progress of a run.
    *
    * @param stop stops the run
    */
-  Following follow(StopSignal stop);
+  ProgressListener follow(StopSignal stop);
 
   /** Follows the progress of a run until this object is closed. */
-  interface Following extends AutoCloseable {
+  interface ProgressListener extends AutoCloseable {
     void on(RunEvent event);
 
     @Override

@@ -60,7 +60,7 @@ public final class BackupCoverage {
       throws InterruptedException {
     if (sender.sends(Notice.Event.BACKUP)) {
       for (Notice notice : BackupNotices.of(read(manager, seen))) {
-        sender.tell(notice.on(pages), manager.context().time().now());
+        sender.sendOnce(notice.on(pages), manager.context().time().now());
       }
     }
   }

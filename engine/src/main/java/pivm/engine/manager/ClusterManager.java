@@ -168,13 +168,13 @@ public final class ClusterManager implements AutoCloseable {
   private PreparedPlan plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
-    if (request instanceof Request.Reconcile reconcile && !reconcile.alone()) {
+    if (request instanceof Request.Reconcile reconcile && !reconcile.isSingleKind()) {
       // Reads the manifests and the cluster in parallel, since both take about as long.
-      try (BackgroundObservation look =
+      try (BackgroundObservation observation =
           BackgroundObservation.begin(
               connection.observer(), ObservationRequest.of(wanted(reconcile)).since(earlier))) {
         declared.guests();
-        return planner().reconcile(reconcile, answers.get(), look);
+        return planner().reconcile(reconcile, answers.get(), observation);
       }
     }
     return planner().plan(request, answers.get());
@@ -276,8 +276,9 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    var way = new ChangeAuthors.Way(connection.proxmox(), context().shell(), connection.user());
-    return new ChangeAuthors(way, context().store()).of(seen, context().time().now());
+    var access =
+        new ChangeAuthors.ClusterAccess(connection.proxmox(), context().shell(), connection.user());
+    return new ChangeAuthors(access, context().store()).of(seen, context().time().now());
   }
 
   /**

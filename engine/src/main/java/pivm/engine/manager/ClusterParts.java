@@ -105,7 +105,7 @@ final class ClusterParts {
             new GuestRoles(workspace.settings().text(GitKeys.URL), machine));
     this.images = new ImageParts(workspace, connection, caller.version(), store, shell);
     this.networks = NetworkParts.of(workspace, connection, store);
-    this.network = networks.worker(caller.attendant());
+    this.network = networks.worker(caller.confirmation());
     this.patching = UpdateParts.containers(workspace, store, shell);
     this.hostUpdate =
         UpdateParts.hosts(store, shell, node == null ? null : node.node())
@@ -118,7 +118,7 @@ final class ClusterParts {
             shell,
             policy,
             new GuestRoles(null, machine)::runsPivm,
-            workspace.settings().whole(SettingKeys.PARALLEL));
+            workspace.settings().integer(SettingKeys.PARALLEL));
     this.collections =
         new CollectionParts(workspace, connection.proxmox(), secrets(workspace, store));
     this.kinds =
@@ -174,7 +174,7 @@ final class ClusterParts {
                 policy,
                 WaitLimits.defaults()
                     .withParallelism(
-                        workspace.settings().whole(SettingKeys.PARALLEL), STEPS_IN_TOTAL)),
+                        workspace.settings().integer(SettingKeys.PARALLEL), STEPS_IN_TOTAL)),
             new RunServices(secrets(workspace, store), unlocker, new OperationWorkers(workers)),
             TimeSource.system(),
             store,
@@ -243,20 +243,20 @@ final class ClusterParts {
    * rollback if the run were interrupted.
    */
   PlanRenewal holding(DesiredState entries, String snapshot) {
-    return agreed -> {
+    return approved -> {
       String reason = "rolled back to " + snapshot + " by " + context.actor().label();
-      var consents = new AnswerStore(context.store());
+      var answerStore = new AnswerStore(context.store());
       entries
           .guests()
           .forEach(entry ->
-              consents.hold(
+              answerStore.hold(
                   new Hold(
                       entry.vmid(),
                       context.time().now(),
                       Hold.Cause.ROLLED_BACK,
                       reason,
                       Hold.entry(entry))));
-      return agreed;
+      return approved;
     };
   }
 

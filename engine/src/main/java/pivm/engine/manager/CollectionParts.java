@@ -50,10 +50,10 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
    * guests' entries don't name any backup jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
-    boolean alone =
+    boolean withoutJobs =
         request.resources().contains(ResourceKinds.GUESTS)
             && !request.resources().contains(ResourceKinds.BACKUP_JOBS);
-    return alone
+    return withoutJobs
         ? jobs(DesiredObjects.NONE, declared.guests().only(request.guests()), declared)
         : null;
   }

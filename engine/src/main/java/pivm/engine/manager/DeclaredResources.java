@@ -59,11 +59,11 @@ public final class DeclaredResources {
    *
    * @throws PivmException if there is no manifest, or it has errors
    */
-  <T> T alone(ResourceKind<T> kind) {
+  <T> T loadSingleKind(ResourceKind<T> kind) {
     return value(
         kind,
         () -> {
-          ManifestFile<T> manifest = ManifestFile.alone(workspace, kind);
+          ManifestFile<T> manifest = ManifestFile.forSingleKind(workspace, kind);
           if (manifest.files().isEmpty()) {
             throw missing(kind);
           }

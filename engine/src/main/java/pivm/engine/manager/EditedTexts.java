@@ -32,13 +32,14 @@ final class EditedTexts {
    * An edited manifest.
    *
    * @param read the text of the file; null for a new one
-   * @param sound the text before the first change that has to be checked
+   * @param baseline the text before the first change that has to be checked
    * @param check null if no change has to be checked
    */
-  private record Edited(@Nullable String read, String sound, String after, @Nullable Check check) {
+  private record Edited(
+      @Nullable String read, String baseline, String after, @Nullable Check check) {
 
     List<Finding> faults(String name) {
-      return check == null ? List.of() : check.faults(name, sound, after);
+      return check == null ? List.of() : check.faults(name, baseline, after);
     }
   }
 
@@ -68,7 +69,7 @@ final class EditedTexts {
     edited.put(
         file,
         known != null && known.check() != null
-            ? new Edited(read, known.sound(), after, known.check())
+            ? new Edited(read, known.baseline(), after, known.check())
             : new Edited(read, check == null ? after : before, after, check));
   }
 

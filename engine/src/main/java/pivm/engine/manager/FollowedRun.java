@@ -32,26 +32,26 @@ record FollowedRun(PlanApplier application, ApplyClient client, @Nullable String
   /** Determines the outcome of everything that was in progress when a run was killed. */
   List<RunResumer.Report> settle() throws InterruptedException {
     var stop = new StopSignal();
-    try (ApplyClient.Following following = client.follow(stop)) {
+    try (ApplyClient.ProgressListener following = client.follow(stop)) {
       return application.settle(stop, following::on);
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }
   }
 
-  RunResult run(PreparedPlan agreed, PlanApprovals answers) throws InterruptedException {
+  RunResult run(PreparedPlan approved, PlanApprovals answers) throws InterruptedException {
     var stop = new StopSignal();
-    client.begins(agreed);
-    try (ApplyClient.Following following = client.follow(stop)) {
+    client.begins(approved);
+    try (ApplyClient.ProgressListener following = client.follow(stop)) {
       return application.run(
-          agreed.planned(),
+          approved.planned(),
           stop,
           following::on,
           planned -> {
             answers.use(planned);
-            return agreed.renewal().renew(planned);
+            return approved.renewal().renew(planned);
           },
-          agreed.request() instanceof Request.Reconcile ? commit : null);
+          approved.request() instanceof Request.Reconcile ? commit : null);
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }

@@ -26,15 +26,15 @@ public record GitSource(
    * @param until {@link Instant#MAX} if a user has to end it
    */
   public record Pause(String by, Instant since, Instant until) {
-    public boolean lasts() {
+    public boolean isIndefinite() {
       return until.equals(Instant.MAX);
     }
   }
 
   /** Reads the followed repository; null if there is none. */
   public static @Nullable GitSource of(Store store) {
-    Json kept = store.read(DOCUMENT);
-    return kept.isNull() ? null : RecordCodec.COMMON.read(GitSource.class, kept.asObject());
+    Json stored = store.read(DOCUMENT);
+    return stored.isNull() ? null : RecordCodec.COMMON.read(GitSource.class, stored.asObject());
   }
 
   /**

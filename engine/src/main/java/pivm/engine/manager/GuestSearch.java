@@ -30,7 +30,7 @@ public record GuestSearch(ClusterManager manager) {
    *
    * @param aspect null if no aspect was requested and no search term refers to a network
    */
-  public record Listing(GuestFinder.Found found, @Nullable GuestAspect aspect) {
+  public record Listing(GuestFinder.Result found, @Nullable GuestAspect aspect) {
     /** Returns the guests, sorted as defined by the selected {@link GuestAspect}. */
     public List<ObservedGuest> guests() {
       return aspect == null
@@ -48,7 +48,7 @@ public record GuestSearch(ClusterManager manager) {
     boolean networks = words.stream().anyMatch(word -> NetworkQuery.of(word) != null);
     String aspect = show.isEmpty() && networks ? "network" : show;
     Proxmox proxmox = manager.connection().proxmox();
-    GuestFinder.Found found =
+    GuestFinder.Result found =
         new GuestFinder(proxmox, manager.connection().observer())
             .find(listed, words, aspect.equals("network") || aspect.equals("start"));
     return new Listing(
@@ -81,7 +81,7 @@ public record GuestSearch(ClusterManager manager) {
       return Stream.of(word);
     }
     Observer observer = manager.connection().observer();
-    GuestFinder.Found found =
+    GuestFinder.Result found =
         new GuestFinder(manager.connection().proxmox(), observer)
             .find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
     found

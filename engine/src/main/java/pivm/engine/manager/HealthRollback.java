@@ -62,11 +62,11 @@ final class HealthRollback {
   }
 
   /** Checks the guests in a plan before the run, and records which of them are healthy. */
-  void before(PreparedPlan agreed) throws InterruptedException {
-    PlanningResult planned = agreed.planned();
+  void before(PreparedPlan approved) throws InterruptedException {
+    PlanningResult planned = approved.planned();
     DesiredState declared = planned.desired();
     boolean asked =
-        agreed.request() instanceof Request.Reconcile
+        approved.request() instanceof Request.Reconcile
             && declared.guests().stream().anyMatch(one -> one.health() != null);
     if (!asked) {
       return;
@@ -159,7 +159,7 @@ final class HealthRollback {
     // ran.
     Set<Integer> shutDown = power.stopped();
     var unseen = new TreeSet<Integer>();
-    var ill = new ArrayList<HealthWatch.Guest>();
+    var unhealthy = new ArrayList<HealthWatch.Guest>();
     for (HealthWatch.Guest guest : watch.guests()) {
       HealthDiagnosis now = found.get(guest.vmid());
       if (now == null || now.works()) {
@@ -170,7 +170,7 @@ final class HealthRollback {
             guest.subject()
                 + " wasn't checked after its change, because the cluster was shut down. Once you have run pivm cluster start, check the guest with: pivm health");
       } else if (now.fails() && !tooOld) {
-        ill.add(guest);
+        unhealthy.add(guest);
         workspace.remark(
             guest.subject()
                 + " worked before the change, but no longer does: "
@@ -186,8 +186,8 @@ final class HealthRollback {
                 + now.reason());
       }
     }
-    if (!ill.isEmpty()) {
-      back(run.id(), ill, runner).forEach(guest -> unseen.add(guest.vmid()));
+    if (!unhealthy.isEmpty()) {
+      back(run.id(), unhealthy, runner).forEach(guest -> unseen.add(guest.vmid()));
     }
     watch.only(tooOld ? List.of() : unseen).keep(context.store());
   }
@@ -196,10 +196,10 @@ final class HealthRollback {
    * Returns guests whose rollback was interrupted or is waiting for the maintenance window. These
    * rollbacks are continued later.
    */
-  private List<HealthWatch.Guest> back(String run, List<HealthWatch.Guest> ill, Runner runner)
+  private List<HealthWatch.Guest> back(String run, List<HealthWatch.Guest> unhealthy, Runner runner)
       throws InterruptedException {
     var vmids = new TreeSet<Integer>();
-    ill.forEach(guest -> vmids.add(guest.vmid()));
+    unhealthy.forEach(guest -> vmids.add(guest.vmid()));
     var answers = new PlanApprovals(context, workspace);
     PreparedPlan back = planner.plan(new Request.Undo(run, vmids), answers);
     PreparedPlan approved = approved(back);
@@ -207,7 +207,7 @@ final class HealthRollback {
       workspace.remark(one.subject() + ": " + one.what());
     }
     int steps = approved.planned().reviewed().runnable().size();
-    boolean whole = steps == approved.planned().reviewed().plan().steps().size();
+    boolean complete = steps == approved.planned().reviewed().plan().steps().size();
     var open = new TreeSet<String>();
     for (Verdict verdict : approved.planned().reviewed().verdicts()) {
       if (verdict.isBlocked() && verdict.rail() == Rail.WINDOW && verdict.step() != null) {
@@ -216,20 +216,20 @@ final class HealthRollback {
     }
     if (steps > 0) {
       RunResult result = runner.run(approved);
-      whole &= result.succeeded();
+      complete &= result.succeeded();
       if (result.interrupted()) {
         result.steps().stream().filter(one -> !one.done()).forEach(one -> open.add(one.step()));
       }
     }
-    if (!whole) {
+    if (!complete) {
       workspace.remark(
           "Not everything was reverted. To see what is left: pivm undo --dry-run " + run);
     }
     List<HealthWatch.Guest> later =
-        ill.stream()
+        unhealthy.stream()
             .filter(guest -> open.stream().anyMatch(step -> step.startsWith(guest.vmid() + "/")))
             .toList();
-    hold(ill.stream().filter(guest -> !later.contains(guest)).toList(), run);
+    hold(unhealthy.stream().filter(guest -> !later.contains(guest)).toList(), run);
     return later;
   }
 
@@ -249,11 +249,11 @@ final class HealthRollback {
     return planner.answered(back, List.of(), approvals);
   }
 
-  private void hold(List<HealthWatch.Guest> ill, String run) {
-    var consents = new AnswerStore(context.store());
+  private void hold(List<HealthWatch.Guest> unhealthy, String run) {
+    var answerStore = new AnswerStore(context.store());
     String reason = "it didn't work after run " + Run.shortId(run);
-    for (HealthWatch.Guest guest : ill) {
-      consents.hold(
+    for (HealthWatch.Guest guest : unhealthy) {
+      answerStore.hold(
           new Hold(
               guest.vmid(), context.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
     }

@@ -47,8 +47,8 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
     return of(store.read(DOCUMENT));
   }
 
-  private static List<HealthWatch> of(Json kept) {
-    List<Json.Obj> all = kept instanceof Json.Obj one ? List.of(one) : kept.objects();
+  private static List<HealthWatch> of(Json stored) {
+    List<Json.Obj> all = stored instanceof Json.Obj one ? List.of(one) : stored.objects();
     return all.stream().map(one -> RecordCodec.COMMON.read(HealthWatch.class, one)).toList();
   }
 

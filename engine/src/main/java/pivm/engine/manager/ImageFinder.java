@@ -56,11 +56,11 @@ final class ImageFinder {
     Inventory inventory = observer.observe(ObservationRequest.of(new TreeSet<>()));
     String content = type == GuestType.LXC ? "vztmpl" : "import";
     SortedSet<String> volumes = volumes(inventory, content);
-    String there = volumes.contains(word) ? word : newest(word, volumes);
-    if (there != null) {
-      return new FoundImage(there, null);
+    String existing = volumes.contains(word) ? word : newest(word, volumes);
+    if (existing != null) {
+      return new FoundImage(existing, null);
     }
-    String node = roomiest(inventory);
+    String node = downloadNode(inventory);
     FoundImage offered =
         type == GuestType.LXC
             ? template(word, node)
@@ -169,7 +169,7 @@ final class ImageFinder {
   }
 
   /** Selects the node on which to download an image that no node has yet. */
-  private static String roomiest(Inventory inventory) {
+  private static String downloadNode(Inventory inventory) {
     List<Node> online = new ArrayList<>(inventory.nodes().values());
     online.removeIf(node -> !node.online());
     return online.stream()

@@ -31,7 +31,7 @@ public final class MaintenanceRequests {
   public MaintenanceForecast forecast(Request.Maintenance request) throws InterruptedException {
     PipelineContext context = parts.context();
     var terms =
-        new NodeMaintenance.Terms(
+        new NodeMaintenance.Parameters(
             request.node(),
             declared.relations(),
             request.staying(),
@@ -48,7 +48,7 @@ public final class MaintenanceRequests {
    * Returns the guests that can't be moved during a node update, unless the user has already chosen
    * what happens to them.
    */
-  public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
+  public List<Evacuation.GuestMove> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
         parts.context().observer(),
@@ -89,9 +89,9 @@ public final class MaintenanceRequests {
    * start later without asking the user.
    */
   PlanRenewal unscheduling(String node) {
-    return agreed -> {
+    return approved -> {
       schedule().cancel(node);
-      return agreed;
+      return approved;
     };
   }
 

@@ -8,7 +8,7 @@ import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -17,10 +17,10 @@ public record MaintenanceSchedule(Store store) {
   private static final String DOCUMENT = "maintenance";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          Spelling.TEXT_OR_EMPTY,
-          new Spelling<>(
+          Adapter.TEXT_OR_EMPTY,
+          new Adapter<>(
               Request.class, RequestForm::write, json -> RequestForm.read(json.asObject())),
-          new Spelling<>(
+          new Adapter<>(
               Request.Maintenance.class,
               RequestForm::write,
               json -> (Request.Maintenance) RequestForm.read(json.asObject())));

@@ -95,7 +95,7 @@ public final class ManifestTexts {
    */
   public static FileEdits write(Workspace workspace, Collection<? extends ManifestChange> changes)
       throws IOException {
-    return ManifestEditLock.alone(
+    return ManifestEditLock.withLock(
         workspace, () -> new ManifestTexts(workspace).apply(changes).write());
   }
 
@@ -162,7 +162,7 @@ public final class ManifestTexts {
       throws IOException {
     for (var place : declared(vmids).entrySet()) {
       if (repeatable) {
-        EntryFields.requireWhole(texts.text(place.getKey()), place.getValue(), fields);
+        EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
       }
       entries.edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
     }
@@ -201,7 +201,7 @@ public final class ManifestTexts {
           "Change it with: pivm guest set " + vmid + " FIELD=VALUE");
     }
     try {
-      EntryFields.requireWhole(added.fields());
+      EntryFields.requireAbsolute(added.fields());
     } catch (IllegalArgumentException signed) {
       throw refused(ExitCode.BAD_MANIFEST, signed.getMessage() + ".", "");
     }
@@ -212,14 +212,14 @@ public final class ManifestTexts {
   }
 
   private List<String> withKeys(List<String> fields) throws IOException {
-    List<String> whole = new ArrayList<>();
+    List<String> expanded = new ArrayList<>();
     for (String field : fields) {
-      whole.add(
+      expanded.add(
           GuestLikeness.takesKeys(field)
               ? GuestLikeness.withKeys(field, entries.desired())
               : field);
     }
-    return whole;
+    return expanded;
   }
 
   private void remove(SortedSet<Integer> vmids) throws IOException {
@@ -239,7 +239,7 @@ public final class ManifestTexts {
     var adopted = new ArrayList<ObservedGuest>();
     for (int vmid : vmids) {
       ObservedGuest guest = inventory.guest(vmid);
-      if (guest == null || guest.config() == null || guest.beingMade()) {
+      if (guest == null || guest.config() == null || guest.isBeingCreated()) {
         throw refused(
             ExitCode.WRONG_USAGE,
             guest == null ? NamedGuest.missing(vmid) : guest.subject() + " can't be read now.",

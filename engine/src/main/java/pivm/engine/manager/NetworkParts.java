@@ -77,14 +77,14 @@ public record NetworkParts(
     return node == null ? NodeShell.none() : node.nodes();
   }
 
-  NetworkWorker worker(NetworkConfirmation attendant) {
-    return new NetworkWorker(networks, store, back, reach, attendant);
+  NetworkWorker worker(NetworkConfirmation confirmation) {
+    return new NetworkWorker(networks, store, back, reach, confirmation);
   }
 
   KindObserver observer(Request.Reconcile request, DeclaredResources declared) {
     DesiredNetwork network =
-        request.alone()
-            ? declared.alone(ResourceKinds.NETWORK)
+        request.isSingleKind()
+            ? declared.loadSingleKind(ResourceKinds.NETWORK)
             : declared.of(ResourceKinds.NETWORK);
     return kind(network, request.network());
   }
@@ -144,15 +144,15 @@ public record NetworkParts(
       var task = new NodeShell.Task(command, local ? OUTSIDE : null, Duration.ofSeconds(20));
       try {
         NodeShell.Result result = shell.run(node, task);
-        return result.ok() ? null : said(result);
+        return result.ok() ? null : describe(result);
       } catch (IOException noShell) {
         return String.valueOf(noShell.getMessage());
       }
     };
   }
 
-  private static @Nullable String said(NodeShell.Result result) {
-    String said = (result.output() + result.errors()).strip();
-    return said.isEmpty() ? "exit code " + result.exitCode() : said;
+  private static @Nullable String describe(NodeShell.Result result) {
+    String output = (result.output() + result.errors()).strip();
+    return output.isEmpty() ? "exit code " + result.exitCode() : output;
   }
 }

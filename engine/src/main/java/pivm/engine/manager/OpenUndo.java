@@ -13,7 +13,7 @@ import pivm.proxmox.json.Json;
 final class OpenUndo {
   private static final String DOCUMENT = "undo";
 
-  private record Begun(@Nullable String plan) {}
+  private record StoredUndo(@Nullable String plan) {}
 
   private final Store store;
 
@@ -25,7 +25,7 @@ final class OpenUndo {
    * @param plan the id of the undo's plan
    */
   void begin(String plan) {
-    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new Begun(plan)));
+    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new StoredUndo(plan)));
   }
 
   void end() {
@@ -34,6 +34,6 @@ final class OpenUndo {
 
   boolean is(String plan) {
     return store.read(DOCUMENT) instanceof Json.Obj open
-        && plan.equals(RecordCodec.COMMON.read(Begun.class, open).plan());
+        && plan.equals(RecordCodec.COMMON.read(StoredUndo.class, open).plan());
   }
 }

@@ -20,46 +20,48 @@ public final class PatchRenewal implements PlanRenewal {
   private final ContainerPatching patching;
   private final Observer observer;
   private final Prepared before;
-  private final Planning planning;
-  private final Consumer<SortedSet<Integer>> told;
+  private final Planner planning;
+  private final Consumer<SortedSet<Integer>> onOvertaken;
 
   /**
    * Plans and reviews the container updates from the prepared data, reusing the answers given for
    * the previous plan.
    */
   @FunctionalInterface
-  public interface Planning {
-    PlanningResult plan(Prepared prepared, PlanningResult agreed) throws InterruptedException;
+  public interface Planner {
+    PlanningResult plan(Prepared prepared, PlanningResult approved) throws InterruptedException;
   }
 
   /**
    * @param before the preparation that the plan was made from
-   * @param told receives the containers that another run has changed
+   * @param onOvertaken receives the containers that another run has changed
    */
   public PatchRenewal(
       ContainerPatching patching,
       Observer observer,
       Prepared before,
-      Planning planning,
-      Consumer<SortedSet<Integer>> told) {
+      Planner planning,
+      Consumer<SortedSet<Integer>> onOvertaken) {
     this.patching = patching;
     this.observer = observer;
     this.before = before;
     this.planning = planning;
-    this.told = told;
+    this.onOvertaken = onOvertaken;
   }
 
   @Override
-  public PlanningResult renew(PlanningResult agreed) throws InterruptedException {
+  public PlanningResult renew(PlanningResult approved) throws InterruptedException {
     var planned = new TreeSet<Integer>();
-    agreed.plan().steps().stream().filter(Step::onGuest).forEach(step -> planned.add(step.vmid()));
-    Inventory now = observer.details(agreed.inventory(), PlanningNeeds.snapshotsOf(planned));
+    approved.plan().steps().stream()
+        .filter(Step::onGuest)
+        .forEach(step -> planned.add(step.vmid()));
+    Inventory now = observer.details(approved.inventory(), PlanningNeeds.snapshotsOf(planned));
     SortedSet<Integer> overtaken =
-        ContainerPatching.overtaken(agreed.plan(), agreed.inventory(), now);
+        ContainerPatching.overtaken(approved.plan(), approved.inventory(), now);
     if (overtaken.isEmpty()) {
-      return agreed;
+      return approved;
     }
-    told.accept(overtaken);
-    return planning.plan(patching.again(observer, before, planned, overtaken), agreed);
+    onOvertaken.accept(overtaken);
+    return planning.plan(patching.again(observer, before, planned, overtaken), approved);
   }
 }

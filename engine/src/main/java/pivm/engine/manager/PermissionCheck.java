@@ -26,7 +26,7 @@ import pivm.engine.rails.review.Rails;
  * rail that checks the manager's own permissions.
  */
 public final class PermissionCheck {
-  private static final Set<String> LOOK =
+  private static final Set<String> READ_PRIVILEGES =
       Set.of(
           "VM.Audit", "Sys.Audit", "Datastore.Audit", "Pool.Audit", "SDN.Audit", "Mapping.Audit");
 
@@ -47,20 +47,21 @@ public final class PermissionCheck {
             seen.nodes(),
             seen.guests(),
             seen.storages(),
-            looking(person),
+            withReadPrivileges(person),
             seen.unknown(),
             seen.uses());
     // The user is treated like a commit, and so also needs permissions for everything that PIVM
     // does as root.
-    ReviewRequest judged = plan.withInventory(theirs, plan.now()).withActor(new Actor.Commit(""));
+    ReviewRequest reviewRequest =
+        plan.withInventory(theirs, plan.now()).withActor(new Actor.Commit(""));
     return new PermissionCheck(
-        Rails.reviewFor(judged).verdicts().stream()
+        Rails.reviewFor(reviewRequest).verdicts().stream()
             .filter(verdict -> verdict.isBlocked() && verdict.rail() == Rail.RIGHTS)
             .toList());
   }
 
   /** Read permissions aren't required, because PIVM itself reads the cluster for the review. */
-  private static AccessRights looking(AccessRights person) {
+  private static AccessRights withReadPrivileges(AccessRights person) {
     SortedMap<String, SortedSet<String>> all = new TreeMap<>(person.byPath());
     SortedMap<String, SortedSet<String>> inherited = new TreeMap<>(person.inherited());
     all.putIfAbsent("/", new TreeSet<>());
@@ -72,7 +73,7 @@ public final class PermissionCheck {
 
   private static SortedSet<String> both(SortedSet<String> privileges) {
     var both = new TreeSet<>(privileges);
-    both.addAll(LOOK);
+    both.addAll(READ_PRIVILEGES);
     return both;
   }
 
@@ -81,10 +82,13 @@ public final class PermissionCheck {
    * other step for that guest.
    */
   public static Collection<String> steps(Plan plan, Question question) {
-    QuestionBinding about = question.binding();
-    return about == null
+    QuestionBinding binding = question.binding();
+    return binding == null
         ? question.steps()
-        : plan.steps().stream().filter(step -> step.vmid() == about.vmid()).map(Step::id).toList();
+        : plan.steps().stream()
+            .filter(step -> step.vmid() == binding.vmid())
+            .map(Step::id)
+            .toList();
   }
 
   /**

@@ -97,19 +97,21 @@ public final class PlanApprovals {
     // approval that was just stored would no longer match that question.
     List<String> losing =
         questions(planned).stream().filter(Question::takesName).map(Question::subject).toList();
-    List<Question> consents =
-        Rails.consents(planned.request()).stream()
+    List<Question> permissions =
+        Rails.permissions(planned.request()).stream()
             .filter(one -> !losing.contains(one.subject()))
             .toList();
     List<Question> missing =
-        consents.stream().filter(one -> known.stream().noneMatch(old -> old.answers(one))).toList();
-    List<Answer> standing =
-        consents.stream()
+        permissions.stream()
+            .filter(one -> known.stream().noneMatch(old -> old.answers(one)))
+            .toList();
+    List<Answer> standingApprovals =
+        permissions.stream()
             .filter(one -> missing.stream().anyMatch(one::sameQuestion))
             .map(one -> Answer.standing(one, context.actor(), now))
             .toList();
-    if (!standing.isEmpty()) {
-      store.answer(standing, now);
+    if (!standingApprovals.isEmpty()) {
+      store.answer(standingApprovals, now);
     }
   }
 
@@ -150,7 +152,7 @@ public final class PlanApprovals {
           context.actor().label()
               + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
-    new DeclaredStore(context.store()).takeWhole(vmids);
+    new DeclaredStore(context.store()).markComplete(vmids);
   }
 
   /**

@@ -40,5 +40,5 @@ public sealed interface PlanDecision {
   }
 
   /** Changes nothing. */
-  record Leave() implements PlanDecision {}
+  record Cancel() implements PlanDecision {}
 }

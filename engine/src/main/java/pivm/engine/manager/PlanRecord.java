@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
@@ -49,12 +49,12 @@ public record PlanRecord(
       RecordCodec.COMMON
           .withNames(Map.of("resolved", "wish", "approver", "person", "resultText", "told"))
           .with(
-              Spelling.TEXT_OR_EMPTY,
-              new Spelling<>(
+              Adapter.TEXT_OR_EMPTY,
+              new Adapter<>(
                   State.class,
                   state -> Json.of(state.name()),
                   json -> State.valueOf(Objects.toString(json.asText(), State.OPEN.name()))),
-              new Spelling<>(
+              new Adapter<>(
                   Needs.class,
                   needs -> Json.of(needs.word()),
                   json -> Needs.of(String.valueOf(json.asText()))));
@@ -156,9 +156,21 @@ public record PlanRecord(
     return state == State.OPEN && !approved() && needs == Needs.PERSON;
   }
 
-  PlanRecord approvedBy(String who) {
+  PlanRecord approvedBy(String approver) {
     return new PlanRecord(
-        id, asked, resolved, by, user, at, directory, options, state, who, run, resultText, needs);
+        id,
+        asked,
+        resolved,
+        by,
+        user,
+        at,
+        directory,
+        options,
+        state,
+        approver,
+        run,
+        resultText,
+        needs);
   }
 
   PlanRecord with(State next, String itsRun, String words) {
@@ -167,7 +179,7 @@ public record PlanRecord(
         needs);
   }
 
-  PlanRecord judged(Needs now) {
+  PlanRecord withNeeds(Needs now) {
     return new PlanRecord(
         id,
         asked,

@@ -51,7 +51,7 @@ public record PlanRecords(Store store) {
    */
   private static final int MOST_PROPOSED = 20;
 
-  private static final Duration LATELY = Duration.ofHours(1);
+  private static final Duration RATE_WINDOW = Duration.ofHours(1);
 
   /**
    * Stores a plan that was made by a user, a timer or git. An earlier plan with the same id is
@@ -133,30 +133,30 @@ public record PlanRecords(Store store) {
     store.change(
         ASSISTANT_PLANS,
         before -> {
-          var kept = new ArrayList<PlanRecord>();
+          var remaining = new ArrayList<PlanRecord>();
           for (PlanRecord one : decode(before)) {
             boolean over = one.at().plus(VALID).isBefore(now) && one.state() != State.RUNNING;
             boolean again = one.id().equals(plan.id()) && one.state() != State.OPEN;
             if (!over && !again) {
-              kept.add(one);
+              remaining.add(one);
             }
           }
-          if (kept.stream().noneMatch(one -> one.id().equals(plan.id()))) {
-            kept.replaceAll(one ->
+          if (remaining.stream().noneMatch(one -> one.id().equals(plan.id()))) {
+            remaining.replaceAll(one ->
                 replaced.test(one)
                     ? one.with(State.STALE, "", "It was replaced by plan " + plan.id() + ".")
                     : one);
-            kept.add(plan);
+            remaining.add(plan);
           }
-          while (kept.size() > MOST) {
+          while (remaining.size() > MOST) {
             // New plans must not push out one that a person has approved and that still waits.
-            kept.remove(
-                kept.stream()
+            remaining.remove(
+                remaining.stream()
                     .filter(one -> one.state() != State.OPEN || !one.approved())
                     .findFirst()
-                    .orElse(kept.getFirst()));
+                    .orElse(remaining.getFirst()));
           }
-          return Json.array(kept.stream().map(PlanRecord::form).toList());
+          return Json.array(remaining.stream().map(PlanRecord::form).toList());
         });
     PlanRecord known = findAssistantPlan(plan.id());
     return known == null ? plan : known;
@@ -196,8 +196,8 @@ public record PlanRecords(Store store) {
   }
 
   /** Records which kind of approval a plan needed when it was last checked. */
-  public void judged(String id, PlanRecord.Needs needs) {
-    changeOpen(id, one -> one.needs() != needs, one -> one.judged(needs));
+  public void recordNeeds(String id, PlanRecord.Needs needs) {
+    changeOpen(id, one -> one.needs() != needs, one -> one.withNeeds(needs));
   }
 
   /** For each run of an assistant's plan, returns the person who approved the plan. */
@@ -222,8 +222,9 @@ public record PlanRecords(Store store) {
     }
     JournalRecord.RunStarted start = run.started();
     for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
-      boolean about = vmid == 0 || verdict.step() == null || verdict.step().startsWith(vmid + "/");
-      if (about && verdict.approver() != null) {
+      boolean relevant =
+          vmid == 0 || verdict.step() == null || verdict.step().startsWith(vmid + "/");
+      if (relevant && verdict.approver() != null) {
         people.add(verdict.approver());
       }
     }
@@ -240,12 +241,12 @@ public record PlanRecords(Store store) {
    * nothing is done twice. The call also fails if the same plan has since been requested again,
    * because the approval was for the first request.
    *
-   * @param judged the plan as it was when it needed no further approval
+   * @param reviewed the plan as it was when it needed no further approval
    * @param most the number of plans that may start in an hour without a person's approval
    */
-  public boolean begin(PlanRecord judged, int most, Instant now) {
-    return (judged.approved() || counted(BEGUN, most, now))
-        && changeOpen(judged.id(), judged::equals, one -> one.with(State.RUNNING, "", ""));
+  public boolean begin(PlanRecord reviewed, int most, Instant now) {
+    return (reviewed.approved() || counted(BEGUN, most, now))
+        && changeOpen(reviewed.id(), reviewed::equals, one -> one.with(State.RUNNING, "", ""));
   }
 
   /** Counts a proposal; returns false if the limit for this hour is reached. */
@@ -253,31 +254,31 @@ public record PlanRecords(Store store) {
     return counted(PROPOSED, MOST_PROPOSED, now);
   }
 
-  private boolean counted(String what, int most, Instant now) {
+  private boolean counted(String counter, int most, Instant now) {
     var room = new AtomicBoolean();
     store.change(
-        what,
+        counter,
         before -> {
-          var lately = new ArrayList<>(lately(before, now));
-          room.set(lately.size() < most);
+          var recent = new ArrayList<>(recentTimes(before, now));
+          room.set(recent.size() < most);
           if (room.get()) {
-            lately.add(now);
+            recent.add(now);
           }
-          return RecordCodec.COMMON.json(lately);
+          return RecordCodec.COMMON.json(recent);
         });
     return room.get();
   }
 
-  private static List<Instant> lately(Json times, Instant now) {
+  private static List<Instant> recentTimes(Json times, Instant now) {
     return times.elements().stream()
         .map(one -> Instant.parse(String.valueOf(one.asText())))
-        .filter(time -> time.isAfter(now.minus(LATELY)))
+        .filter(time -> time.isAfter(now.minus(RATE_WINDOW)))
         .toList();
   }
 
   /** Returns how many plans were started in the last hour without approval. */
   public int unattended(Instant now) {
-    return lately(store.read(BEGUN), now).size();
+    return recentTimes(store.read(BEGUN), now).size();
   }
 
   /**

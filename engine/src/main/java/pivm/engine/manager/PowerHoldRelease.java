@@ -20,7 +20,8 @@ import pivm.engine.run.progress.RunResult;
  *
  * @param leftOut guests that were requested but not selected
  */
-record PowerHoldRelease(AnswerStore consents, PlanningResult planned, SortedSet<Integer> leftOut) {
+record PowerHoldRelease(
+    AnswerStore answerStore, PlanningResult planned, SortedSet<Integer> leftOut) {
 
   /**
    * @param result null if nothing had to be done
@@ -32,9 +33,9 @@ record PowerHoldRelease(AnswerStore consents, PlanningResult planned, SortedSet<
     if (!done || !(planned.request().actor() instanceof Actor.Human)) {
       return;
     }
-    for (Hold hold : consents.holds().values()) {
+    for (Hold hold : answerStore.holds().values()) {
       if (!leftOut.contains(hold.vmid()) && isBack(request, hold)) {
-        consents.release(hold.vmid());
+        answerStore.release(hold.vmid());
       }
     }
   }
@@ -44,7 +45,7 @@ record PowerHoldRelease(AnswerStore consents, PlanningResult planned, SortedSet<
     DesiredGuest entry = planned.desired().guest(vmid);
     return switch (request) {
       case Request.Reconcile reconcile ->
-          reconcile.reset() && hold.isByHand() && reconcile.guests().contains(vmid);
+          reconcile.reset() && hold.isManualChange() && reconcile.guests().contains(vmid);
       case Request.Act(var vmids, GuestActionPlanner action, _) when entry != null ->
           hold.keepsPower() && vmids.contains(vmid) && isDeclared(action, entry);
       default -> false;

@@ -138,8 +138,8 @@ public record PreparedPlan(
   }
 
   /** Replaces the judged plan. */
-  PreparedPlan with(PlanningResult judged) {
+  PreparedPlan with(PlanningResult reviewed) {
     return new PreparedPlan(
-        request, judged, settled, leftOut, packages, remains, edits, objectEdits, renewal);
+        request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 }

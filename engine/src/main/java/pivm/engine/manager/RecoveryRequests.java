@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.live.CollectionsUndo;
-import pivm.engine.kinds.guest.MannerSteps;
+import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -74,7 +74,7 @@ record RecoveryRequests(
   }
 
   private int spare(Inventory seen, int except) {
-    int id = workspace.settings().whole(SettingKeys.FIRST_VMID);
+    int id = workspace.settings().integer(SettingKeys.FIRST_VMID);
     while (id == except
         || seen.guest(id) != null
         || declared.guests().guest(id) != null
@@ -87,7 +87,7 @@ record RecoveryRequests(
   PlanningResult restore(Request.Restore request, PlanApprovals answers)
       throws InterruptedException {
     RestoreOptions options = request.options();
-    RestorePlanner.Saved saved =
+    RestorePlanner.BackupConfigReader saved =
         (backup, type, node) -> SavedConfig.in(parts.context().proxmox(), backup, type, node);
     var named = new TreeSet<>(List.of(request.vmid()));
     if (options.as() == null && options.node() == null) {
@@ -114,7 +114,7 @@ record RecoveryRequests(
   private PlanningResult inPlace(
       Request.Restore request,
       SortedSet<Integer> named,
-      RestorePlanner.Saved saved,
+      RestorePlanner.BackupConfigReader saved,
       PlanApprovals answers)
       throws InterruptedException {
     var planning = new RestorePlanner(request.vmid(), request.options());
@@ -138,7 +138,7 @@ record RecoveryRequests(
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RunChanges changes = new UndoTarget(parts.context().store()).changes(request);
-    var undone = new AtomicReference<UndoPlanner.Back>();
+    var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
     PlanningResult planned =
         directly(
@@ -154,10 +154,11 @@ record RecoveryRequests(
                             all,
                             pipeline.options(),
                             NewerKeys.of(workspace)));
-                    return new MannerSteps(new RunOptions(changes.wentOneByOne(), false), all, then)
+                    return new RunOptionSteps(
+                            new RunOptions(changes.wentOneByOne(), false), all, then)
                         .in(undone.get().plan());
                   };
-              var whole =
+              var collectionsUndo =
                   CollectionsUndo.of(
                       changes.objects(),
                       guests,
@@ -165,10 +166,10 @@ record RecoveryRequests(
                       parts.context().proxmox(),
                       row -> declared.of(ResourceKinds.of(row)),
                       all);
-              objects.set(whole);
-              return whole.plan();
+              objects.set(collectionsUndo);
+              return collectionsUndo.plan();
             });
-    UndoPlanner.Back back = undone.get();
+    UndoPlanner.Result back = undone.get();
     List<UndoRemainder> remains = new ArrayList<>(back.remains());
     remains.addAll(objects.get().remains());
     remains.addAll(UndoTarget.remains(changes));
@@ -179,7 +180,7 @@ record RecoveryRequests(
         new TreeMap<>(),
         null,
         remains,
-        plainest(back.edits()),
+        simplify(back.edits()),
         objects.get().edits(),
         PlanRenewal.none());
   }
@@ -192,9 +193,9 @@ record RecoveryRequests(
     return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
   }
 
-  private List<EntryEdit> plainest(List<EntryEdit> edits) {
+  private List<EntryEdit> simplify(List<EntryEdit> edits) {
     try {
-      return GuestManifests.plainest(workspace, edits, NewerKeys.of(workspace));
+      return GuestManifests.simplify(workspace, edits, NewerKeys.of(workspace));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(
           "a manifest can't be read: " + unreadable.getMessage(), unreadable);

@@ -49,7 +49,7 @@ public record RehearsalPlanning(
    * Guests that were rehearsed within this period count towards the requested percentage of guests,
    * because each node may run its own rehearsal timer.
    */
-  private static final Duration LATELY = Duration.ofHours(12);
+  private static final Duration RECENT_PERIOD = Duration.ofHours(12);
 
   /**
    * @param storage the storage for the copies; null for the one in the settings
@@ -83,12 +83,12 @@ public record RehearsalPlanning(
       Function<Integer, Instant> at =
           vmid -> last.containsKey(vmid) ? last.get(vmid).at() : Instant.EPOCH;
       int all = vmids.size();
-      vmids.removeIf(vmid -> at.apply(vmid).isAfter(context.time().now().minus(LATELY)));
+      vmids.removeIf(vmid -> at.apply(vmid).isAfter(context.time().now().minus(RECENT_PERIOD)));
       vmids.sort(Comparator.comparing(at));
       most -= all - vmids.size();
     }
     RehearsalPlanner planner = planner(first, most <= 0 ? List.of() : vmids, Map.of());
-    return proposal(request, planner, planner.plan(vmids, most, named), List.of());
+    return preparePlan(request, planner, planner.plan(vmids, most, named), List.of());
   }
 
   /** Plans a trial that tests another plan's changes on copies of the guests. */
@@ -106,7 +106,8 @@ public record RehearsalPlanning(
     Trials trials = Trials.of(changes.plan(), seen, upgraded);
     List<Integer> vmids = List.copyOf(trials.byGuest().keySet());
     RehearsalPlanner planner = planner(seen, vmids, trials.byGuest());
-    return proposal(request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
+    return preparePlan(
+        request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
   }
 
   /**
@@ -161,7 +162,7 @@ public record RehearsalPlanning(
         desired, seen, CreationTimes.read(context.proxmox(), seen, latest), settings, trials);
   }
 
-  private PreparedPlan proposal(
+  private PreparedPlan preparePlan(
       Request request, RehearsalPlanner planner, Plan plan, List<String> remarks)
       throws InterruptedException {
     PlanningResult planned =

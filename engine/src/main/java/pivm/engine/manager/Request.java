@@ -26,7 +26,7 @@ public sealed interface Request {
    * True if the request can be planned again after its run to find out what remains to be done. A
    * one-off action is not repeated.
    */
-  default boolean lasts() {
+  default boolean isRepeatable() {
     return switch (this) {
       case Reconcile reconcile -> !reconcile.network().stageOnly();
       case ChangeOnce _, Undo _ -> true;
@@ -53,15 +53,15 @@ public sealed interface Request {
    *
    * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
    */
-  default Request in(RunOptions manner) {
-    if (manner.equals(RunOptions.USUAL)) {
+  default Request in(RunOptions runOptions) {
+    if (runOptions.equals(RunOptions.USUAL)) {
       return this;
     }
     if (this instanceof Reconcile(var resources, var guests, var network, boolean reset, _)) {
-      return new Reconcile(resources, guests, network, reset, manner);
+      return new Reconcile(resources, guests, network, reset, runOptions);
     }
     if (this instanceof Act(var vmids, var action, _)) {
-      return new Act(vmids, action, manner);
+      return new Act(vmids, action, runOptions);
     }
     throw new IllegalArgumentException(
         "guests can only be handled one by one when they are changed, started, stopped or moved");
@@ -124,7 +124,7 @@ public sealed interface Request {
      * True if the request covers just one kind of resource, and that kind isn't applied by default.
      * In this case {@code --manifest} names the manifest of that kind, and guests are not read.
      */
-    boolean alone() {
+    boolean isSingleKind() {
       return resources.size() == 1 && resources.first().apply() == ResourceKind.Apply.IF_NAMED;
     }
 
@@ -395,6 +395,7 @@ public sealed interface Request {
    * is reverted.
    */
   static NetworkOptions unattended(Workspace settings) {
-    return new NetworkOptions(settings.settings().whole(SettingKeys.NETWORK_SECONDS), true, false);
+    return new NetworkOptions(
+        settings.settings().integer(SettingKeys.NETWORK_SECONDS), true, false);
   }
 }

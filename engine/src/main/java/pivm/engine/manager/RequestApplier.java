@@ -24,11 +24,11 @@ record RequestApplier(
     DeclaredResources declared,
     ClusterParts parts,
     RequestPlanner planner,
-    Planning planning,
+    Planner planning,
     AnswerStore answerStore) {
 
   /** Plans a request, using the answers that are valid at the time of planning. */
-  interface Planning {
+  interface Planner {
     PreparedPlan plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
   }
 
@@ -49,30 +49,30 @@ record RequestApplier(
       if (!(client.decide(prepared) instanceof PlanDecision.Run decision)) {
         return new ApplyOutcome(prepared, null, null);
       }
-      PreparedPlan agreed = answered(prepared, decision, answers);
+      PreparedPlan approved = answered(prepared, decision, answers);
       var edits = new ManifestEdits(workspace, parts.context().store());
-      if (agreed.planned().plan().steps().isEmpty()) {
-        if (request.lasts()) {
-          run.application().remember(agreed.planned(), agreed.planned());
+      if (approved.planned().plan().steps().isEmpty()) {
+        if (request.isRepeatable()) {
+          run.application().remember(approved.planned(), approved.planned());
         }
-        edits.follow(agreed, null);
+        edits.follow(approved, null);
         looked(request, prepared.planned());
-        switchedBack(prepared, agreed).after(request, null);
-        return new ApplyOutcome(agreed, null, null);
+        switchedBack(prepared, approved).after(request, null);
+        return new ApplyOutcome(approved, null, null);
       }
       if (request instanceof Request.Undo) {
-        new OpenUndo(parts.context().store()).begin(agreed.planned().plan().id());
+        new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
       }
-      rollback().before(agreed);
-      RunResult result = run.run(agreed, answers);
-      edits.follow(agreed, result);
-      switchedBack(prepared, agreed).after(request, result);
+      rollback().before(approved);
+      RunResult result = run.run(approved, answers);
+      edits.follow(approved, result);
+      switchedBack(prepared, approved).after(request, result);
       rollback().after(back -> run.run(back, unanswered()));
-      @Nullable PlanningResult left = left(run.application(), agreed, answers);
+      @Nullable PlanningResult left = left(run.application(), approved, answers);
       if (left != null) {
         looked(request, left);
       }
-      return new ApplyOutcome(agreed, result, left);
+      return new ApplyOutcome(approved, result, left);
     }
   }
 
@@ -113,10 +113,10 @@ record RequestApplier(
     }
   }
 
-  private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan agreed) {
+  private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan approved) {
     SortedSet<Integer> leftOut = PreparedPlan.guests(shown.planned());
-    leftOut.removeAll(PreparedPlan.guests(agreed.planned()));
-    return new PowerHoldRelease(answerStore, agreed.planned(), leftOut);
+    leftOut.removeAll(PreparedPlan.guests(approved.planned()));
+    return new PowerHoldRelease(answerStore, approved.planned(), leftOut);
   }
 
   /**
@@ -153,7 +153,7 @@ record RequestApplier(
   private @Nullable PlanningResult left(
       PlanApplier application, PreparedPlan applied, PlanApprovals answers)
       throws InterruptedException {
-    if (!applied.request().lasts()) {
+    if (!applied.request().isRepeatable()) {
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();

@@ -13,7 +13,7 @@ import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.RecordVariants;
 import pivm.proxmox.json.Json;
 
@@ -26,7 +26,7 @@ final class RequestForm {
               .withNames(Map.of("timeoutSeconds", "timeout", "target", "name", "secret", "name"))
               .withFlat(GuestSetup.class)
               .with(
-                  new Spelling<>(
+                  new Adapter<>(
                       Setting.Secret.class,
                       secret -> Json.of(secret.reference().toString()),
                       json ->
@@ -54,14 +54,14 @@ final class RequestForm {
               .withNames(Map.of("guests", "vmids", "goesOn", "continue"))
               .withFlat(RestoreOptions.class)
               .with(
-                  new Spelling<>(
+                  new Adapter<>(
                       ResourceKind.class,
                       kind -> Json.of(kind.word()),
                       json ->
                           ResourceKinds.planned(List.of(String.valueOf(json.asText()))).first()),
-                  new Spelling<>(
+                  new Adapter<>(
                       GuestActionPlanner.class, ACTIONS::write, json -> action(json.asObject())),
-                  new Spelling<>(
+                  new Adapter<>(
                       NetworkOptions.class,
                       RecordCodec.COMMON::write,
                       json -> RecordCodec.COMMON.read(NetworkOptions.DEFAULT, json.asObject()))),
@@ -102,9 +102,9 @@ final class RequestForm {
     return known(ACTIONS.read(form), "action " + form.text("do"));
   }
 
-  private static <T> T known(@Nullable T one, String what) {
+  private static <T> T known(@Nullable T one, String label) {
     if (one == null) {
-      throw new IllegalArgumentException("the " + what + " is not known");
+      throw new IllegalArgumentException("the " + label + " is not known");
     }
     return one;
   }

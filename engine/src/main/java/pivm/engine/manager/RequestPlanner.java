@@ -12,7 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.kinds.guest.MannerSteps;
+import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.connection.NewerKeys;
@@ -60,9 +60,9 @@ final class RequestPlanner {
   PreparedPlan plan(Request request, PlanApprovals answers) throws InterruptedException {
     return switch (request) {
       case Request.Reconcile reconcile -> {
-        try (BackgroundObservation look =
+        try (BackgroundObservation observation =
             BackgroundObservation.begin(parts.context().observer(), reconcile.guests())) {
-          yield reconcile(reconcile, answers, look);
+          yield reconcile(reconcile, answers, observation);
         }
       }
       case Request.Act act -> act(act, answers);
@@ -99,10 +99,10 @@ final class RequestPlanner {
   /**
    * Plans the changes needed to match the manifests.
    *
-   * @param look an observation that has started already
+   * @param observation an observation that has started already
    */
   PreparedPlan reconcile(
-      Request.Reconcile request, PlanApprovals answers, BackgroundObservation look)
+      Request.Reconcile request, PlanApprovals answers, BackgroundObservation observation)
       throws InterruptedException {
     List<KindObserver> kinds = new ArrayList<>();
     for (PlannedKind kind : parts.kinds(request.resources())) {
@@ -118,14 +118,14 @@ final class RequestPlanner {
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline.plan(
-            request.alone() ? NO_GUESTS : declared.guests(),
+            request.isSingleKind() ? NO_GUESTS : declared.guests(),
             new Pipeline.Scope(
                 request.resources().contains(ResourceKinds.GUESTS),
                 request.guests(),
                 kinds,
-                manner(request.manner())),
+                runOptions(request.manner())),
             request.reset() ? input.resetting(request.guests()) : input,
-            look);
+            observation);
     return PreparedPlan.of(request, planned);
   }
 
@@ -147,7 +147,7 @@ final class RequestPlanner {
                 }
                 plans.add(request.action().plan(guest, inventory));
               }
-              return new MannerSteps(manner(request.manner()), all, inventory)
+              return new RunOptionSteps(runOptions(request.manner()), all, inventory)
                   .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
             });
     PlanRenewal renewal =
@@ -157,11 +157,11 @@ final class RequestPlanner {
     return new PreparedPlan(request, planned, settled, new TreeMap<>(), null, renewal);
   }
 
-  private RunOptions manner(@Nullable RunOptions asked) {
-    RunOptions manner = asked == null ? RunOptions.USUAL : asked;
+  private RunOptions runOptions(@Nullable RunOptions asked) {
+    RunOptions runOptions = asked == null ? RunOptions.USUAL : asked;
     return workspace.settings().flag(SettingKeys.GROW_FILESYSTEMS)
-        ? new RunOptions(manner.oneByOne(), true)
-        : manner;
+        ? new RunOptions(runOptions.oneByOne(), true)
+        : runOptions;
   }
 
   private PlanningResult directly(
@@ -246,7 +246,7 @@ final class RequestPlanner {
     try {
       var kind = parts.networks().kind(DesiredNetwork.NONE, request.network());
       return parts.network().returning().plan(request.node(), kind, inventory, request.network());
-    } catch (NodeRollback.Refused none) {
+    } catch (NodeRollback.CommandFailedException none) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(

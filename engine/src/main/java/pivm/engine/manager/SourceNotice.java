@@ -91,17 +91,23 @@ final class SourceNotice {
 
     /** Returns null for any other text. */
     static @Nullable GitSource read(String comment) {
-      Matcher said = COMMENT.matcher(comment);
-      if (!said.matches()) {
+      Matcher matcher = COMMENT.matcher(comment);
+      if (!matcher.matches()) {
         return null;
       }
       Pause pause =
-          said.group(5) == null
+          matcher.group(5) == null
               ? null
               : new Pause(
-                  said.group(7), Instant.parse(said.group(5)), Instant.parse(said.group(6)));
+                  matcher.group(7),
+                  Instant.parse(matcher.group(5)),
+                  Instant.parse(matcher.group(6)));
       return new GitSource(
-          said.group(1), said.group(2), said.group(4), Instant.parse(said.group(3)), pause);
+          matcher.group(1),
+          matcher.group(2),
+          matcher.group(4),
+          Instant.parse(matcher.group(3)),
+          pause);
     }
 
     private SourceComment() {}

@@ -25,7 +25,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 final class TemporaryEntry {
   private final Request.ChangeOnce request;
   private final KnownKeys keys;
-  private @Nullable DesiredGuest made;
+  private @Nullable DesiredGuest cachedEntry;
 
   TemporaryEntry(Request.ChangeOnce request, KnownKeys keys) {
     this.request = request;
@@ -40,8 +40,8 @@ final class TemporaryEntry {
    * @throws PivmException if the guest isn't visible or a field is invalid
    */
   DesiredGuest entry(Inventory inventory) {
-    DesiredGuest entry = made == null ? make(inventory) : made;
-    made = entry;
+    DesiredGuest entry = cachedEntry == null ? make(inventory) : cachedEntry;
+    cachedEntry = entry;
     return entry;
   }
 
@@ -70,7 +70,8 @@ final class TemporaryEntry {
 
   private String changed(String present) {
     try {
-      EntryFields.requireWhole(present, new TreeSet<>(List.of(request.vmid())), request.fields());
+      EntryFields.requireAbsolute(
+          present, new TreeSet<>(List.of(request.vmid())), request.fields());
       return EntryFields.set(present, request.vmid(), request.fields());
     } catch (IllegalArgumentException wrong) {
       String why = wrong.getMessage() + ".";

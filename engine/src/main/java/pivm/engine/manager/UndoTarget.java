@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.model.plan.DoneToGuest;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.plan.Work;
@@ -51,7 +51,7 @@ public final class UndoTarget {
     Run run = history.run(word).orElse(null);
     boolean guest =
         GuestChoice.isPlain(List.of(word))
-            && history.runsAbout(Integer.parseInt(word)).iterator().hasNext();
+            && history.runsAffecting(Integer.parseInt(word)).iterator().hasNext();
     if (run != null && guest) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -66,11 +66,11 @@ public final class UndoTarget {
   private Request.Undo last(SortedSet<Integer> vmids) {
     for (Run run : history.latestFirst()) {
       RunChanges changes = RunChanges.of(run);
-      boolean meant =
+      boolean matches =
           vmids.isEmpty()
               ? !changes.isEmpty()
               : vmids.stream().anyMatch(vmid -> changes.guests().containsKey(vmid));
-      if (meant) {
+      if (matches) {
         Request.Undo begun = begun(run);
         return begun == null
             ? new Request.Undo(run.id(), vmids)
@@ -94,7 +94,7 @@ public final class UndoTarget {
    * an incomplete undo.
    */
   private Request.@Nullable Undo begun(Run run) {
-    return isWhole(run) ? null : undone(run);
+    return isComplete(run) ? null : undone(run);
   }
 
   /** Returns the request of an undo; null if the run wasn't an undo, or its plan has expired. */
@@ -104,7 +104,7 @@ public final class UndoTarget {
     return plan != null && plan.request() instanceof Request.Undo undo ? undo : null;
   }
 
-  private boolean isWhole(Run run) {
+  private boolean isComplete(Run run) {
     JournalRecord.RunStarted start = run.started();
     JournalRecord.RunEnded end = run.ended();
     return end != null && end.result().equals("done") && (start == null || !open.is(start.plan()));
@@ -121,7 +121,7 @@ public final class UndoTarget {
         break;
       }
       // An undo no longer counts if it has itself been undone.
-      Request.Undo undo = isWhole(run) && !undone.containsKey(run.id()) ? undone(run) : null;
+      Request.Undo undo = isComplete(run) && !undone.containsKey(run.id()) ? undone(run) : null;
       if (undo != null && undo.guests().isEmpty()) {
         undone.putIfAbsent(undo.run(), run.id());
       }
@@ -181,7 +181,7 @@ public final class UndoTarget {
   static List<UndoRemainder> remains(RunChanges changes) {
     List<UndoRemainder> remains = new ArrayList<>();
     for (Work work : changes.works()) {
-      DoneToGuest guest = changes.guests().get(work.vmid());
+      GuestRunChanges guest = changes.guests().get(work.vmid());
       // If the run created the guest, the undo destroys the whole guest.
       UndoRemainder one = guest != null && guest.made() ? null : work.description().remainder();
       if (one != null && !remains.contains(one)) {

@@ -17,7 +17,7 @@ final class UnfinishedWork {
       @Nullable NodeAccess here, NetworkParts networks, NodeShell shell, HostUpdate updates)
       throws InterruptedException {
     var unfinished = new ArrayList<String>();
-    UnfinishedNetworkChange.look(
+    UnfinishedNetworkChange.findAll(
             networks.networks(),
             networks.store(),
             networks.back(),

@@ -25,7 +25,7 @@ public final class UpdateParts {
   }
 
   /** Returns the shell command that continues a host update after this node has restarted. */
-  static String continuation(Workspace workspace, String what) {
+  static String continuation(Workspace workspace, String subcommand) {
     Path launcher = workspace.home().resolve("pivm");
     String program = Files.isExecutable(launcher) ? launcher.toString() : "/usr/bin/pivm";
     String updates = workspace.option("--updates");
@@ -37,7 +37,7 @@ public final class UpdateParts {
         + " exec "
         + NodeCommand.quoted(program)
         + " update "
-        + what
+        + subcommand
         + " --continue --yes"
         + (updates == null
             ? ""

@@ -46,20 +46,20 @@ record UpdateRequests(
   }
 
   PreparedPlan all(Request.UpdateAll request) throws InterruptedException {
-    UpdateAllRun whole = parts.updateAll();
-    PatchScope scope = whole.scope(request, byTimer(), parts.context().time().now());
+    UpdateAllRun updateRun = parts.updateAll();
+    PatchScope scope = updateRun.scope(request, byTimer(), parts.context().time().now());
     boolean reached = scope.stage() == PatchScope.Stage.AFTER_NODES;
     HostUpdate.Prepared nodes =
-        reached && whole.hosts().open().isEmpty()
+        reached && updateRun.hosts().open().isEmpty()
             ? null
             : prepare(new Request.UpdateHosts(List.of(), reached, request.staying()));
     PreparedPlan preparedPlan = guests(request, scope, nodes);
     PlanRenewal renewal =
-        agreed -> {
+        approved -> {
           if (!request.goesOn()) {
-            whole.begin(request, parts.context().time().now());
+            updateRun.begin(request, parts.context().time().now());
           }
-          return preparedPlan.renewal().renew(agreed);
+          return preparedPlan.renewal().renew(approved);
         };
     return new PreparedPlan(
         request,
@@ -128,7 +128,7 @@ record UpdateRequests(
             parts.patching(),
             context.observer(),
             prepared,
-            (now, agreed) -> pipeline.again(reviewed(now, nodes), agreed.request().given()),
+            (now, approved) -> pipeline.again(reviewed(now, nodes), approved.request().given()),
             overtaken -> workspace.remark(overtaken(overtaken, planned.inventory())));
     return new PreparedPlan(request, planned, List.of(), prepared.left(), null, renewal);
   }

@@ -24,13 +24,13 @@ public final class AddressReader {
     this.proxmox = proxmox;
   }
 
-  private record Of(int vmid, List<String> addresses) {}
+  private record GuestAddresses(int vmid, List<String> addresses) {}
 
   /** Returns the addresses by VMID, omitting guests that have no known address. */
   public SortedMap<Integer, List<String>> read(Collection<ObservedGuest> guests) {
     List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
     var found = new TreeMap<Integer, List<String>>();
-    for (Of one : ParallelReads.mapSlow(running, this::of)) {
+    for (GuestAddresses one : ParallelReads.mapSlow(running, this::of)) {
       if (!one.addresses().isEmpty()) {
         found.put(one.vmid(), one.addresses());
       }
@@ -38,14 +38,15 @@ public final class AddressReader {
     return Collections.unmodifiableSortedMap(found);
   }
 
-  private Of of(ObservedGuest guest) {
+  private GuestAddresses of(ObservedGuest guest) {
     try {
-      return new Of(guest.vmid(), addresses(guest.type(), proxmox.call(question(guest))));
-    } catch (ProxmoxException untold) {
-      if (untold.concernsAllCalls()) {
-        throw untold;
+      return new GuestAddresses(
+          guest.vmid(), addresses(guest.type(), proxmox.call(question(guest))));
+    } catch (ProxmoxException failure) {
+      if (failure.concernsAllCalls()) {
+        throw failure;
       }
-      return new Of(guest.vmid(), List.of());
+      return new GuestAddresses(guest.vmid(), List.of());
     }
   }
 

@@ -34,7 +34,7 @@ final class ApiObserver implements Observer {
    * The guests' volumes, keyed by VMID, that were carried over from an earlier observation instead
    * of being read again.
    */
-  private volatile Map<Integer, List<VolumeUses.Use>> keptUses = Map.of();
+  private volatile Map<Integer, List<VolumeUses.Use>> cachedUses = Map.of();
 
   ApiObserver(Proxmox proxmox, boolean root) {
     this.proxmox = proxmox;
@@ -53,7 +53,7 @@ final class ApiObserver implements Observer {
     unknown.addAll(offline(nodes, guests));
     AccessRights rights = root ? AccessRights.all() : rights(answers);
     EarlierObservation earlier = request.earlier();
-    keptUses =
+    cachedUses =
         earlier == null ? Map.of() : earlier.uses(guests.values(), since(earlier, answers, rights));
     List<ObservedGuest> wanted = unread(request, guests, answers, rights);
     var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
@@ -67,7 +67,8 @@ final class ApiObserver implements Observer {
             resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes),
             rights,
             unknown);
-    return details(seen, PlanningNeeds.power(inDoubt(recent(answers, rights, 0), seen, request)));
+    return details(
+        seen, PlanningNeeds.power(withUncertainPower(recent(answers, rights, 0), seen, request)));
   }
 
   /**
@@ -119,7 +120,7 @@ final class ApiObserver implements Observer {
   }
 
   /** Returns the requested guests whose listed power state may be outdated. */
-  static SortedSet<Integer> inDoubt(
+  static SortedSet<Integer> withUncertainPower(
       RecentTasks recent, Inventory inventory, ObservationRequest request) {
     var doubtful = new TreeSet<Integer>();
     for (ObservedGuest guest : inventory.guests().values()) {
@@ -159,7 +160,7 @@ final class ApiObserver implements Observer {
 
   @Override
   public Inventory withUses(Inventory inventory) {
-    return inventory.withUses(new UsesReading(proxmox, inventory).read(keptUses));
+    return inventory.withUses(new UsesReading(proxmox, inventory).read(cachedUses));
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class BackupReader {
               return guest != null && BackupName.mayHold(guest.type(), one.volume());
             })
             .toList();
-    Map<Integer, Instant> made =
+    Map<Integer, Instant> creationTimes =
         CreationTimes.read(
             proxmox,
             seen,
@@ -61,7 +61,7 @@ public final class BackupReader {
                         Backup::at,
                         BinaryOperator.maxBy(Comparator.<Instant>naturalOrder()))));
     return fitting.stream()
-        .filter(one -> !one.at().isBefore(made.getOrDefault(one.vmid(), Instant.MIN)))
+        .filter(one -> !one.at().isBefore(creationTimes.getOrDefault(one.vmid(), Instant.MIN)))
         .toList();
   }
 

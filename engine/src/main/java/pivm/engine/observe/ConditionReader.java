@@ -40,7 +40,7 @@ public final class ConditionReader {
   }
 
   /** The answers of a node. */
-  private record Of(
+  private record NodeResult(
       String node, List<String> failed, @Nullable String kernel, @Nullable UnreadPart unknown) {}
 
   /** Reads the conditions. Nodes that don't answer are reported as unknown. */
@@ -50,7 +50,7 @@ public final class ConditionReader {
     var failed = new TreeMap<String, List<String>>();
     var kernels = new TreeMap<String, String>();
     List<UnreadPart> unknown = new ArrayList<>();
-    for (Of one : ParallelReads.mapSlow(online, this::of)) {
+    for (NodeResult one : ParallelReads.mapSlow(online, this::of)) {
       if (!one.failed().isEmpty()) {
         failed.put(one.node(), one.failed());
       }
@@ -64,7 +64,7 @@ public final class ConditionReader {
     return new NodeConditions(failed, kernels, tasks(unknown), unknown);
   }
 
-  private Of of(String node) {
+  private NodeResult of(String node) {
     try {
       List<String> failed = new ArrayList<>();
       for (Json.Obj service : proxmox.call(ApiCall.get("/nodes/" + node + "/services")).objects()) {
@@ -72,14 +72,14 @@ public final class ConditionReader {
           failed.add(service.text("name", ""));
         }
       }
-      return new Of(node, failed, waitingKernel(node), null);
-    } catch (ProxmoxException notTold) {
-      return new Of(
+      return new NodeResult(node, failed, waitingKernel(node), null);
+    } catch (ProxmoxException failure) {
+      return new NodeResult(
           node,
           List.of(),
           null,
           new UnreadPart(
-              "services and kernel of " + node, String.valueOf(notTold.getMessage()).strip()));
+              "services and kernel of " + node, String.valueOf(failure.getMessage()).strip()));
     }
   }
 
@@ -129,8 +129,8 @@ public final class ConditionReader {
                   Instant.ofEpochSecond(since)));
         }
       }
-    } catch (ProxmoxException notTold) {
-      unknown.add(new UnreadPart("tasks", String.valueOf(notTold.getMessage()).strip()));
+    } catch (ProxmoxException failure) {
+      unknown.add(new UnreadPart("tasks", String.valueOf(failure.getMessage()).strip()));
     }
     return running;
   }

@@ -50,14 +50,14 @@ public final class CreationTimes {
             .stream()
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(task -> task.text("type", "") + task.text("id", "")));
-    var made = new HashMap<Integer, Instant>();
+    var creationTimes = new HashMap<Integer, Instant>();
     for (ObservedGuest guest : guests) {
       Instant time = of(guest, type -> tasks.getOrDefault(type + guest.vmid(), List.of()));
       if (time != null) {
-        made.put(guest.vmid(), time);
+        creationTimes.put(guest.vmid(), time);
       }
     }
-    return made;
+    return creationTimes;
   }
 
   private static List<Json.Obj> tasks(Proxmox proxmox, String node, Instant since) {
@@ -88,7 +88,7 @@ public final class CreationTimes {
     Instant created = last(tasks.apply(tool + "create"));
     Instant restored = created == null ? null : last(tasks.apply(tool + "restore"));
     Instant byTask = restored != null && restored.isAfter(created) ? null : created;
-    Instant byConfig = guest.config() == null ? null : GuestAge.made(guest.config());
+    Instant byConfig = guest.config() == null ? null : GuestAge.creationTime(guest.config());
     return byTask == null || (byConfig != null && byConfig.isAfter(byTask)) ? byConfig : byTask;
   }
 

@@ -47,20 +47,20 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
    * guests weren't read.
    */
   Map<Integer, List<VolumeUses.Use>> uses(Collection<ObservedGuest> listed, RecentTasks tasks) {
-    Map<Integer, List<VolumeUses.Use>> kept = new HashMap<>();
+    Map<Integer, List<VolumeUses.Use>> reusable = new HashMap<>();
     VolumeUses uses = inventory.uses();
     if (uses != null && uses.unread().isEmpty()) {
       listed.stream()
           .filter(guest -> unchanged(guest, tasks) != null)
-          .forEach(guest -> kept.put(guest.vmid(), new ArrayList<>()));
+          .forEach(guest -> reusable.put(guest.vmid(), new ArrayList<>()));
       for (VolumeUses.Use use : uses.uses()) {
-        List<VolumeUses.Use> own = kept.get(use.vmid());
+        List<VolumeUses.Use> own = reusable.get(use.vmid());
         if (own != null) {
           own.add(use);
         }
       }
     }
-    return kept;
+    return reusable;
   }
 
   /** Returns the guest from the earlier observation; null if the guest may have changed since. */

@@ -113,28 +113,28 @@ final class FilesystemObserver implements Observer {
     int vmid = location.vmid();
     Node node = nodes.get(location.node());
     boolean visible = node != null && node.online();
-    StatusFile.GuestStatus told = status.guest(vmid);
-    String name = told == null ? null : told.name();
-    String power = told == null ? null : told.power();
+    StatusFile.GuestStatus guestStatus = status.guest(vmid);
+    String name = guestStatus == null ? null : guestStatus.name();
+    String power = guestStatus == null ? null : guestStatus.power();
     return new ObservedGuest(
         location.type(),
         vmid,
         name == null ? "" : name,
         location.node(),
         visible && power != null ? ResourceReading.power(power, null) : PowerState.UNKNOWN,
-        told != null && told.template(),
+        guestStatus != null && guestStatus.template(),
         null,
-        told == null ? 0 : orNone(told.memoryMax()),
-        told == null ? 0 : orNone(told.memoryUsed()),
-        told == null ? 0 : orNone(told.uptime()),
+        guestStatus == null ? 0 : orNone(guestStatus.memoryMax()),
+        guestStatus == null ? 0 : orNone(guestStatus.memoryUsed()),
+        guestStatus == null ? 0 : orNone(guestStatus.uptime()),
         pools.get(vmid),
         new TreeSet<>(),
         ha.get(location.serviceId()),
         null,
         null,
-        told == null || !visible || location.type() != GuestType.LXC
+        guestStatus == null || !visible || location.type() != GuestType.LXC
             ? null
-            : ResourceReading.root(orNone(told.diskMax()), orNone(told.diskUsed())));
+            : ResourceReading.root(orNone(guestStatus.diskMax()), orNone(guestStatus.diskUsed())));
   }
 
   private static long orNone(@Nullable Long value) {

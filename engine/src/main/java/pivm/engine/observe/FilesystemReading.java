@@ -69,19 +69,19 @@ final class FilesystemReading {
   }
 
   private Node node(String name, boolean online) {
-    StatusFile.NodeStatus told = status.node(name);
-    if (told == null) {
+    StatusFile.NodeStatus nodeStatus = status.node(name);
+    if (nodeStatus == null) {
       return new Node(name, online, null, null, null, null, null, 0, null);
     }
-    Long cores = told.cores();
-    Long uptime = told.uptime();
+    Long cores = nodeStatus.cores();
+    Long uptime = nodeStatus.uptime();
     return new Node(
         name,
         online,
-        told.memoryTotal(),
-        online ? told.memoryUsed() : null,
-        online ? told.arc() : null,
-        online ? told.cpu() : null,
+        nodeStatus.memoryTotal(),
+        online ? nodeStatus.memoryUsed() : null,
+        online ? nodeStatus.arc() : null,
+        online ? nodeStatus.cpu() : null,
         cores == null ? null : (Integer) cores.intValue(),
         uptime == null ? 0 : uptime,
         null);
@@ -89,12 +89,14 @@ final class FilesystemReading {
 
   Cluster cluster(SortedSet<Integer> existing) {
     Json.Obj cluster = members.get("cluster").asObject();
-    boolean alone = members.has("nodename") && !members.has("cluster");
+    boolean standalone = members.has("nodename") && !members.has("cluster");
     VmidClaims claims = claims(existing);
     return new Cluster(
         cluster.text("name"),
         "",
-        alone ? Boolean.TRUE : cluster.has("quorate") ? (Boolean) cluster.flag("quorate") : null,
+        standalone
+            ? Boolean.TRUE
+            : cluster.has("quorate") ? (Boolean) cluster.flag("quorate") : null,
         claims.found(),
         rules(),
         pools(),
@@ -192,10 +194,10 @@ final class FilesystemReading {
         use(section.id(), limited, nodes),
         new TreeMap<>(),
         section.value("server"),
-        whole(section.value("max-protected-backups")));
+        parseInteger(section.value("max-protected-backups")));
   }
 
-  private static @Nullable Integer whole(@Nullable String text) {
+  private static @Nullable Integer parseInteger(@Nullable String text) {
     return text != null && text.matches("-?\\d{1,6}") ? Integer.valueOf(text) : null;
   }
 
@@ -203,9 +205,9 @@ final class FilesystemReading {
       String id, SortedSet<String> limited, SortedMap<String, Node> nodes) {
     var use = new TreeMap<String, Storage.Use>();
     for (Node node : nodes.values()) {
-      StatusFile.StorageStatus told = status.storage(node.name(), id);
-      Long total = told == null ? null : positive(told.total());
-      Long used = told == null ? null : told.used();
+      StatusFile.StorageStatus storageStatus = status.storage(node.name(), id);
+      Long total = storageStatus == null ? null : positive(storageStatus.total());
+      Long used = storageStatus == null ? null : storageStatus.used();
       if (total != null && (limited.isEmpty() || limited.contains(node.name()))) {
         Long available = used == null ? null : (Long) Math.max(0, total - used);
         use.put(node.name(), new Storage.Use(node.online(), total, available));

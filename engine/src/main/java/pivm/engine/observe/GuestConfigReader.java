@@ -26,7 +26,7 @@ import pivm.proxmox.json.Json;
 final class GuestConfigReader {
 
   /** Maximum number of attempts for a guest that keeps migrating. */
-  private static final int LOOKS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   /**
    * The number of consecutive failures after which a node is no longer queried. The limit exists
@@ -56,10 +56,10 @@ final class GuestConfigReader {
 
   /** The result of reading one guest. */
   private sealed interface Outcome {
-    record Seen(ObservedGuest guest) implements Outcome {}
+    record Observed(ObservedGuest guest) implements Outcome {}
 
     /** The guest isn't on the node that the resource list showed. */
-    record Elsewhere(ObservedGuest guest) implements Outcome {}
+    record Moved(ObservedGuest guest) implements Outcome {}
 
     record Hidden(ObservedGuest guest, String reason) implements Outcome {}
   }
@@ -74,24 +74,24 @@ final class GuestConfigReader {
       SortedMap<Integer, ObservedGuest> guests,
       List<UnreadPart> unknown) {
     List<ObservedGuest> todo = wanted;
-    for (int look = 1; !todo.isEmpty(); look++) {
-      List<ObservedGuest> elsewhere = new ArrayList<>();
+    for (int attempt = 1; !todo.isEmpty(); attempt++) {
+      List<ObservedGuest> moved = new ArrayList<>();
       for (Outcome outcome : ParallelReads.map(todo, this::attempt)) {
         switch (outcome) {
-          case Outcome.Seen(ObservedGuest guest) -> guests.put(guest.vmid(), guest);
-          case Outcome.Elsewhere(ObservedGuest guest) -> elsewhere.add(guest);
+          case Outcome.Observed(ObservedGuest guest) -> guests.put(guest.vmid(), guest);
+          case Outcome.Moved(ObservedGuest guest) -> moved.add(guest);
           case Outcome.Hidden(ObservedGuest guest, String reason) -> {
             guests.put(guest.vmid(), guest);
             unknown.add(new UnreadPart(guest.subject(), reason, isOffline(guest.node())));
           }
         }
       }
-      if (look == LOOKS) {
-        elsewhere.forEach(
+      if (attempt == MAX_ATTEMPTS) {
+        moved.forEach(
             guest -> unknown.add(new UnreadPart(guest.subject(), "it is being migrated")));
         return;
       }
-      todo = elsewhere.isEmpty() ? List.of() : lookAgain(elsewhere, guests);
+      todo = moved.isEmpty() ? List.of() : relocate(moved, guests);
     }
   }
 
@@ -105,13 +105,13 @@ final class GuestConfigReader {
             .filter(guest -> guest.name().isEmpty() && guest.config() == null)
             .toList();
     for (Outcome outcome : ParallelReads.map(nameless, this::attempt)) {
-      if (outcome instanceof Outcome.Seen(ObservedGuest guest)) {
+      if (outcome instanceof Outcome.Observed(ObservedGuest guest)) {
         guests.put(guest.vmid(), guest);
       }
     }
   }
 
-  private List<ObservedGuest> lookAgain(
+  private List<ObservedGuest> relocate(
       List<ObservedGuest> lost, SortedMap<Integer, ObservedGuest> guests) {
     Map<Integer, ObservedGuest> now = new HashMap<>();
     for (Json.Obj row : proxmox.call(GuestLookup.LIST).objects()) {
@@ -139,11 +139,11 @@ final class GuestConfigReader {
       return new Outcome.Hidden(GuestFacts.withPower(guest, PowerState.UNKNOWN), obstacle);
     }
     try {
-      var outcome = new Outcome.Seen(read(guest));
+      var outcome = new Outcome.Observed(read(guest));
       failures.remove(guest.node());
       return outcome;
     } catch (ProxmoxException.NotFound moved) {
-      return new Outcome.Elsewhere(guest);
+      return new Outcome.Moved(guest);
     } catch (ProxmoxException.NodeUnreachable unreachable) {
       failures.merge(guest.node(), 1, Integer::sum);
       return new Outcome.Hidden(

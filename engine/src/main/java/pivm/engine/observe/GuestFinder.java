@@ -33,7 +33,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
    * @param nodes interfaces of nodes with a requested address: {@code pve-1 vmbr0 10.0.0.11}
    * @param unread notes about guests that could not be checked and might match too
    */
-  public record Found(
+  public record Result(
       Inventory inventory,
       List<ObservedGuest> guests,
       List<String> nodes,
@@ -45,7 +45,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
    * @param words each a {@link NetworkQuery}, a {@link GuestSelector}, or a part of a name or tag
    * @param configs true to read the configurations even if the words don't need them
    */
-  public Found find(Inventory listed, List<String> words, boolean configs) {
+  public Result find(Inventory listed, List<String> words, boolean configs) {
     List<NetworkQuery> queries =
         words.stream().map(NetworkQuery::of).filter(Objects::nonNull).toList();
     boolean reads = configs || !queries.isEmpty();
@@ -91,7 +91,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
         networks.size() == 1 && words.size() == 1
             ? nodes(seen, networks.getFirst(), unread)
             : List.of();
-    return new Found(seen, found, nodes, unread);
+    return new Result(seen, found, nodes, unread);
   }
 
   private static boolean isStatic(ObservedGuest guest) {

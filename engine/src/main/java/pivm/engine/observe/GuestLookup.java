@@ -16,7 +16,7 @@ final class GuestLookup {
   /** Lists all guests with their nodes, even if nodes are offline. */
   static final ApiCall LIST = ApiCall.get("/cluster/resources").with("type", "vm");
 
-  private static final int LOOKS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private final Proxmox proxmox;
 
@@ -46,7 +46,7 @@ final class GuestLookup {
 
   @Nullable ObservedGuest guest(int vmid) {
     ProxmoxException.@Nullable NotFound last = null;
-    for (int look = 1; look <= LOOKS; look++) {
+    for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       Json.Obj row = row(vmid);
       if (row == null) {
         return null;
@@ -69,7 +69,7 @@ final class GuestLookup {
             .build();
     try {
       return read(row, expected);
-    } catch (ProxmoxException.NotFound elsewhere) {
+    } catch (ProxmoxException.NotFound notFound) {
       return guest(expected.vmid());
     }
   }

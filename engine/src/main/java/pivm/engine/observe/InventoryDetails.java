@@ -95,22 +95,22 @@ final class InventoryDetails {
             "snapshots of " + guest.subject(),
             InventoryDetails::snapshots);
     if (read != null) {
-      List<Snapshot> whole =
+      List<Snapshot> detailed =
           guest.type() == GuestType.QEMU
               ? read.stream().map(one -> withDrives(one, guest, path)).toList()
               : read;
-      replace(guest.vmid(), now -> now.withSnapshots(whole));
+      replace(guest.vmid(), now -> now.withSnapshots(detailed));
     }
   }
 
   /** An ISO image in the CD-ROM drive of a snapshot can prevent a VM's migration. */
   private Snapshot withDrives(Snapshot snapshot, ObservedGuest guest, String path) {
-    Snapshot whole =
+    Snapshot detailed =
         ask(
             ApiCall.get(path + "/config").with("snapshot", snapshot.name()),
             "snapshot " + snapshot.name() + " of " + guest.subject(),
             config -> snapshot.withConfig(texts(config)));
-    return whole == null ? snapshot : whole;
+    return detailed == null ? snapshot : detailed;
   }
 
   private static SortedMap<String, String> texts(Json config) {
@@ -189,15 +189,15 @@ final class InventoryDetails {
           try {
             Json.Obj status = proxmox.call(ApiCall.get(path + "/status/current")).asObject();
             replace(guest.vmid(), now -> GuestFacts.withStatus(now, status));
-          } catch (ProxmoxException.NotFound elsewhere) {
-            lookAgain(guest.vmid());
+          } catch (ProxmoxException.NotFound notFound) {
+            refreshGuest(guest.vmid());
           }
           return true;
         });
   }
 
   /** Looks up a guest that was destroyed or migrated after the inventory was created. */
-  private void lookAgain(int vmid) {
+  private void refreshGuest(int vmid) {
     ObservedGuest found = new GuestLookup(proxmox).guest(vmid);
     synchronized (guests) {
       if (found == null) {

@@ -20,7 +20,7 @@ import pivm.proxmox.ProxmoxException;
  * data that the files lack, or that may be up to ten seconds out of date in the files.
  */
 final class NodeObserver implements Observer {
-  private static final int LOOKS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private final Proxmox proxmox;
   private final FilesystemObserver files;
@@ -39,8 +39,9 @@ final class NodeObserver implements Observer {
 
   @Override
   public Inventory observe(ObservationRequest request) {
-    Inventory inventory = asWho(files.observe(request));
-    SortedSet<Integer> unseen = ApiObserver.inDoubt(files.recentTasks(), inventory, request);
+    Inventory inventory = withTokenRights(files.observe(request));
+    SortedSet<Integer> unseen =
+        ApiObserver.withUncertainPower(files.recentTasks(), inventory, request);
     for (ObservedGuest guest : inventory.guests().values()) {
       boolean visible = inventory.online(guest.node());
       if (request.wants(guest.vmid()) && guest.power() == PowerState.UNKNOWN && visible) {
@@ -56,7 +57,7 @@ final class NodeObserver implements Observer {
   }
 
   /** Replaces the access rights with the token's rights, which aren't available from the files. */
-  private Inventory asWho(Inventory inventory) {
+  private Inventory withTokenRights(Inventory inventory) {
     return root
         ? inventory
         : new Inventory(
@@ -92,12 +93,12 @@ final class NodeObserver implements Observer {
 
   @Override
   public @Nullable ObservedGuest guest(int vmid) {
-    for (int look = 1; ; look++) {
+    for (int attempt = 1; ; attempt++) {
       try {
-        return look(vmid);
+        return readGuest(vmid);
       } catch (ProxmoxException.NotFound moved) {
         // The guest has migrated since the file was read.
-        if (look == LOOKS) {
+        if (attempt == MAX_ATTEMPTS) {
           throw moved;
         }
       }
@@ -108,7 +109,7 @@ final class NodeObserver implements Observer {
    * Reads the guest from files, except for its power state. Reading files is instant, whereas
    * running a Proxmox command takes most of a second.
    */
-  private @Nullable ObservedGuest look(int vmid) {
+  private @Nullable ObservedGuest readGuest(int vmid) {
     ObservedGuest seen = files.guest(vmid);
     if (seen == null) {
       return null;

@@ -80,8 +80,8 @@ public final class OutageReader {
       GuestConfig config = guest.config();
       if (config != null && !guest.template()) {
         StartNeeds needs = StartNeeds.of(config);
-        needs.names(StartNeeds.Sort.ISO).forEach(volume -> images.add(volume.split(":", 2)[0]));
-        needs.names(StartNeeds.Sort.MAPPING).forEach(name -> mappings.add(name.split("/", 2)[0]));
+        needs.names(StartNeeds.Kind.ISO).forEach(volume -> images.add(volume.split(":", 2)[0]));
+        needs.names(StartNeeds.Kind.MAPPING).forEach(name -> mappings.add(name.split("/", 2)[0]));
       }
     }
     boolean ha = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);

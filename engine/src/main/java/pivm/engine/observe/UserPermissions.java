@@ -38,7 +38,7 @@ public final class UserPermissions {
       return AccessRights.all();
     }
     AccessRights found = Observer.rightsOf(proxmox, user);
-    return found == null ? null : found.knowing(paths(proxmox));
+    return found == null ? null : found.withExplicitPaths(paths(proxmox));
   }
 
   /**

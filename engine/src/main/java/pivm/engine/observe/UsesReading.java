@@ -28,7 +28,7 @@ final class UsesReading {
    * Maximum number of attempts, because a guest may migrate or lose a snapshot while it is being
    * read.
    */
-  private static final int LOOKS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private final Proxmox proxmox;
   private final Inventory inventory;
@@ -45,7 +45,7 @@ final class UsesReading {
   }
 
   /** The volumes of a guest, or the reason why they are unknown. */
-  private record Found(List<VolumeUses.Use> uses, @Nullable UnreadPart unread) {}
+  private record Result(List<VolumeUses.Use> uses, @Nullable UnreadPart unread) {}
 
   /**
    * @param known the volumes of guests that need not be read, by VMID
@@ -62,7 +62,7 @@ final class UsesReading {
         uses.addAll(own);
       }
     }
-    for (Found found : ParallelReads.mapSlow(guests, this::found)) {
+    for (Result found : ParallelReads.mapSlow(guests, this::found)) {
       uses.addAll(found.uses());
       UnreadPart unknown = found.unread();
       if (unknown != null) {
@@ -94,17 +94,17 @@ final class UsesReading {
     return hidden;
   }
 
-  private Found found(ObservedGuest listed) {
+  private Result found(ObservedGuest listed) {
     String subject = listed.subject();
     @Nullable GuestLocation place = new GuestLocation(listed.type(), listed.vmid(), listed.node());
     String reason = "it keeps changing";
-    for (int look = 1; look <= LOOKS; look++) {
+    for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       String obstacle = obstacle(place.node());
       if (obstacle != null) {
         return unread(subject, obstacle);
       }
       try {
-        return new Found(uses(subject, place), null);
+        return new Result(uses(subject, place), null);
       } catch (ProxmoxException.NodeUnreachable down) {
         reason = place.node() + " is not responding: " + ClusterAnswers.reason(down);
         silent.put(place.node(), reason);
@@ -117,14 +117,14 @@ final class UsesReading {
       }
       place = new GuestLookup(proxmox).locate(listed.vmid());
       if (place == null) {
-        return new Found(List.of(), null);
+        return new Result(List.of(), null);
       }
     }
     return unread(subject, reason);
   }
 
-  private static Found unread(String subject, String reason) {
-    return new Found(List.of(), new UnreadPart(subject, reason));
+  private static Result unread(String subject, String reason) {
+    return new Result(List.of(), new UnreadPart(subject, reason));
   }
 
   private @Nullable String obstacle(String node) {

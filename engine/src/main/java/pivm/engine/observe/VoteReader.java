@@ -17,14 +17,14 @@ public final class VoteReader {
       for (Json.Obj one : proxmox.call(ApiCall.get("/cluster/config/nodes")).objects()) {
         nodes.put(one.text("name", one.text("node", "")), (int) one.integer("quorum_votes", 1));
       }
-      var alone = new ClusterVotes(true, nodes, 0, false);
+      var withoutQdevice = new ClusterVotes(true, nodes, 0, false);
       if (nodes.size() < 2) {
-        return alone;
+        return withoutQdevice;
       }
       Json.Obj status = proxmox.call(ApiCall.get("/cluster/config/qdevice")).asObject();
       return status.members().isEmpty()
-          ? alone
-          : alone.with(
+          ? withoutQdevice
+          : withoutQdevice.with(
               status.text("Algorithm", ""), "Connected".equalsIgnoreCase(status.text("State")));
     } catch (ProxmoxException unreadable) {
       return ClusterVotes.UNKNOWN;

@@ -24,12 +24,12 @@ import pivm.engine.model.inventory.TextDigest;
  * The commands create their own role, because the role {@code PIVM} only exists once PIVM has been
  * set up.
  *
- * @param who {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
+ * @param principal {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
  * @param rights the current privileges
  * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
  */
 public record GrantCommands(
-    @Nullable String who, AccessRights rights, @Nullable AccessRights owner) {
+    @Nullable String principal, AccessRights rights, @Nullable AccessRights owner) {
 
   /** Variant for a single path. */
   public String command(String path, Collection<String> missing) {
@@ -54,10 +54,11 @@ public record GrantCommands(
               lacking.addAll(privileges);
             }
           });
-          own(path, lacking).forEach((whom, privileges) -> Role.add(roles, path, whom, privileges));
+          own(path, lacking)
+              .forEach((grantee, privileges) -> Role.add(roles, path, grantee, privileges));
         });
     String commands = roles.stream().map(Role::command).collect(Collectors.joining("; "));
-    return who == null || !who.contains("!") || owner != null
+    return principal == null || !principal.contains("!") || owner != null
         ? commands
         : commands
             + " (its user needs the same privileges there; to check: pveum user permissions "
@@ -68,7 +69,7 @@ public record GrantCommands(
   }
 
   private String user() {
-    return who == null ? "USER@REALM" : who.split("!", 2)[0];
+    return principal == null ? "USER@REALM" : principal.split("!", 2)[0];
   }
 
   /**
@@ -79,11 +80,11 @@ public record GrantCommands(
     var all = new LinkedHashMap<String, SortedSet<String>>();
     String forUser = "--users " + user();
     SortedSet<String> own = with(rights, path, missing);
-    if (who == null || !who.contains("!")) {
+    if (principal == null || !principal.contains("!")) {
       all.put(forUser, own);
       return all;
     }
-    String forToken = "--tokens '" + who + "'";
+    String forToken = "--tokens '" + principal + "'";
     if (owner != null && !owner.on(path).containsAll(missing)) {
       SortedSet<String> users = with(owner, path, missing);
       if (users.equals(own)) {
@@ -104,18 +105,18 @@ public record GrantCommands(
   private record Role(SortedSet<String> privileges, SequencedMap<String, List<String>> paths) {
     private static final int FEW = 3;
 
-    static void add(List<Role> roles, String path, String whom, SortedSet<String> privileges) {
+    static void add(List<Role> roles, String path, String grantee, SortedSet<String> privileges) {
       Role shared =
           roles.stream()
               .filter(role -> role.takes(path, privileges))
               .findFirst()
               .orElseGet(() -> {
-                var made = new Role(new TreeSet<>(), new LinkedHashMap<>());
-                roles.add(made);
-                return made;
+                var created = new Role(new TreeSet<>(), new LinkedHashMap<>());
+                roles.add(created);
+                return created;
               });
       shared.privileges.addAll(privileges);
-      shared.paths.computeIfAbsent(whom, _ -> new ArrayList<>()).add(path);
+      shared.paths.computeIfAbsent(grantee, _ -> new ArrayList<>()).add(path);
     }
 
     /**
@@ -138,14 +139,14 @@ public record GrantCommands(
       String name = PivmRole.NAME + "-" + TextDigest.of(all, 3);
       List<String> commands =
           new ArrayList<>(List.of("pveum role add " + name + " --privs " + all));
-      paths.forEach((whom, where) -> {
+      paths.forEach((grantee, where) -> {
         if (where.size() > FEW) {
           commands.add("for path in " + String.join(" ", where));
-          commands.add("do pveum acl modify $path " + whom + " --roles " + name);
+          commands.add("do pveum acl modify $path " + grantee + " --roles " + name);
           commands.add("done");
         } else {
-          where.forEach(
-              path -> commands.add("pveum acl modify " + path + " " + whom + " --roles " + name));
+          where.forEach(path ->
+              commands.add("pveum acl modify " + path + " " + grantee + " --roles " + name));
         }
       });
       return String.join("; ", commands);

@@ -111,9 +111,9 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
    */
   public String format() {
     String name = name();
-    String ending = name.substring(name.lastIndexOf('.') + 1);
-    return switch (ending) {
-      case "qcow2", "vmdk", "subvol", "raw" -> ending;
+    String extension = name.substring(name.lastIndexOf('.') + 1);
+    return switch (extension) {
+      case "qcow2", "vmdk", "subvol", "raw" -> extension;
       default -> "raw";
     };
   }

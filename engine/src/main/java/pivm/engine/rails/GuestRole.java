@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param servers addresses in the settings that belong to this guest, in lower case: of a storage,
  *     or of git
  */
-public record GuestRole(@Nullable Vital vital, SortedSet<String> servers) {
+public record GuestRole(@Nullable VitalService vital, SortedSet<String> servers) {
   public static final GuestRole NONE = new GuestRole(null, new TreeSet<>());
 
   /** Services that PIVM depends on. */
-  public enum Vital {
+  public enum VitalService {
     /** PIVM runs in this guest. */
     PIVM,
     /** The guest hosts the repository that the cluster follows. */

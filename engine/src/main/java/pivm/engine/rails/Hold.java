@@ -87,7 +87,7 @@ public record Hold(
    * True if the hold only prevents PIVM from reverting a manual change. A command that names the
    * guest explicitly can still change the guest.
    */
-  public boolean isByHand() {
+  public boolean isManualChange() {
     return cause == Cause.SWITCHED || cause == Cause.CHANGED;
   }
 
@@ -102,7 +102,7 @@ public record Hold(
    * True if the hold is still valid for the current entry. A hold with an end time lasts until that
    * time, even if the entry changes.
    */
-  public boolean stands(DesiredGuest guest, Instant now) {
+  public boolean isActive(DesiredGuest guest, Instant now) {
     return until == null
         ? entry.equals(entry(guest)) || entry.equals(earlier(guest))
         : now.isBefore(until);

@@ -13,11 +13,11 @@ import pivm.proxmox.GuestType;
  *
  * @param node the affected node
  * @param bytes additional memory; negative if it is released; null if unknown
- * @param whole the memory allocated to the guest there afterwards; 0 if it didn't exist there
+ * @param total the memory allocated to the guest there afterwards; 0 if it didn't exist there
  *     before
  * @param leaves the node on which a migration releases {@code bytes}; null for other steps
  */
-public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nullable String leaves) {
+public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nullable String leaves) {
 
   public static MemoryEffect of(Step step, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
@@ -46,8 +46,8 @@ public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nulla
   private static MemoryEffect stop(
       Step step, @Nullable ProjectedGuest guest, String node, ProjectedCluster before) {
     Long current = guest == null || !guest.running() ? null : guest.current();
-    long gives = current == null || before.startsAgain(step) ? 0 : current;
-    return new MemoryEffect(node, -gives, 0, null);
+    long released = current == null || before.startsAgain(step) ? 0 : current;
+    return new MemoryEffect(node, -released, 0, null);
   }
 
   private static MemoryEffect reboot(Step step, @Nullable ProjectedGuest guest, String node) {
@@ -81,12 +81,12 @@ public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nulla
 
   /** Uses the planned or the observed memory increase, whichever is larger. */
   private static MemoryEffect atLeast(
-      Step step, String node, @Nullable Long whole, long alreadyPromised) {
-    if (whole == null) {
-      boolean said = step.memory() > 0;
-      return new MemoryEffect(node, said ? (Long) step.memory() : null, step.memory(), null);
+      Step step, String node, @Nullable Long total, long alreadyPromised) {
+    if (total == null) {
+      boolean known = step.memory() > 0;
+      return new MemoryEffect(node, known ? (Long) step.memory() : null, step.memory(), null);
     }
-    return new MemoryEffect(node, Math.max(step.memory(), whole - alreadyPromised), whole, null);
+    return new MemoryEffect(node, Math.max(step.memory(), total - alreadyPromised), total, null);
   }
 
   /**

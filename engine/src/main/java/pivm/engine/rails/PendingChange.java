@@ -37,11 +37,11 @@ public record PendingChange(
     String key,
     @Nullable String from,
     @Nullable String to,
-    @Nullable Losing losing,
+    @Nullable Removal losing,
     String lost) {
 
   /** The ways in which a pending change can remove a device. */
-  public enum Losing {
+  public enum Removal {
     /** The volume is kept, as {@code unusedN}. */
     DETACHES("detach"),
     DESTROYS("delete for good"),
@@ -50,7 +50,7 @@ public record PendingChange(
 
     private final String verb;
 
-    Losing(String verb) {
+    Removal(String verb) {
       this.verb = verb;
     }
   }
@@ -73,7 +73,7 @@ public record PendingChange(
     GuestType type = config.type();
     String from = config.value(key);
     String to = pending.value();
-    Losing losing = from == null ? null : losing(type, key, from, pending);
+    Removal losing = from == null ? null : losing(type, key, from, pending);
     String lost =
         losing == null || from == null
             ? ""
@@ -83,25 +83,25 @@ public record PendingChange(
     return new PendingChange(type, key, from, to, losing, lost);
   }
 
-  private static @Nullable Losing losing(
+  private static @Nullable Removal losing(
       GuestType type, String key, String from, GuestConfig.Pending pending) {
     String to = pending.value();
     if (GuestDisk.isUnused(key)) {
-      return to == null ? Losing.DESTROYS : null;
+      return to == null ? Removal.DESTROYS : null;
     }
     if (GuestDisk.isDisk(type, key)) {
       String volume = GuestDisk.read(type, key, from).volume();
       boolean stays = to != null && volume.equals(GuestDisk.read(type, key, to).volume());
       return stays || GuestDisk.isCdrom(type, key, from)
           ? null
-          : pending.destroys() ? Losing.DESTROYS : Losing.DETACHES;
+          : pending.destroys() ? Removal.DESTROYS : Removal.DETACHES;
     }
     if (!key.matches("net\\d+")) {
       return null;
     }
     return to == null
-        ? Losing.REMOVES
-        : isDown(type, key, to) && !isDown(type, key, from) ? Losing.DISCONNECTS : null;
+        ? Removal.REMOVES
+        : isDown(type, key, to) && !isDown(type, key, from) ? Removal.DISCONNECTS : null;
   }
 
   private static boolean isDown(GuestType type, String key, String value) {

@@ -156,7 +156,7 @@ public record Preflight(
       @Nullable Duration down,
       GuestRole does,
       @Nullable RehearsalResult last,
-      Reading<List<String>> going) {
+      Reading<List<String>> removedObjects) {
     return new Preflight(
         type,
         vmid,
@@ -178,7 +178,7 @@ public record Preflight(
         protection,
         replication,
         dependents,
-        going,
+        removedObjects,
         down,
         does,
         last,

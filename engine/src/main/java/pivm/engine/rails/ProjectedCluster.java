@@ -182,7 +182,7 @@ public final class ProjectedCluster {
   private ProjectedGuest changed(Step step, ProjectedGuest guest) {
     return switch (step.operation()) {
       case Operation.Start _ -> guest.started();
-      case Operation.Shutdown _, Operation.Stop _ -> guest.stopped(kept(step, guest));
+      case Operation.Shutdown _, Operation.Stop _ -> guest.stopped(retainedMemory(step, guest));
       case Operation.SetHa ha ->
           ha.stops() ? guest.stopped(guest.held()) : ha.starts() ? guest.started() : guest;
       case Operation.Reboot _ -> guest.started();
@@ -193,7 +193,7 @@ public final class ProjectedCluster {
     };
   }
 
-  private long kept(Step step, ProjectedGuest guest) {
+  private long retainedMemory(Step step, ProjectedGuest guest) {
     Long current = guest.current();
     return guest.running() && current != null && startsAgain(step) ? current : guest.held();
   }

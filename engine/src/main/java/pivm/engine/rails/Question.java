@@ -125,7 +125,7 @@ public record Question(
 
   /** Returns the question without the guests that {@link #sentence} has appended. */
   public String action() {
-    boolean listsGuests = isAboutAll() || question.endsWith(BEFORE_GUESTS + subject);
+    boolean listsGuests = isAboutWholePlan() || question.endsWith(BEFORE_GUESTS + subject);
     int end = listsGuests ? question.lastIndexOf(BEFORE_GUESTS) : -1;
     return end < 0 ? question : question.substring(0, end);
   }
@@ -165,7 +165,7 @@ public record Question(
   }
 
   /** True if the question is about the number of changes made at once, not about one object. */
-  public boolean isAboutAll() {
+  public boolean isAboutWholePlan() {
     return subject.startsWith(WHOLE_PLAN);
   }
 

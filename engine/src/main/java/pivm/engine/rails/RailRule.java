@@ -14,12 +14,12 @@ public interface RailRule {
    * @param before the predicted state right before the step
    * @return empty if the rule doesn't apply to this step
    */
-  default List<Verdict> judge(Step step, ProjectedCluster before) {
+  default List<Verdict> check(Step step, ProjectedCluster before) {
     return List.of();
   }
 
   /** Checks the plan as a whole, before the individual steps are checked. */
-  default List<Verdict> judge(ProjectedCluster start) {
+  default List<Verdict> check(ProjectedCluster start) {
     return List.of();
   }
 }

@@ -143,9 +143,9 @@ public record ReviewRequest(
    * True if a permanent permission in a manifest is valid for this actor. An assistant could have
    * written the permission itself, so a user has to approve it first.
    */
-  public boolean counts(Question consent) {
+  public boolean counts(Question permission) {
     return !(actor instanceof Actor.Assistant)
-        || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(consent));
+        || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(permission));
   }
 
   public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
@@ -192,25 +192,25 @@ public record ReviewRequest(
       }
     }
     approvals.stream()
-        .filter(one -> one.isValid(now()) && isAbout(one.question(), losses))
+        .filter(one -> one.isValid(now()) && concerns(one.question(), losses))
         .forEach(one -> note(one.question(), one.backup(), vmids));
     given.stream()
-        .filter(one -> isAbout(one.question(), losses))
+        .filter(one -> concerns(one.question(), losses))
         .forEach(one -> note(one.question(), one.backup(), vmids));
     return vmids;
   }
 
   /** Answers to questions about restarts don't affect whether a backup is made. */
-  private static boolean isAbout(Question question, Set<String> losses) {
+  private static boolean concerns(Question question, Set<String> losses) {
     return question.steps().stream().anyMatch(losses::contains);
   }
 
   private static void note(Question question, boolean backup, SortedSet<Integer> vmids) {
-    QuestionBinding about = question.binding();
-    if (about != null && backup) {
-      vmids.add(about.vmid());
-    } else if (about != null) {
-      vmids.remove(about.vmid());
+    QuestionBinding binding = question.binding();
+    if (binding != null && backup) {
+      vmids.add(binding.vmid());
+    } else if (binding != null) {
+      vmids.remove(binding.vmid());
     }
   }
 

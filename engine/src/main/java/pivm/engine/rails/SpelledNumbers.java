@@ -48,9 +48,9 @@ public final class SpelledNumbers {
   }
 
   /**
-   * @param whole the amount at or above which fractions are omitted
+   * @param noDecimalsFrom the amount at or above which fractions are omitted
    */
-  private static String spelled(long bytes, long whole) {
+  private static String spelled(long bytes, long noDecimalsFrom) {
     double amount = Math.abs((double) bytes);
     int unit = 0;
     while (amount >= 1024 && unit < UNITS.size() - 1) {
@@ -59,7 +59,9 @@ public final class SpelledNumbers {
     }
     double tenths = Math.round(amount * 10) / 10.0;
     String number =
-        tenths >= whole ? Long.toString((long) tenths) : String.format(Locale.ROOT, "%.1f", tenths);
+        tenths >= noDecimalsFrom
+            ? Long.toString((long) tenths)
+            : String.format(Locale.ROOT, "%.1f", tenths);
     return (bytes < 0 ? "-" : "") + number.replaceFirst("\\.0$", "") + " " + UNITS.get(unit);
   }
 
@@ -85,8 +87,8 @@ public final class SpelledNumbers {
    * Returns a share in percent. The value is rounded down, so that an exceeded limit never appears
    * to be met.
    */
-  public static long percent(long part, long whole) {
-    return Math.floorDiv(part * 100, whole);
+  public static long percent(long part, long total) {
+    return Math.floorDiv(part * 100, total);
   }
 
   /** {@code 41 s}, {@code 12 min}, {@code 5 h}, {@code 3 d}. */

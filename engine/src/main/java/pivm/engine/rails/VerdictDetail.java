@@ -13,10 +13,10 @@ public sealed interface VerdictDetail {
    *
    * @param note a short sentence for the guest's line in a plan; empty if it needs none
    */
-  record Protection(Means means, String note) implements VerdictDetail {}
+  record Protection(Substitute means, String note) implements VerdictDetail {}
 
   /** The substitute for a snapshot. */
-  enum Means {
+  enum Substitute {
     RECENT_BACKUP,
     NEW_BACKUP,
     /** The manifest allows the guest to be changed without a snapshot or backup. */

@@ -118,8 +118,8 @@ public enum ChangeImpact {
     return LIVE;
   }
 
-  private static boolean any(List<StepLine> steps, Predicate<Operation> what) {
-    return steps.stream().anyMatch(line -> what.test(line.step().operation()));
+  private static boolean any(List<StepLine> steps, Predicate<Operation> predicate) {
+    return steps.stream().anyMatch(line -> predicate.test(line.step().operation()));
   }
 
   private static boolean has(Change change, ChangeEffect effect) {

@@ -18,10 +18,10 @@ import pivm.engine.model.plan.CountedNouns;
 public final class ClusterHeadline {
   private static final int MOST_NAMES = 3;
 
-  private final Map<ClusterConcern, List<String>> said = new EnumMap<>(ClusterConcern.class);
+  private final Map<ClusterConcern, List<String>> sentences = new EnumMap<>(ClusterConcern.class);
 
   public ClusterHeadline add(ClusterConcern concern, String sentence) {
-    said.computeIfAbsent(concern, _ -> new ArrayList<>()).add(sentence);
+    sentences.computeIfAbsent(concern, _ -> new ArrayList<>()).add(sentence);
     return this;
   }
 
@@ -75,22 +75,22 @@ public final class ClusterHeadline {
   }
 
   public boolean isEmpty() {
-    return said.isEmpty();
+    return sentences.isEmpty();
   }
 
   /** The most urgent problem; null if there is nothing to report. */
   public @Nullable ClusterConcern worst() {
-    return said.keySet().stream().findFirst().orElse(null);
+    return sentences.keySet().stream().findFirst().orElse(null);
   }
 
   /** All messages about the most urgent problem. */
   public String title() {
-    return said.values().stream().findFirst().map(all -> String.join(" ", all)).orElse("");
+    return sentences.values().stream().findFirst().map(all -> String.join(" ", all)).orElse("");
   }
 
   /** The text below the title; may be empty. */
   public String rest() {
-    return said.values().stream()
+    return sentences.values().stream()
         .skip(1)
         .map(all -> String.join(" ", all))
         .reduce((one, other) -> one + " " + other)

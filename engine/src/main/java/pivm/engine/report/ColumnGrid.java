@@ -97,11 +97,11 @@ final class ColumnGrid {
 
   /** The header line. Columns that were moved below their row have no header. */
   List<String> titles(List<String> titles) {
-    List<String> there = new ArrayList<>();
+    List<String> headers = new ArrayList<>();
     for (int i = 0; i < widths.length; i++) {
-      there.add(below.contains(i) ? "" : titles.get(i));
+      headers.add(below.contains(i) ? "" : titles.get(i));
     }
-    return lines(there);
+    return lines(headers);
   }
 
   /** The lines of a row. */

@@ -18,11 +18,11 @@ public final class GuestStates {
   public static SortedMap<Integer, GuestState> of(PlanReport report, DateText dates) {
     var states = new TreeMap<Integer, GuestState>();
     for (PlanLine line : PlanLines.each(report, dates)) {
-      for (PlanSubject thing : line.things()) {
+      for (PlanSubject subject : line.subjects()) {
         GuestState state = state(line.category());
-        if (thing.isGuest() && state != null) {
+        if (subject.isGuest() && state != null) {
           // The lines are sorted by importance, so a guest's first line determines its state.
-          states.putIfAbsent(thing.vmid(), state);
+          states.putIfAbsent(subject.vmid(), state);
         }
       }
     }
@@ -47,9 +47,9 @@ public final class GuestStates {
     for (PlanLine line : PlanLines.each(report, dates)) {
       GuestState state = state(line.category());
       if (state != null) {
-        line.things()
-            .forEach(
-                thing -> names.computeIfAbsent(state, _ -> new ArrayList<>()).add(thing.name()));
+        line.subjects()
+            .forEach(subject ->
+                names.computeIfAbsent(state, _ -> new ArrayList<>()).add(subject.name()));
       }
     }
     if (!report.foreign().isEmpty()) {

@@ -137,7 +137,7 @@ final class LossText {
     }
     return "Proven restorable on "
         + dates.day(Objects.requireNonNull(last.proven()))
-        + (last.cameBack() ? ", in " + SpelledNumbers.took(last.took()) : "")
+        + (last.passed() ? ", in " + SpelledNumbers.took(last.took()) : "")
         + ".";
   }
 
@@ -153,11 +153,11 @@ final class LossText {
     List<String> unread = new ArrayList<>();
     read(check.services(), "", found, unread);
     read(check.ports(), "ports ", found, unread);
-    String said = found.isEmpty() ? start + "." : start + ": " + String.join("; ", found) + ".";
-    boolean tells = !found.isEmpty() || informative;
-    String untold = unread.isEmpty() ? "" : sentence(unread.getFirst());
-    if (tells || !untold.isEmpty()) {
-      sentences.add(((tells ? said + " " : "") + untold).strip());
+    String sentence = found.isEmpty() ? start + "." : start + ": " + String.join("; ", found) + ".";
+    boolean isShown = !found.isEmpty() || informative;
+    String unreadNote = unread.isEmpty() ? "" : sentence(unread.getFirst());
+    if (isShown || !unreadNote.isEmpty()) {
+      sentences.add(((isShown ? sentence + " " : "") + unreadNote).strip());
     }
   }
 

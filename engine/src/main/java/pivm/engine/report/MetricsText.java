@@ -121,8 +121,8 @@ public final class MetricsText {
   }
 
   /** Reports the number of API calls since the start of this process. */
-  public void calls(long made) {
-    line("pivm_api_calls_total", "counter", "API calls to Proxmox", Long.toString(made));
+  public void calls(long count) {
+    line("pivm_api_calls_total", "counter", "API calls to Proxmox", Long.toString(count));
   }
 
   public String text() {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
+import pivm.engine.report.PlanReport.StepState;
 
 /**
  * Converts a plan into shell commands to run on the nodes. Guests with the same commands are
@@ -18,12 +18,13 @@ public final class NodeScript {
   private static final Pattern QUOTED = Pattern.compile("'[^']*'");
 
   /** The commands for one guest on one node. */
-  private record Work(String node, int vmid, List<String> commands) {}
+  private record CommandGroup(String node, int vmid, List<String> commands) {}
 
   /** Returns the script. Blocked steps are left out. */
   public static String of(PlanReport report) {
-    SequencedMap<String, SequencedMap<List<String>, List<Work>>> nodes = new LinkedHashMap<>();
-    for (Work work : works(report.steps())) {
+    SequencedMap<String, SequencedMap<List<String>, List<CommandGroup>>> nodes =
+        new LinkedHashMap<>();
+    for (CommandGroup work : works(report.steps())) {
       nodes
           .computeIfAbsent(work.node(), _ -> new LinkedHashMap<>())
           .computeIfAbsent(shape(work), _ -> new ArrayList<>())
@@ -37,14 +38,15 @@ public final class NodeScript {
     return text.toString();
   }
 
-  private static List<Work> works(List<StepLine> steps) {
-    SequencedMap<String, Work> works = new LinkedHashMap<>();
+  private static List<CommandGroup> works(List<StepLine> steps) {
+    SequencedMap<String, CommandGroup> works = new LinkedHashMap<>();
     for (StepLine line : steps) {
-      if (line.standing() != Standing.BLOCKED) {
+      if (line.state() != StepState.BLOCKED) {
         String node = line.step().node();
         int vmid = line.step().vmid();
         works
-            .computeIfAbsent(node + " " + vmid, _ -> new Work(node, vmid, new ArrayList<>()))
+            .computeIfAbsent(
+                node + " " + vmid, _ -> new CommandGroup(node, vmid, new ArrayList<>()))
             .commands()
             .addAll(line.command().lines().toList());
       }
@@ -53,7 +55,7 @@ public final class NodeScript {
   }
 
   /** Returns the commands, with a shell variable in place of the VMID. */
-  private static List<String> shape(Work work) {
+  private static List<String> shape(CommandGroup work) {
     Pattern number = Pattern.compile("(?<![\\w.:$-])" + work.vmid() + "(?![\\w.:-])");
     List<String> shape = new ArrayList<>();
     for (String command : work.commands()) {
@@ -67,7 +69,7 @@ public final class NodeScript {
     return shape;
   }
 
-  private static void write(StringBuilder text, List<String> shape, List<Work> works) {
+  private static void write(StringBuilder text, List<String> shape, List<CommandGroup> works) {
     if (works.size() == 1) {
       works.getFirst().commands().forEach(command -> text.append(command).append('\n'));
       return;

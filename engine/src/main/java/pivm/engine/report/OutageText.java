@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.model.plan.CountedNouns;
@@ -22,7 +22,8 @@ public record OutageText(DateText dates) {
    * @param outcome {@code starts on pve-2}, {@code stays down}
    * @param reason empty if there is nothing to add
    */
-  public record SameOutcome(Fate fate, String outcome, String reason, List<ObservedGuest> guests) {}
+  public record SameOutcome(
+      Result kind, String outcome, String reason, List<ObservedGuest> guests) {}
 
   /** {@code If pve-2 fails}, {@code After a power cut}. */
   public static String event(Outage outage) {
@@ -32,11 +33,11 @@ public record OutageText(DateText dates) {
   /** {@code 3 guests stay down, 2 start on other nodes}. */
   public static String result(Outage outage) {
     List<String> parts = new ArrayList<>();
-    for (Fate fate : Fate.values()) {
-      int count = outage.with(fate).size();
+    for (Result kind : Result.values()) {
+      int count = outage.with(kind).size();
       if (count > 0) {
         String subject = parts.isEmpty() ? CountedNouns.of(count, "guest") : String.valueOf(count);
-        parts.add(subject + " " + verb(fate, count == 1, outage.node() == null));
+        parts.add(subject + " " + verb(kind, count == 1, outage.node() == null));
       }
     }
     if (parts.isEmpty()) {
@@ -48,8 +49,8 @@ public record OutageText(DateText dates) {
     return String.join(", ", parts);
   }
 
-  private static String verb(Fate fate, boolean one, boolean powerCut) {
-    return switch (fate) {
+  private static String verb(Result kind, boolean one, boolean powerCut) {
+    return switch (kind) {
       case STAYS_DOWN -> one ? "stays down" : "stay down";
       case NO_ROOM -> one ? "doesn't fit" : "don't fit";
       case UNKNOWN -> one ? "is uncertain" : "are uncertain";
@@ -87,7 +88,7 @@ public record OutageText(DateText dates) {
       lines.add("HA then resets " + String.join(", ", outage.fenced()) + " as well.");
     }
     if (outage.node() != null
-        && outage.with(Fate.STARTS).stream().anyMatch(one -> one.dataFrom() == null)) {
+        && outage.with(Result.STARTS).stream().anyMatch(one -> one.dataFrom() == null)) {
       lines.add(
           "Not checked: whether shared storages, such as Ceph, keep working without "
               + outage.node()

@@ -32,14 +32,15 @@ public final class PastChanges {
       if (parts.matches()) {
         String values = parts.group(3) == null ? "" : parts.group(3);
         ChangeAction action = ChangeAction.of(parts.group(1));
-        boolean whole = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
+        boolean createsOrDestroys = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
         alike
-            .computeIfAbsent(new Effect(action, whole ? "" : values), _ -> new ArrayList<>())
+            .computeIfAbsent(
+                new Effect(action, createsOrDestroys ? "" : values), _ -> new ArrayList<>())
             .add(PlanSubject.of(parts.group(2), null).name());
       }
     }
     List<String> words = new ArrayList<>();
-    alike.forEach((what, names) -> words.add(words(what, NameList.some(names, MOST_NAMES))));
+    alike.forEach((effect, names) -> words.add(words(effect, NameList.some(names, MOST_NAMES))));
     return String.join("; ", words).replace(LineWrapper.TIE, ' ');
   }
 
@@ -50,20 +51,20 @@ public final class PastChanges {
   }
 
   /** True if the change is about the given guest. */
-  public static boolean isAbout(String sentence, String guest) {
+  public static boolean concerns(String sentence, String guest) {
     Matcher parts = SENTENCE.matcher(sentence);
     if (!parts.matches()) {
       return false;
     }
-    PlanSubject thing = PlanSubject.of(parts.group(2), null);
-    return thing.isGuest() && (thing.name().equals(guest) || guest.equals("" + thing.vmid()));
+    PlanSubject subject = PlanSubject.of(parts.group(2), null);
+    return subject.isGuest() && (subject.name().equals(guest) || guest.equals("" + subject.vmid()));
   }
 
-  private static String words(Effect what, String names) {
-    String word = past(what.action());
-    return what.action() == ChangeAction.CHANGE && !what.values().isEmpty()
-        ? names + ": " + what.values()
-        : names + " " + word + (what.values().isEmpty() ? "" : ": " + what.values());
+  private static String words(Effect effect, String names) {
+    String word = past(effect.action());
+    return effect.action() == ChangeAction.CHANGE && !effect.values().isEmpty()
+        ? names + ": " + effect.values()
+        : names + " " + word + (effect.values().isEmpty() ? "" : ": " + effect.values());
   }
 
   private static String past(ChangeAction action) {

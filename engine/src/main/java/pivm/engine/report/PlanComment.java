@@ -62,7 +62,7 @@ public final class PlanComment {
         group = line.category();
         lines.add(group.title());
       }
-      List<String> names = line.things().stream().map(PlanSubject::name).toList();
+      List<String> names = line.subjects().stream().map(PlanSubject::name).toList();
       lines.add(
           PrintableText.line(
                   "  "

@@ -31,7 +31,7 @@ public final class PlanDetails {
     var details = new PlanDetails(report, screen);
     List<PlanLine> lines =
         PlanLines.each(report.withOneGrant(), screen.dates()).stream()
-            .filter(line -> line.things().getFirst().vmid() == vmid)
+            .filter(line -> line.subjects().getFirst().vmid() == vmid)
             .toList();
     lines.forEach(details::answer);
     report.changes().stream()
@@ -43,11 +43,12 @@ public final class PlanDetails {
   }
 
   private void answer(PlanLine line) {
-    PlanSubject thing = line.things().getFirst();
+    PlanSubject subject = line.subjects().getFirst();
     String group = line.category().title().toLowerCase(java.util.Locale.ROOT);
-    boolean said = line.cause() == BlockCause.OTHER || line.category() == PlanGroup.Category.LEFT;
-    folded(thing.name() + ": " + line.word() + (said ? "" : ", " + group), 0);
-    folded(PlanSubject.places(line.things()), 0);
+    boolean selfExplanatory =
+        line.cause() == BlockCause.OTHER || line.category() == PlanGroup.Category.LEFT;
+    folded(subject.name() + ": " + line.word() + (selfExplanatory ? "" : ", " + group), 0);
+    folded(PlanSubject.places(line.subjects()), 0);
     line.notes().forEach(note -> folded("  " + note, 2));
   }
 
@@ -55,7 +56,7 @@ public final class PlanDetails {
     if (change.fields().isEmpty()) {
       return;
     }
-    boolean whole =
+    boolean createsOrDestroys =
         change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
     TextTable.Builder table = TextTable.of("Field", "Proxmox", "Git", "Effect");
     for (FieldChange field : change.compared()) {
@@ -63,7 +64,10 @@ public final class PlanDetails {
       String effect =
           PlanWords.effect(field) + (pending == null ? "" : "; " + PlanWords.effect(pending));
       table.row(
-          field.path(), value(field, field.from()), value(field, field.to()), whole ? "" : effect);
+          field.path(),
+          value(field, field.from()),
+          value(field, field.to()),
+          createsOrDestroys ? "" : effect);
     }
     text.append('\n').append(table.build().text(width(), screen.style()));
   }
@@ -87,13 +91,13 @@ public final class PlanDetails {
     }
     Set<String> ids = steps.stream().map(StepLine::id).collect(Collectors.toSet());
     title("Checks");
-    List<String> said = new ArrayList<>();
+    List<String> messages = new ArrayList<>();
     for (Verdict verdict : report.verdicts()) {
       Verdict shown = report.shown(verdict);
       String message = shown.equals(verdict) ? verdict.message() : shown.message() + ".";
       String line = sign(verdict) + " " + verdict.rail().word() + ": " + message;
-      if (verdict.step() != null && ids.contains(verdict.step()) && !said.contains(line)) {
-        said.add(line);
+      if (verdict.step() != null && ids.contains(verdict.step()) && !messages.contains(line)) {
+        messages.add(line);
         folded("  " + line, 4);
       }
     }

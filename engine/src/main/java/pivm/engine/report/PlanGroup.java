@@ -124,8 +124,8 @@ public record PlanGroup(Category category, List<Line> lines) {
     List<PlanLine> each =
         PlanLines.each(report, dates).stream()
             .filter(line ->
-                line.things().stream()
-                    .allMatch(thing -> !thing.isGuest() || known.test(thing.vmid())))
+                line.subjects().stream()
+                    .allMatch(subject -> !subject.isGuest() || known.test(subject.vmid())))
             .toList();
     return of(PlanLines.joined(each));
   }
@@ -162,17 +162,17 @@ public record PlanGroup(Category category, List<Line> lines) {
   }
 
   private static Line line(PlanLine line) {
-    List<String> names = line.things().stream().map(PlanSubject::name).toList();
+    List<String> names = line.subjects().stream().map(PlanSubject::name).toList();
     return new Line(
         line.sign(),
         line.impact(),
         line.cause(),
         NameList.some(names, MOST_NAMES).replace(LineWrapper.TIE, ' '),
-        PlanSubject.places(line.things()).replace(LineWrapper.TIE, ' '),
-        line.what().replace(LineWrapper.TIE, ' '),
+        PlanSubject.places(line.subjects()).replace(LineWrapper.TIE, ' '),
+        line.values().replace(LineWrapper.TIE, ' '),
         line.notes(),
         line.pageNotes(),
-        line.things().stream().filter(PlanSubject::isGuest).map(PlanSubject::vmid).toList(),
+        line.subjects().stream().filter(PlanSubject::isGuest).map(PlanSubject::vmid).toList(),
         line.steps());
   }
 }

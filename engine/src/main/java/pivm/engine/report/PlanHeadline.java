@@ -28,13 +28,13 @@ final class PlanHeadline {
   private static String of(PlanReport report, List<PlanLine> lines, String approval) {
     List<PlanLine> changes = lines.stream().filter(line -> line.category().counts()).toList();
     if (changes.isEmpty()) {
-      return report.standing();
+      return report.status();
     }
     Optional<String> nothing = nothing(changes);
     if (nothing.isPresent()) {
       return nothing.get();
     }
-    String head = things(changes) + states(report, changes, approval);
+    String head = countSubjects(changes) + states(report, changes, approval);
     String rest = rest(report, lines);
     return rest.isEmpty() ? head : head + "." + rest;
   }
@@ -45,19 +45,20 @@ final class PlanHeadline {
    */
   private static Optional<String> nothing(List<PlanLine> changes) {
     return changes.stream()
-        .filter(
-            line -> line.category() == Category.BLOCKED && line.things().contains(PlanSubject.ALL))
+        .filter(line ->
+            line.category() == Category.BLOCKED && line.subjects().contains(PlanSubject.ALL))
         .filter(line -> line.cause() == BlockCause.OFFLINE)
         .flatMap(line -> line.notes().stream())
         .map(note -> note.replaceFirst("\\.$", ""))
         .findFirst();
   }
 
-  private static String things(List<PlanLine> changes) {
+  private static String countSubjects(List<PlanLine> changes) {
     Map<String, Integer> counts = new LinkedHashMap<>();
-    for (PlanSubject thing : distinct(changes.stream())) {
-      if (!thing.equals(PlanSubject.ALL)) {
-        String noun = thing.isGuest() ? "guest" : thing.type().isEmpty() ? "setting" : thing.type();
+    for (PlanSubject subject : distinct(changes.stream())) {
+      if (!subject.equals(PlanSubject.ALL)) {
+        String noun =
+            subject.isGuest() ? "guest" : subject.type().isEmpty() ? "setting" : subject.type();
         counts.merge(noun, 1, Integer::sum);
       }
     }
@@ -71,11 +72,12 @@ final class PlanHeadline {
    * for each obstacle.
    */
   private static Collection<PlanSubject> distinct(Stream<PlanLine> changes) {
-    Map<Object, PlanSubject> things = new LinkedHashMap<>();
+    Map<Object, PlanSubject> subjects = new LinkedHashMap<>();
     changes
-        .flatMap(line -> line.things().stream())
-        .forEach(thing -> things.putIfAbsent(thing.isGuest() ? thing.vmid() : thing, thing));
-    return things.values();
+        .flatMap(line -> line.subjects().stream())
+        .forEach(
+            subject -> subjects.putIfAbsent(subject.isGuest() ? subject.vmid() : subject, subject));
+    return subjects.values();
   }
 
   private static String states(PlanReport report, List<PlanLine> changes, String approval) {

@@ -53,7 +53,7 @@ public final class PlanHtml {
     html.append("</header>\n<main>\n");
     if (report.isEmpty()) {
       boolean good = report.inSync();
-      element("p", good ? "good" : "warning", (good ? "✓ " : "") + report.standing());
+      element("p", good ? "good" : "warning", (good ? "✓ " : "") + report.status());
     }
     changes();
     rails();
@@ -92,28 +92,28 @@ public final class PlanHtml {
         "h3",
         tone(change.action()),
         change.action().sign() + " " + change.action().word() + " " + PlanWords.title(change));
-    boolean whole =
+    boolean createsOrDestroys =
         change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
-    if (!whole) {
+    if (!createsOrDestroys) {
       paragraph(PlanWords.effects(change));
     }
     change.notes().forEach(this::paragraph);
     if (!change.fields().isEmpty()) {
       html.append("<table>\n<thead><tr><th>Field</th><th>Value</th>");
-      html.append(whole ? "" : "<th>Effect</th>").append("</tr></thead>\n<tbody>\n");
-      change.fields().forEach(field -> field(change, field, whole));
+      html.append(createsOrDestroys ? "" : "<th>Effect</th>").append("</tr></thead>\n<tbody>\n");
+      change.fields().forEach(field -> field(change, field, createsOrDestroys));
       html.append("</tbody>\n</table>\n");
     }
     html.append("</section>\n");
   }
 
-  private void field(Change change, FieldChange field, boolean whole) {
+  private void field(Change change, FieldChange field, boolean createsOrDestroys) {
     html.append("<tr>");
     element("td", "path", field.path());
     html.append("<td><code>")
         .append(PrintableText.html(PlanWords.values(change, field)))
         .append("</code></td>");
-    if (!whole) {
+    if (!createsOrDestroys) {
       element("td", "faint", PlanWords.effect(field));
     }
     html.append("</tr>\n");

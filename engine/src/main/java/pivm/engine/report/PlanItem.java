@@ -12,8 +12,8 @@ import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PlanGroup.Category;
-import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
+import pivm.engine.report.PlanReport.StepState;
 
 /**
  * An object that a plan changes. Reports count and name these objects when they summarize the plan.
@@ -32,36 +32,36 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
    *
    * @param reason a short reason: {@code no memory on pve-5}
    */
-  public record Hindrance(String name, String reason) {}
+  public record BlockedChange(String name, String reason) {}
 
   /** All objects changed by the plan's steps. */
   public static List<PlanItem> of(PlanReport report) {
     SequencedMap<PlanSubject, List<StepLine>> steps = new LinkedHashMap<>();
     for (StepLine line : report.steps()) {
-      steps.computeIfAbsent(thing(line.step()), _ -> new ArrayList<>()).add(line);
+      steps.computeIfAbsent(subject(line.step()), _ -> new ArrayList<>()).add(line);
     }
     SequencedMap<Integer, String> names = new LinkedHashMap<>();
     report.changes().stream()
         .filter(change -> change.vmid() != null)
         .forEach(change -> names.put(change.vmid(), PlanSubject.of(change.subject(), null).name()));
     List<PlanItem> items = new ArrayList<>();
-    steps.forEach((thing, lines) ->
+    steps.forEach((subject, lines) ->
         items.add(
             new PlanItem(
                 PrintableText.line(
-                    thing.isGuest()
-                        ? names.getOrDefault(thing.vmid(), thing.name())
-                        : thing.name()),
-                thing.isGuest() ? "guest" : thing.type(),
+                    subject.isGuest()
+                        ? names.getOrDefault(subject.vmid(), subject.name())
+                        : subject.name()),
+                subject.isGuest() ? "guest" : subject.type(),
                 lines.stream()
-                    .filter(line -> line.standing() != Standing.BLOCKED)
+                    .filter(line -> line.state() != StepState.BLOCKED)
                     .map(StepLine::step)
                     .toList(),
-                lines.stream().allMatch(line -> line.standing() == Standing.BLOCKED))));
+                lines.stream().allMatch(line -> line.state() == StepState.BLOCKED))));
     return items;
   }
 
-  private static PlanSubject thing(Step step) {
+  private static PlanSubject subject(Step step) {
     if (step.onGuest()) {
       return new PlanSubject("guest", step.vmid(), Integer.toString(step.vmid()), "");
     }
@@ -72,16 +72,16 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
   }
 
   /** The changes that the plan can't make, with reasons. */
-  public static List<Hindrance> blocked(PlanReport report, DateText dates) {
+  public static List<BlockedChange> blocked(PlanReport report, DateText dates) {
     return PlanLines.each(report, dates).stream()
         .filter(line -> line.category() == Category.BLOCKED)
         .map(line ->
-            new Hindrance(PrintableText.line(line.things().getFirst().name()), reason(line)))
+            new BlockedChange(PrintableText.line(line.subjects().getFirst().name()), reason(line)))
         .toList();
   }
 
   /** Returns the changes that are postponed until a restart is allowed, each with its reason. */
-  public static List<Hindrance> waiting(PlanReport report, DateText dates) {
+  public static List<BlockedChange> waiting(PlanReport report, DateText dates) {
     Map<String, Integer> guests = new HashMap<>();
     report.steps().forEach(line -> guests.put(line.id(), line.step().vmid()));
     Map<Integer, Verdict> first = new HashMap<>();
@@ -90,25 +90,25 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
         first.putIfAbsent(guests.get(verdict.step()), verdict);
       }
     }
-    var waiting = new ArrayList<Hindrance>();
+    var waiting = new ArrayList<BlockedChange>();
     for (Change change : report.changes()) {
       Verdict verdict = first.get(change.vmid());
       if (verdict != null && verdict.rail() == Rail.WINDOW) {
         String name = PlanSubject.of(change.subject(), change.node()).name();
         String reason =
             verdict.subject().equals(change.subject()) ? verdict.predicate() : verdict.message();
-        waiting.add(new Hindrance(PrintableText.line(name), dates.moments(reason)));
+        waiting.add(new BlockedChange(PrintableText.line(name), dates.moments(reason)));
       }
     }
     return waiting;
   }
 
   private static String reason(PlanLine line) {
-    String node = line.things().getFirst().node();
+    String node = line.subjects().getFirst().node();
     if (line.cause() == BlockCause.NO_MEMORY && !node.isEmpty()) {
       return line.word() + " on " + node;
     }
-    boolean says = line.cause() != BlockCause.OTHER || line.notes().isEmpty();
-    return says ? line.word() : line.notes().getFirst().replaceFirst("\\.$", "");
+    boolean useWord = line.cause() != BlockCause.OTHER || line.notes().isEmpty();
+    return useWord ? line.word() : line.notes().getFirst().replaceFirst("\\.$", "");
   }
 }

@@ -10,7 +10,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param sign a symbol that has the same meaning as the effect
  * @param impact the effect; null if the change can't be made
  * @param cause the reason why it can't be made; null if it can
- * @param what the old and new values
+ * @param values the old and new values
  * @param notes information for the decision, one sentence each
  * @param pageNotes the same notes without the commands for which the web page has buttons
  * @param steps the ids of the steps
@@ -20,14 +20,14 @@ record PlanLine(
     PlanSign sign,
     @Nullable ChangeImpact impact,
     @Nullable BlockCause cause,
-    List<PlanSubject> things,
-    String what,
+    List<PlanSubject> subjects,
+    String values,
     List<String> notes,
     List<String> pageNotes,
     List<String> steps) {
 
   PlanLine {
-    things = List.copyOf(things);
+    subjects = List.copyOf(subjects);
     notes = List.copyOf(notes);
     pageNotes = List.copyOf(pageNotes);
     steps = List.copyOf(steps);
@@ -38,9 +38,9 @@ record PlanLine(
     return category == other.category
         && impact == other.impact
         && cause == other.cause
-        && what.equals(other.what)
+        && values.equals(other.values)
         && notes.equals(other.notes)
-        && things.getFirst().type().equals(other.things.getFirst().type());
+        && subjects.getFirst().type().equals(other.subjects.getFirst().type());
   }
 
   /** Describes the change in one or two words: {@code restarts}. */
@@ -56,8 +56,8 @@ record PlanLine(
         first.sign,
         first.impact,
         first.cause,
-        alike.stream().flatMap(line -> line.things.stream()).toList(),
-        first.what,
+        alike.stream().flatMap(line -> line.subjects.stream()).toList(),
+        first.values,
         first.notes,
         first.pageNotes,
         alike.stream().flatMap(line -> line.steps.stream()).toList());

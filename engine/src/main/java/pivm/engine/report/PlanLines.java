@@ -31,14 +31,14 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanGroup.Category;
-import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
+import pivm.engine.report.PlanReport.StepState;
 
 /** Groups a plan's changes by the kind of decision that the user has to make. */
 final class PlanLines {
   private final PlanReport report;
   private final DateText dates;
-  private final Map<String, List<Verdict>> hindrances = new HashMap<>();
+  private final Map<String, List<Verdict>> blockingVerdicts = new HashMap<>();
   private final Map<String, String> protection = new HashMap<>();
   private final Map<Integer, List<StepLine>> steps = new HashMap<>();
   private final Set<String> asked = new HashSet<>();
@@ -52,7 +52,7 @@ final class PlanLines {
     for (Verdict verdict : report.verdicts()) {
       String step = verdict.step();
       if (step != null && verdict.isBlocked()) {
-        hindrances.computeIfAbsent(step, _ -> new ArrayList<>()).add(verdict);
+        blockingVerdicts.computeIfAbsent(step, _ -> new ArrayList<>()).add(verdict);
       }
       if (step != null
           && verdict.rail() == Rail.DESTRUCTIVE
@@ -66,9 +66,9 @@ final class PlanLines {
       }
     }
     report.confirmations().stream()
-        .filter(question -> !question.isAboutAll())
+        .filter(question -> !question.isAboutWholePlan())
         .forEach(question -> asked.addAll(question.steps()));
-    this.together = report.confirmations().stream().anyMatch(Question::isAboutAll);
+    this.together = report.confirmations().stream().anyMatch(Question::isAboutWholePlan);
     report
         .steps()
         .forEach(
@@ -77,11 +77,11 @@ final class PlanLines {
 
   /** Returns one line for each object, sorted by group. */
   static List<PlanLine> each(PlanReport report, DateText dates) {
-    var made = new PlanLines(report, dates);
-    report.changes().forEach(made::change);
-    made.lines.addAll(new UnplannedLines(report, dates).all());
-    made.lines.sort(Comparator.comparing(PlanLine::category));
-    return made.lines;
+    var builder = new PlanLines(report, dates);
+    report.changes().forEach(builder::change);
+    builder.lines.addAll(new UnplannedLines(report, dates).all());
+    builder.lines.sort(Comparator.comparing(PlanLine::category));
+    return builder.lines;
   }
 
   /** Combines similar lines. */
@@ -110,10 +110,10 @@ final class PlanLines {
   private void change(Change change) {
     List<StepLine> steps = steps(change);
     Category category = category(change, steps);
-    boolean hindered = category == Category.BLOCKED || category == Category.HELD;
-    List<Verdict> against = hindered ? hindrances(steps) : List.of();
-    Verdict hindrance = against.isEmpty() ? null : against.getFirst();
-    boolean later = hindrance != null && hindrance.rail() == Rail.WINDOW;
+    boolean isBlocked = category == Category.BLOCKED || category == Category.HELD;
+    List<Verdict> against = isBlocked ? blockingVerdicts(steps) : List.of();
+    Verdict blocker = against.isEmpty() ? null : against.getFirst();
+    boolean later = blocker != null && blocker.rail() == Rail.WINDOW;
     var happening = ChangeImpact.of(change, steps);
     List<String> notes = notes(change, category, steps, against);
     List<Verdict> plain =
@@ -123,12 +123,12 @@ final class PlanLines {
             later ? Category.WAITING : category,
             category == Category.HELD
                 ? PlanSign.HELD
-                : !hindered ? happening.sign() : later ? PlanSign.DISTURBS : PlanSign.BLOCKED,
-            hindered ? null : happening,
-            !hindered
+                : !isBlocked ? happening.sign() : later ? PlanSign.DISTURBS : PlanSign.BLOCKED,
+            isBlocked ? null : happening,
+            !isBlocked
                 ? null
-                : hindrance != null
-                    ? BlockCause.of(hindrance.rail())
+                : blocker != null
+                    ? BlockCause.of(blocker.rail())
                     : change.action() == ChangeAction.GONE
                         ? BlockCause.GONE
                         : BlockCause.DEPENDENCY,
@@ -175,11 +175,11 @@ final class PlanLines {
   }
 
   private List<StepLine> steps(Change change) {
-    List<StepLine> there = steps.getOrDefault(vmid(change), List.of());
+    List<StepLine> guestSteps = steps.getOrDefault(vmid(change), List.of());
     if (change.vmid() != null) {
-      return there;
+      return guestSteps;
     }
-    return there.stream().filter(line -> belongs(line.step(), change)).toList();
+    return guestSteps.stream().filter(line -> belongs(line.step(), change)).toList();
   }
 
   /** True if the step belongs to a change that isn't about a guest. */
@@ -197,24 +197,24 @@ final class PlanLines {
     if (steps.isEmpty()) {
       return change.waits() ? Category.WAITING : Category.LEFT;
     }
-    if (steps.stream().anyMatch(step -> step.standing() == Standing.BLOCKED)) {
-      List<Verdict> against = hindrances(steps);
+    if (steps.stream().anyMatch(step -> step.state() == StepState.BLOCKED)) {
+      List<Verdict> against = blockingVerdicts(steps);
       return !against.isEmpty() && against.stream().allMatch(Hold::isBlocking)
           ? Category.HELD
           : Category.BLOCKED;
     }
-    if (steps.stream().noneMatch(step -> step.standing() == Standing.ASKS)) {
+    if (steps.stream().noneMatch(step -> step.state() == StepState.ASKS)) {
       return steps.stream().anyMatch(step -> approved.contains(step.id()))
           ? Category.APPROVED
           : Category.FREE;
     }
-    boolean alone = steps.stream().anyMatch(step -> asked.contains(step.id()));
-    return alone || !together ? Category.APPROVAL : Category.TOGETHER;
+    boolean hasOwnQuestion = steps.stream().anyMatch(step -> asked.contains(step.id()));
+    return hasOwnQuestion || !together ? Category.APPROVAL : Category.TOGETHER;
   }
 
-  private List<Verdict> hindrances(List<StepLine> steps) {
+  private List<Verdict> blockingVerdicts(List<StepLine> steps) {
     return steps.stream()
-        .flatMap(step -> hindrances.getOrDefault(step.id(), List.of()).stream())
+        .flatMap(step -> blockingVerdicts.getOrDefault(step.id(), List.of()).stream())
         .toList();
   }
 
@@ -245,13 +245,13 @@ final class PlanLines {
     if (change.action() == ChangeAction.GONE) {
       return change.notes().stream().map(this::sentence).toList();
     }
-    return before(steps, Standing.BLOCKED)
+    return before(steps, StepState.BLOCKED)
         .map(name -> List.of("It depends on " + name + ", which is blocked."))
         .orElse(List.of());
   }
 
   /** The name of the object whose change must come first. */
-  private Optional<String> before(List<StepLine> steps, Standing standing) {
+  private Optional<String> before(List<StepLine> steps, StepState state) {
     Set<String> own = steps.stream().map(StepLine::id).collect(Collectors.toSet());
     Set<String> first =
         steps.stream()
@@ -259,7 +259,7 @@ final class PlanLines {
             .filter(id -> !own.contains(id))
             .collect(Collectors.toSet());
     return report.steps().stream()
-        .filter(line -> line.standing() == standing && first.contains(line.id()))
+        .filter(line -> line.state() == state && first.contains(line.id()))
         .map(this::name)
         .findFirst();
   }
@@ -276,7 +276,7 @@ final class PlanLines {
     Preflight check = report.preflights().get(vmid(change));
     List<String> notes = new ArrayList<>(RailRemarks.of(steps, report, check != null));
     if (steps.stream().noneMatch(step -> asked.contains(step.id()))) {
-      before(steps, Standing.ASKS).ifPresent(name -> notes.add("Only after " + name + "."));
+      before(steps, StepState.ASKS).ifPresent(name -> notes.add("Only after " + name + "."));
     }
     if (happening.destroys() && isOfBackup(change)) {
       notes.add("It is restored from a backup. All data written since that backup is lost.");
@@ -310,7 +310,7 @@ final class PlanLines {
 
   private List<String> harmless(Change change, ChangeImpact happening, List<StepLine> steps) {
     List<String> notes = new ArrayList<>(protection(steps));
-    MannerNotes.of(change, steps.stream().map(StepLine::step).toList())
+    RunOptionNotes.of(change, steps.stream().map(StepLine::step).toList())
         .forEach(note -> notes.add(PrintableText.line(note)));
     change.notesWith(Mark.PROMINENT).stream()
         .map(MarkedNote::general)

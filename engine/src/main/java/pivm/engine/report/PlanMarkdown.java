@@ -16,7 +16,7 @@ public final class PlanMarkdown {
     text.append(PlanWords.totals(report.summary())).append(" · ");
     text.append(PlanWords.seen(report.seen())).append("\n");
     if (report.isEmpty()) {
-      text.append('\n').append(report.standing()).append('\n');
+      text.append('\n').append(report.status()).append('\n');
     }
     if (!report.changes().isEmpty()) {
       List<List<String>> changes = new ArrayList<>();

@@ -45,7 +45,7 @@ public record PlanReport(
     List<String> foreign,
     List<UnreadPart> unknown,
     Coverage coverage,
-    Seen seen,
+    Observed seen,
     String grant) {
 
   /**
@@ -67,7 +67,7 @@ public record PlanReport(
       int unknown) {}
 
   /** The status of a step. */
-  public enum Standing {
+  public enum StepState {
     RUNS,
     /**
      * The step is waiting for approval, or depends on another step that is waiting for approval.
@@ -77,7 +77,7 @@ public record PlanReport(
   }
 
   /** A step, together with its equivalent shell command. */
-  public record StepLine(Step step, Standing standing) {
+  public record StepLine(Step step, StepState state) {
     public String id() {
       return step.id();
     }
@@ -96,7 +96,7 @@ public record PlanReport(
    *
    * @param took null if not measured
    */
-  public record Seen(int nodes, int guests, @Nullable Duration took) {}
+  public record Observed(int nodes, int guests, @Nullable Duration took) {}
 
   public PlanReport {
     changes = List.copyOf(changes);
@@ -120,7 +120,7 @@ public record PlanReport(
     List<Change> changes = reviewed.plan().changes();
     List<StepLine> steps =
         reviewed.plan().steps().stream()
-            .map(step -> new StepLine(step, standing(step, reviewed)))
+            .map(step -> new StepLine(step, status(step, reviewed)))
             .toList();
     List<UnreadPart> unknown = oneEach(reviewed.plan().unknown());
     var summary =
@@ -152,15 +152,15 @@ public record PlanReport(
         reviewed.plan().foreign(),
         unknown,
         reviewed.plan().coverage(),
-        new Seen(inventory.nodes().size(), inventory.guests().size(), took),
+        new Observed(inventory.nodes().size(), inventory.guests().size(), took),
         reviewed.grant());
   }
 
-  private static Standing standing(Step step, ReviewedPlan reviewed) {
+  private static StepState status(Step step, ReviewedPlan reviewed) {
     if (reviewed.blockedSteps().contains(step.id())) {
-      return Standing.BLOCKED;
+      return StepState.BLOCKED;
     }
-    return reviewed.unconfirmedSteps().contains(step.id()) ? Standing.ASKS : Standing.RUNS;
+    return reviewed.unconfirmedSteps().contains(step.id()) ? StepState.ASKS : StepState.RUNS;
   }
 
   private static int count(List<Change> changes, ChangeAction action) {
@@ -236,7 +236,7 @@ public record PlanReport(
   }
 
   /** Returns a one-sentence summary of a plan that has no steps. */
-  public String standing() {
-    return PlanWords.standing(this);
+  public String status() {
+    return PlanWords.statusSummary(this);
   }
 }

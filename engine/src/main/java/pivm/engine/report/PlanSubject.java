@@ -52,26 +52,28 @@ record PlanSubject(String type, int vmid, String name, String node) {
   }
 
   /** The types, numbers and nodes, shown after the names: {@code lxc 412-413, pve-4}. */
-  static String places(List<PlanSubject> things) {
-    List<String> nodes = things.stream().map(PlanSubject::node).distinct().toList();
+  static String places(List<PlanSubject> subjects) {
+    List<String> nodes = subjects.stream().map(PlanSubject::node).distinct().toList();
     String node = nodes.size() == 1 ? nodes.getFirst() : nodes.size() + " nodes";
-    String what = kinds(things, nodes.size() == 1);
-    return what.isEmpty() || node.isEmpty() ? what + node : LineWrapper.tied(what + ", " + node);
+    String kindsText = kinds(subjects, nodes.size() == 1);
+    return kindsText.isEmpty() || node.isEmpty()
+        ? kindsText + node
+        : LineWrapper.tied(kindsText + ", " + node);
   }
 
-  private static String kinds(List<PlanSubject> things, boolean oneNode) {
-    PlanSubject first = things.getFirst();
-    boolean alike = things.stream().allMatch(thing -> thing.type().equals(first.type()));
+  private static String kinds(List<PlanSubject> subjects, boolean oneNode) {
+    PlanSubject first = subjects.getFirst();
+    boolean alike = subjects.stream().allMatch(subject -> subject.type().equals(first.type()));
     if (!first.isGuest()) {
-      return things.size() == 1 ? first.type() : things.size() + " " + first.type() + "s";
+      return subjects.size() == 1 ? first.type() : subjects.size() + " " + first.type() + "s";
     }
-    if (things.size() == 1) {
+    if (subjects.size() == 1) {
       return first.type() + " " + first.vmid();
     }
-    int last = things.getLast().vmid();
-    boolean row = alike && oneNode && last - first.vmid() == things.size() - 1;
+    int last = subjects.getLast().vmid();
+    boolean row = alike && oneNode && last - first.vmid() == subjects.size() - 1;
     return row
         ? first.type() + " " + first.vmid() + "-" + last
-        : things.size() + " " + (alike ? first.type() : "guests");
+        : subjects.size() + " " + (alike ? first.type() : "guests");
   }
 }

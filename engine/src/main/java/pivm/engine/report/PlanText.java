@@ -13,7 +13,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PlanGroup.Category;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 
 /**
  * Formats a plan for a terminal: the summary first, then the changes that need a decision. Similar
@@ -101,8 +101,8 @@ public final class PlanText {
         }
       }
       row(line, grid.lines(rows.get(i)));
-      boolean saidBelow = i + 1 < lines.size() && lines.get(i + 1).notes().equals(line.notes());
-      if (!saidBelow) {
+      boolean repeatedBelow = i + 1 < lines.size() && lines.get(i + 1).notes().equals(line.notes());
+      if (!repeatedBelow) {
         line.notes().forEach(sentence -> folded(note, sentence));
       }
     }
@@ -116,16 +116,16 @@ public final class PlanText {
   }
 
   private List<String> cells(PlanLine line) {
-    List<String> names = line.things().stream().map(PlanSubject::name).toList();
+    List<String> names = line.subjects().stream().map(PlanSubject::name).toList();
     // If a change needs approval, every affected object is listed by name.
     boolean all = line.category() == Category.APPROVAL;
     String name = all ? NameList.of(names) : NameList.some(names, MOST_NAMES);
-    String each = line.things().size() > 1 && line.sign() == PlanSign.DESTROYS ? " each" : "";
+    String each = line.subjects().size() > 1 && line.sign() == PlanSign.DESTROYS ? " each" : "";
     return Stream.of(
             LineWrapper.tied(line.sign().text() + " " + line.word()),
             name,
-            line.what() + LineWrapper.tied(each),
-            PlanSubject.places(line.things()))
+            line.values() + LineWrapper.tied(each),
+            PlanSubject.places(line.subjects()))
         .map(cell -> style.signs(PrintableText.line(cell)))
         .toList();
   }
@@ -133,11 +133,11 @@ public final class PlanText {
   private void row(PlanLine line, List<String> lines) {
     int lead = line.sign().text().length() + 1 + line.word().length();
     String first = lines.getFirst();
-    line(INDENT + dress(line.sign(), first.substring(0, lead)) + first.substring(lead));
+    line(INDENT + colourize(line.sign(), first.substring(0, lead)) + first.substring(lead));
     lines.stream().skip(1).forEach(more -> line(INDENT + more));
   }
 
-  private String dress(PlanSign sign, String words) {
+  private String colourize(PlanSign sign, String words) {
     return switch (sign) {
       case DESTROYS, BLOCKED -> style.bad(words);
       case DISTURBS -> style.warning(words);
@@ -150,7 +150,7 @@ public final class PlanText {
   private void rest() {
     List<String> rest = new ArrayList<>();
     report.confirmations().stream()
-        .filter(Question::isAboutAll)
+        .filter(Question::isAboutWholePlan)
         .forEach(open ->
             rest.add(
                 "One approval covers all of them: "
@@ -181,7 +181,7 @@ public final class PlanText {
     }
     long replaced =
         report.steps().stream()
-            .filter(line -> line.standing() != Standing.BLOCKED)
+            .filter(line -> line.state() != StepState.BLOCKED)
             .filter(line ->
                 line.step().operation() instanceof Operation.DeleteSnapshot old
                     && old.name().equals(OwnSnapshot.NAME))
@@ -203,7 +203,7 @@ public final class PlanText {
   private long saved(Class<? extends Operation> how) {
     return report.steps().stream()
         .filter(
-            line -> line.standing() != Standing.BLOCKED && how.isInstance(line.step().operation()))
+            line -> line.state() != StepState.BLOCKED && how.isInstance(line.step().operation()))
         .filter(line -> BackupPurpose.of(line.step().operation()) != BackupPurpose.REQUESTED)
         .mapToInt(line -> line.step().vmid())
         .distinct()
@@ -213,15 +213,15 @@ public final class PlanText {
   private void forPrograms(List<PlanLine> lines) {
     line(PlanHeadline.of(report, PlanLines.joined(lines)));
     for (PlanLine line : lines) {
-      PlanSubject thing = line.things().getFirst();
+      PlanSubject subject = line.subjects().getFirst();
       List<String> cells = new ArrayList<>();
       cells.add(line.word());
-      cells.add(thing.isGuest() ? thing.type() + " " + thing.vmid() : thing.type());
-      cells.add(thing.name());
-      cells.add(thing.node());
-      cells.add(line.what());
-      String standing = standing(line);
-      cells.add(standing.equals(line.word()) ? "" : standing);
+      cells.add(subject.isGuest() ? subject.type() + " " + subject.vmid() : subject.type());
+      cells.add(subject.name());
+      cells.add(subject.node());
+      cells.add(line.values());
+      String status = status(line);
+      cells.add(status.equals(line.word()) ? "" : status);
       cells.addAll(line.notes());
       cells.removeIf(String::isEmpty);
       line(PrintableText.line(String.join("  ", cells)).replace(LineWrapper.TIE, ' '));
@@ -232,14 +232,14 @@ public final class PlanText {
     }
   }
 
-  private String standing(PlanLine line) {
+  private String status(PlanLine line) {
     if (line.category() != Category.APPROVAL) {
       return line.category() == Category.FREE || line.category() == Category.HELD
           ? ""
           : line.category().title().toLowerCase(java.util.Locale.ROOT);
     }
     for (Question one : open ? report.confirmations() : List.<Question>of()) {
-      if (PlanSubject.of(one.subject(), null).name().equals(line.things().getFirst().name())) {
+      if (PlanSubject.of(one.subject(), null).name().equals(line.subjects().getFirst().name())) {
         return "needs approval: --confirm " + one.id();
       }
     }

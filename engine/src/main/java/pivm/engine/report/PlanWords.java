@@ -54,7 +54,7 @@ final class PlanWords {
   }
 
   /** {@code 3 nodes, 41 guests observed in 0.2 s}. */
-  static String seen(PlanReport.Seen seen) {
+  static String seen(PlanReport.Observed seen) {
     return CountedNouns.of(seen.nodes(), "node")
         + ", "
         + CountedNouns.of(seen.guests(), "guest")
@@ -135,24 +135,25 @@ final class PlanWords {
   }
 
   /** For a plan without steps, summarizes the state of all declared resources. */
-  static String standing(PlanReport report) {
+  static String statusSummary(PlanReport report) {
     Coverage coverage = report.coverage();
-    var said = new ArrayList<String>();
+    var sentences = new ArrayList<String>();
     int waiting = report.waiting().size();
     if (waiting > 0) {
-      said.add(CountedNouns.of(waiting, "change waits", "changes wait") + " for a restart.");
+      sentences.add(CountedNouns.of(waiting, "change waits", "changes wait") + " for a restart.");
     }
     if (report.held() > 0) {
-      said.add(held(report));
+      sentences.add(held(report));
     }
     if (!report.gone().isEmpty()) {
-      said.add("Gone: " + names(report.gone().stream().map(Change::subject)) + ".");
+      sentences.add("Gone: " + names(report.gone().stream().map(Change::subject)) + ".");
     }
     if (!coverage.complete()) {
-      said.add("Not checked: " + names(coverage.unseen().stream().map(UnreadPart::subject)) + ".");
+      sentences.add(
+          "Not checked: " + names(coverage.unseen().stream().map(UnreadPart::subject)) + ".");
     }
-    if (!said.isEmpty()) {
-      return String.join(" ", said);
+    if (!sentences.isEmpty()) {
+      return String.join(" ", sentences);
     }
     if (!report.isEmpty()) {
       return totals(report.summary()) + ".";
@@ -168,18 +169,20 @@ final class PlanWords {
     int more = report.reported().size() - left.size();
     if (!left.isEmpty()) {
       List<String> paths = left.stream().flatMap(one -> one.left().stream()).distinct().toList();
-      said.add(
+      sentences.add(
           CountedNouns.of(left.size(), "guest differs", "guests differ")
               + " from git in "
               + listed(paths)
               + ", which PIVM doesn't change.");
     }
     if (more > 0) {
-      said.add(
+      sentences.add(
           CountedNouns.of(more, "guest has", "guests have")
               + " settings that git doesn't declare. They are left alone.");
     }
-    return said.isEmpty() ? managed(coverage) + " in sync with git." : String.join(" ", said);
+    return sentences.isEmpty()
+        ? managed(coverage) + " in sync with git."
+        : String.join(" ", sentences);
   }
 
   /** {@code 1 guest is held.} */

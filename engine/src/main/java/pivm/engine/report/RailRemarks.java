@@ -22,14 +22,14 @@ final class RailRemarks {
   static List<String> of(List<StepLine> steps, PlanReport report, boolean checked) {
     List<String> remarks = new ArrayList<>();
     for (Verdict verdict : report.verdicts()) {
-      boolean about =
+      boolean applies =
           verdict.rail() == Rail.DESTRUCTIVE
               && verdict.result() == Verdict.Result.CONFIRM
               && steps.stream().anyMatch(step -> step.id().equals(verdict.step()));
-      if (about && verdict.detail() instanceof VerdictDetail.Disruption detail) {
+      if (applies && verdict.detail() instanceof VerdictDetail.Disruption detail) {
         remarks.addAll(detail.remarks());
         remarks.addAll(checked ? List.of() : detail.checks());
-      } else if (about) {
+      } else if (applies) {
         remarks.add(verdict.message());
       }
     }

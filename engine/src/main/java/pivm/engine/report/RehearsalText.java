@@ -20,7 +20,7 @@ public final class RehearsalText {
 
   /** {@code 41 of 41 came back, the slowest in 6 min 2 s.} */
   public static String summary(Collection<RehearsalResult> results) {
-    List<RehearsalResult> back = results.stream().filter(RehearsalResult::cameBack).toList();
+    List<RehearsalResult> back = results.stream().filter(RehearsalResult::passed).toList();
     long failed = results.stream().filter(RehearsalResult::failed).count();
     long started = results.size() - back.size() - failed;
     return back.size()

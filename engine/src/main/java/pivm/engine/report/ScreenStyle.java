@@ -54,26 +54,26 @@ public record ScreenStyle(boolean colour, boolean unicode) {
    * other colours.
    */
   public String good(String text) {
-    return dress("94", text);
+    return colourize("94", text);
   }
 
   public String warning(String text) {
-    return dress("33", text);
+    return colourize("33", text);
   }
 
   public String bad(String text) {
-    return dress("31", text);
+    return colourize("31", text);
   }
 
   public String strong(String text) {
-    return dress("1", text);
+    return colourize("1", text);
   }
 
   public String faint(String text) {
-    return dress("2", text);
+    return colourize("2", text);
   }
 
-  private String dress(String code, String text) {
+  private String colourize(String code, String text) {
     return !colour || text.isEmpty() ? text : "\u001b[" + code + "m" + text + "\u001b[0m";
   }
 }

@@ -33,7 +33,7 @@ public record TextTable(
    * its cells in that column are empty.
    */
   public static TextTable joined(String title, Map<String, TextTable> tables) {
-    TextTable names = of(title).whole(title).build();
+    TextTable names = of(title).noWrap(title).build();
     List<String> columns = new ArrayList<>(names.columns());
     List<ColumnGrid.Column> layout = new ArrayList<>(names.layout());
     for (TextTable table : tables.values()) {
@@ -66,7 +66,7 @@ public record TextTable(
     private final List<String> columns;
     private final List<List<String>> rows = new ArrayList<>();
     private final List<String> right = new ArrayList<>();
-    private final List<String> whole = new ArrayList<>();
+    private final List<String> unwrapped = new ArrayList<>();
     private final List<String> spare = new ArrayList<>();
 
     private Builder(List<String> columns) {
@@ -80,8 +80,8 @@ public record TextTable(
     }
 
     /** Never wraps the cells of these columns, as for commands. */
-    public Builder whole(String... titles) {
-      whole.addAll(List.of(titles));
+    public Builder noWrap(String... titles) {
+      unwrapped.addAll(List.of(titles));
       return this;
     }
 
@@ -103,7 +103,7 @@ public record TextTable(
           columns.stream()
               .map(title ->
                   new ColumnGrid.Column(
-                      right.contains(title), whole.contains(title), spare.indexOf(title) + 1))
+                      right.contains(title), unwrapped.contains(title), spare.indexOf(title) + 1))
               .toList());
     }
   }

@@ -31,7 +31,7 @@ final class ValueText {
     }
     List<String> words = new ArrayList<>();
     for (FieldChange field : inOrder(change)) {
-      if (isTold(change, field)) {
+      if (isShown(change, field)) {
         words.add(LineWrapper.tied(words(change, field)));
       }
     }
@@ -47,7 +47,7 @@ final class ValueText {
         : change.fields();
   }
 
-  private static boolean isTold(Change change, FieldChange field) {
+  private static boolean isShown(Change change, FieldChange field) {
     if (Objects.equals(field.from(), field.to())) {
       return false;
     }

@@ -36,12 +36,12 @@ final class BasisTracker {
      * @param power null for any power state
      * @param since operations of this run since the last read
      */
-    record Followed(
+    record Tracked(
         @Nullable GuestConfig config, @Nullable PowerState power, List<Operation.Call> since)
         implements Expected {}
 
     /** Destroyed by this run. */
-    record Gone() implements Expected {}
+    record Destroyed() implements Expected {}
   }
 
   private final Map<Integer, Expected> expected = new ConcurrentHashMap<>();
@@ -66,8 +66,8 @@ final class BasisTracker {
     return switch (expected.get(operation.vmid())) {
       case null -> null;
       case Expected.Planned(PlanBasis basis) -> planned(basis, guest);
-      case Expected.Gone _ -> guest == null ? null : "it was destroyed and re-created";
-      case Expected.Followed followed -> guest == null ? "it is gone" : followed(followed, guest);
+      case Expected.Destroyed _ -> guest == null ? null : "it was destroyed and re-created";
+      case Expected.Tracked followed -> guest == null ? "it is gone" : followed(followed, guest);
     };
   }
 
@@ -105,7 +105,7 @@ final class BasisTracker {
     return state.name().toLowerCase(java.util.Locale.ROOT);
   }
 
-  private static @Nullable String followed(Expected.Followed followed, ObservedGuest guest) {
+  private static @Nullable String followed(Expected.Tracked followed, ObservedGuest guest) {
     String power = power(followed.power(), guest);
     GuestConfig now = guest.config();
     if (power != null || followed.config() == null || now == null) {
@@ -137,7 +137,7 @@ final class BasisTracker {
       case Operation.Resize resize -> key.equals(resize.disk());
       case Operation.SetDiskOptions options -> key.equals(options.disk());
       case Operation.MoveDisk move -> key.equals(move.disk()) || unused(key);
-      case Operation.HandOver hand -> key.equals(hand.disk()) || key.equals("boot");
+      case Operation.HandOver handOver -> key.equals(handOver.disk()) || key.equals("boot");
       case Operation.DeleteVolume delete -> key.equals(delete.key()) && value == null;
       case Operation.Migrate _ -> disk(key);
       case Operation.ConvertToTemplate _ -> key.equals("template") || disk(key);
@@ -194,18 +194,18 @@ final class BasisTracker {
   void sent(Operation.Call operation, @Nullable ObservedGuest before, boolean done) {
     int vmid = operation.vmid();
     if (operation instanceof Operation.Destroy && done) {
-      expected.put(vmid, new Expected.Gone());
+      expected.put(vmid, new Expected.Destroyed());
       return;
     }
     if (before == null && !done) {
       return;
     }
-    if (operation instanceof Operation.HandOver hand) {
-      expected.computeIfPresent(hand.to(), (_, now) -> and(now, hand));
+    if (operation instanceof Operation.HandOver handOver) {
+      expected.computeIfPresent(handOver.to(), (_, now) -> and(now, handOver));
     }
     expected.put(
         vmid,
-        new Expected.Followed(
+        new Expected.Tracked(
             before == null ? null : before.config(),
             done ? powerAfter(operation, before) : null,
             List.of(operation)));
@@ -219,12 +219,12 @@ final class BasisTracker {
   private static Expected and(Expected now, Operation.Call operation) {
     return switch (now) {
       case Expected.Planned(PlanBasis basis) when !basis.meaning().equals(PlanBasis.ABSENT) ->
-          new Expected.Followed(null, parse(basis.power()), List.of(operation));
-      case Expected.Planned _, Expected.Gone _ -> now;
-      case Expected.Followed followed -> {
+          new Expected.Tracked(null, parse(basis.power()), List.of(operation));
+      case Expected.Planned _, Expected.Destroyed _ -> now;
+      case Expected.Tracked followed -> {
         List<Operation.Call> since = new ArrayList<>(followed.since());
         since.add(operation);
-        yield new Expected.Followed(followed.config(), followed.power(), List.copyOf(since));
+        yield new Expected.Tracked(followed.config(), followed.power(), List.copyOf(since));
       }
     };
   }

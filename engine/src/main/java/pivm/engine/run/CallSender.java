@@ -59,11 +59,11 @@ final class CallSender {
    *
    * @param before the guest's current state; null if it doesn't exist yet
    */
-  StepAttempt send(StepAttempts life, @Nullable ObservedGuest before, String node) {
-    Step step = life.step();
+  StepAttempt send(StepAttempts attempts, @Nullable ObservedGuest before, String node) {
+    Step step = attempts.step();
     GuestConfig config = before == null ? null : before.config();
     String digest = config == null ? null : config.digest();
-    Operation.@Nullable Call operation = resolved(life.call(), config);
+    Operation.@Nullable Call operation = resolved(attempts.call(), config);
     if (operation == null) {
       return StepAttempt.failed("the disk to change no longer exists", List.of());
     }
@@ -76,10 +76,12 @@ final class CallSender {
     if (before != null) {
       recorder.changing(step, CallFields.of(operation, before));
     }
-    recorder.intent(step, life.nextSending(), node, digest);
+    recorder.intent(step, attempts.nextSending(), node, digest);
     var sending =
-        new Sending(
-            life, before, new SentCall(step.id(), operation, node, digest, recorder.now(), null));
+        new PendingCall(
+            attempts,
+            before,
+            new SentCall(step.id(), operation, node, digest, recorder.now(), null));
     StepAttempt attempt = sent(sending, call);
     if (attempt instanceof StepAttempt.End end) {
       basis.sent(operation, before, end.status() == StepStatus.DONE);
@@ -99,23 +101,24 @@ final class CallSender {
   }
 
   /** A call being sent. */
-  private record Sending(StepAttempts life, @Nullable ObservedGuest before, SentCall flight) {
+  private record PendingCall(
+      StepAttempts attempts, @Nullable ObservedGuest before, SentCall flight) {
     Step step() {
-      return life.step();
+      return attempts.step();
     }
 
     Operation.Call operation() {
       return flight.operation();
     }
 
-    Sending withTask(Upid upid) {
-      return new Sending(life, before, flight.withTask(upid));
+    PendingCall withTask(Upid upid) {
+      return new PendingCall(attempts, before, flight.withTask(upid));
     }
   }
 
-  private StepAttempt sent(Sending sending, ApiCall call) {
+  private StepAttempt sent(PendingCall sending, ApiCall call) {
     try {
-      Proxmox.Answer answer = context.connection().proxmox().answer(call);
+      Proxmox.Response answer = context.connection().proxmox().answer(call);
       Upid upid = Upid.parse(answer.data().asText());
       if (upid == null) {
         List<String> log = answer.log();
@@ -137,7 +140,7 @@ final class CallSender {
     }
   }
 
-  private StepAttempt followed(Sending sending, Upid upid) {
+  private StepAttempt followed(PendingCall sending, Upid upid) {
     try {
       TaskEnd end = parts.tasks().follow(upid, line -> recorder.log(sending.step(), line));
       return end.ok()
@@ -148,7 +151,7 @@ final class CallSender {
     }
   }
 
-  private StepAttempt effect(Sending sending, String message, List<String> log) {
+  private StepAttempt effect(PendingCall sending, String message, List<String> log) {
     if (!onlyAsked(sending)) {
       return StepAttempt.done(message, log);
     }
@@ -172,7 +175,7 @@ final class CallSender {
    * this is the case. If the connection can't identify the task, the result is derived from the
    * guest's state.
    */
-  private static boolean onlyAsked(Sending sending) {
+  private static boolean onlyAsked(PendingCall sending) {
     Upid upid = sending.flight().upid();
     ObservedGuest before = sending.before();
     return upid == null
@@ -180,7 +183,7 @@ final class CallSender {
         : TaskTypes.onlyAsksHa(upid.type());
   }
 
-  private StepAttempt refused(Sending sending, ProxmoxException refused) {
+  private StepAttempt refused(PendingCall sending, ProxmoxException refused) {
     return switch (refused) {
       case ProxmoxException.Unreachable lost when lost.mayHaveTakenEffect() ->
           settle(sending, refused);
@@ -191,7 +194,7 @@ final class CallSender {
           ProxmoxException.NoQuorum _ ->
           again(sending, refused.getMessage());
       case ProxmoxException.Locked _ -> again(sending, refused.getMessage());
-      case ProxmoxException.DigestMismatch _ -> new StepAttempt.Again(text(refused), Duration.ZERO);
+      case ProxmoxException.DigestMismatch _ -> new StepAttempt.Retry(text(refused), Duration.ZERO);
       case ProxmoxException.NotFound _ -> maybeMoved(sending, text(refused), List.of());
       case ProxmoxException.AlreadyExists _ -> exists(sending, text(refused));
       case ProxmoxException.TaskFailed task -> failed(sending, text(task), List.of());
@@ -210,20 +213,20 @@ final class CallSender {
     return String.valueOf(failure.getMessage());
   }
 
-  private StepAttempt again(Sending sending, @Nullable String reason) {
-    return new StepAttempt.Again(
-        String.valueOf(reason), context.limits().pauseAfter(sending.life().tries()));
+  private StepAttempt again(PendingCall sending, @Nullable String reason) {
+    return new StepAttempt.Retry(
+        String.valueOf(reason), context.limits().pauseAfter(sending.attempts().tries()));
   }
 
   /**
    * Determines whether a call whose response was lost had any effect. The call must not be repeated
    * until its effect is known.
    */
-  private StepAttempt settle(Sending sending, ProxmoxException lost) {
+  private StepAttempt settle(PendingCall sending, ProxmoxException lost) {
     return settle(sending, "the response was lost (" + lost.getMessage() + ")");
   }
 
-  private StepAttempt settle(Sending sending, String lost) {
+  private StepAttempt settle(PendingCall sending, String lost) {
     recorder.waiting(sending.step(), lost);
     Upid[] found = {sending.flight().upid()};
     CallSettlement settlement =
@@ -237,7 +240,7 @@ final class CallSender {
                   recorder.task(sending.step(), upid.text());
                 });
     recorder.settled(sending.step().id(), settlement);
-    Sending known = found[0] == null ? sending : sending.withTask(found[0]);
+    PendingCall known = found[0] == null ? sending : sending.withTask(found[0]);
     return switch (settlement) {
       case CallSettlement.Done done -> effect(known, done.evidence(), done.log());
       case CallSettlement.Failed failed -> failed(known, failed.exitStatus(), failed.log());
@@ -252,8 +255,8 @@ final class CallSender {
     };
   }
 
-  private StepAttempt failed(Sending sending, String exitStatus, List<String> log) {
-    TaskLeftovers.Cleared cleared = clear(sending);
+  private StepAttempt failed(PendingCall sending, String exitStatus, List<String> log) {
+    TaskLeftovers.CleanupResult cleared = clear(sending);
     if (!cleared.finished()) {
       return StepAttempt.unsettled(
           exitStatus + "; " + String.join("; ", cleared.remarks()) + "; to retry: pivm resume");
@@ -261,7 +264,7 @@ final class CallSender {
     StepAttempt attempt =
         switch (ProxmoxMessages.of(exitStatus)) {
           case LOCKED, NO_QUORUM -> again(sending, exitStatus);
-          case CHANGED -> new StepAttempt.Again(exitStatus, Duration.ZERO);
+          case CHANGED -> new StepAttempt.Retry(exitStatus, Duration.ZERO);
           case MISSING -> maybeMoved(sending, exitStatus, log);
           case EXISTS -> exists(sending, exitStatus);
           case NOT_LIVE -> waitsForRestart(sending, exitStatus, log);
@@ -279,9 +282,9 @@ final class CallSender {
     return all;
   }
 
-  private TaskLeftovers.Cleared clear(Sending sending) {
+  private TaskLeftovers.CleanupResult clear(PendingCall sending) {
     String step = sending.step().id();
-    TaskLeftovers.Cleared cleared =
+    TaskLeftovers.CleanupResult cleared =
         parts
             .leftovers()
             .clear(sending.flight(), null, fingerprint -> recorder.removing(step, fingerprint));
@@ -294,7 +297,7 @@ final class CallSender {
    * has just changed it. If Proxmox reported a timeout for a start, the process may still exit
    * soon, so the guest is checked again after a pause.
    */
-  private StepAttempt overtaken(Sending sending, String exitStatus, List<String> log) {
+  private StepAttempt overtaken(PendingCall sending, String exitStatus, List<String> log) {
     try {
       if (!holds(sending)) {
         return StepAttempt.failed(exitStatus, log);
@@ -303,11 +306,11 @@ final class CallSender {
         return StepAttempt.done("already in the desired state", log);
       }
       recorder.waiting(sending.step(), "to see if it stays running: " + exitStatus);
-      parts.patience().whileRunning(context.limits().quiet());
+      parts.waits().whileRunning(context.limits().quiet());
       return holds(sending)
           ? StepAttempt.done("it is running, although the start task reported an error", log)
           : StepAttempt.failed(exitStatus, log);
-    } catch (ProxmoxException cannotLook) {
+    } catch (ProxmoxException readFailure) {
       return StepAttempt.failed(exitStatus, log);
     }
   }
@@ -316,29 +319,30 @@ final class CallSender {
    * The guest's operating system may keep a device busy; Proxmox then removes the device when the
    * guest stops.
    */
-  private StepAttempt waitsForRestart(Sending sending, String exitStatus, List<String> log) {
+  private StepAttempt waitsForRestart(PendingCall sending, String exitStatus, List<String> log) {
     SentCall flight = sending.flight();
     try {
       ObservedGuest now = parts.guests().find(sending.operation().vmid());
       Duration since = Duration.between(flight.sent(), recorder.now());
-      if (Postcondition.judge(sending.operation(), flight.digest(), since, now)
+      if (Postcondition.evaluate(sending.operation(), flight.digest(), since, now)
           != Postcondition.Judgement.DONE) {
         return StepAttempt.failed(exitStatus, log);
       }
-      var told = new ArrayList<>(log);
-      told.add(ProxmoxMessages.NOT_LIVE.reason(exitStatus) + " This takes effect after a restart.");
-      return StepAttempt.done("done", told);
-    } catch (ProxmoxException cannotLook) {
+      var lines = new ArrayList<>(log);
+      lines.add(
+          ProxmoxMessages.NOT_LIVE.reason(exitStatus) + " This takes effect after a restart.");
+      return StepAttempt.done("done", lines);
+    } catch (ProxmoxException readFailure) {
       return StepAttempt.failed(exitStatus, log);
     }
   }
 
-  private boolean holds(Sending sending) {
+  private boolean holds(PendingCall sending) {
     Operation.Call operation = sending.operation();
     return Postcondition.holdsAlready(operation, parts.guests().find(operation.vmid()));
   }
 
-  private StepAttempt maybeMoved(Sending sending, String message, List<String> log) {
+  private StepAttempt maybeMoved(PendingCall sending, String message, List<String> log) {
     try {
       Operation.Call operation = sending.operation();
       int vmid = operation instanceof Operation.Clone clone ? clone.source() : operation.vmid();
@@ -350,10 +354,10 @@ final class CallSender {
           || (location != null && location.node().equals(sending.flight().node()))) {
         return StepAttempt.failed(message, log);
       }
-      sending.life().moved();
-      return new StepAttempt.Again(
+      sending.attempts().moved();
+      return new StepAttempt.Retry(
           "the guest is no longer on node " + sending.flight().node(), Duration.ZERO);
-    } catch (ProxmoxException cannotLook) {
+    } catch (ProxmoxException readFailure) {
       return again(sending, message);
     }
   }
@@ -368,8 +372,8 @@ final class CallSender {
    * An object that already exists belongs to this run only if a task from an earlier attempt
    * created it. That attempt may have been interrupted, or its response lost.
    */
-  private StepAttempt exists(Sending sending, String message) {
-    if (!sending.life().sentBefore()) {
+  private StepAttempt exists(PendingCall sending, String message) {
+    if (!sending.attempts().sentBefore()) {
       return StepAttempt.failed(message + notOurs(sending.operation()), List.of());
     }
     Instant now = recorder.now();

@@ -61,39 +61,40 @@ public final class Executor {
    *     in that case
    */
   public RunResult run(ReviewedPlan plan, RunContext context, RunEventListener listener) {
-    return new Running(plan, context, listener).run(commit);
+    return new Execution(plan, context, listener).run(commit);
   }
 
   /** The state of a run. Only the thread that executes the run uses these fields. */
-  private static final class Running {
+  private static final class Execution {
     private final ReviewedPlan plan;
     private final RunContext context;
     private final RunRecorder recorder;
     private final StepRunner steps;
     private final StepSchedule schedule;
     private final Map<String, StepResult> results = new HashMap<>();
-    private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
+    private final BlockingQueue<FinishedStep> ended = new LinkedBlockingQueue<>();
     private int failures;
     private boolean openEnds;
 
     /** A finished step, or the exception that ended its thread. */
-    private record Ended(Step step, @Nullable StepResult result, @Nullable Throwable broken) {}
+    private record FinishedStep(
+        Step step, @Nullable StepResult result, @Nullable Throwable broken) {}
 
-    Running(ReviewedPlan plan, RunContext context, RunEventListener listener) {
+    Execution(ReviewedPlan plan, RunContext context, RunEventListener listener) {
       this.plan = plan;
       this.context = context;
       this.recorder = new RunRecorder(context.journal(), listener, context.time());
-      var patience = new RunWaits(context.time(), context.stop());
+      var waits = new RunWaits(context.time(), context.stop());
       RunParts parts =
           RunParts.of(
               context.connection().proxmox(),
               context.connection().observer(),
-              patience,
+              waits,
               context.limits(),
               context.connection().user(),
               context.services().unlocker());
       this.steps =
-          new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder, patience);
+          new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder, waits);
       this.schedule =
           new StepSchedule(plan.runnable(), context.limits().perNode(), context.limits().total());
     }
@@ -125,7 +126,7 @@ public final class Executor {
               plan.verdicts(),
               commit));
       recordPreflights();
-      recorder.tell(
+      recorder.publish(
           new RunEvent.RunStarted(
               recorder.now(), context.run(), plan.plan().id(), plan.plan().steps().size()));
       Set<String> runnable = new HashSet<>();
@@ -179,18 +180,18 @@ public final class Executor {
           return;
         }
         if (context.limits().total() == 1) {
-          ended.add(new Ended(step, steps.run(step), null));
+          ended.add(new FinishedStep(step, steps.run(step), null));
           return;
         }
         WorkThreads.start(step.id(), () -> ended.add(runGuarded(step)));
       }
     }
 
-    private Ended runGuarded(Step step) {
+    private FinishedStep runGuarded(Step step) {
       try {
-        return new Ended(step, steps.run(step), null);
+        return new FinishedStep(step, steps.run(step), null);
       } catch (Throwable broken) {
-        return new Ended(step, null, broken);
+        return new FinishedStep(step, null, broken);
       }
     }
 
@@ -202,7 +203,7 @@ public final class Executor {
       return failures > context.policy().maxFailures();
     }
 
-    private Ended awaitEnd() {
+    private FinishedStep awaitEnd() {
       while (true) {
         try {
           return ended.take();
@@ -212,7 +213,7 @@ public final class Executor {
       }
     }
 
-    private void end(Ended end) {
+    private void end(FinishedStep end) {
       StepResult result = end.result();
       if (result == null) {
         letOthersEnd(end.step());
@@ -285,7 +286,7 @@ public final class Executor {
       if (!openEnds) {
         recorder.write(new JournalRecord.RunEnded(recorder.now(), result.word(), summary(result)));
       }
-      recorder.tell(
+      recorder.publish(
           new RunEvent.RunEnded(recorder.now(), result, Duration.between(began, recorder.now())));
       return result;
     }

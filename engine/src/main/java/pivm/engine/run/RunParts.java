@@ -14,7 +14,7 @@ import pivm.proxmox.Proxmox;
 
 /** The services that are needed both to execute a run and to resume one. */
 record RunParts(
-    RunWaits patience,
+    RunWaits waits,
     CurrentGuestReader guests,
     TaskFollower tasks,
     CallSettler settler,
@@ -24,18 +24,18 @@ record RunParts(
   static RunParts of(
       Proxmox proxmox,
       Observer observer,
-      RunWaits patience,
+      RunWaits waits,
       WaitLimits limits,
       @Nullable String user,
       GuestUnlocker unlocker) {
     var guests = new CurrentGuestReader(observer, proxmox);
-    var tasks = new TaskFollower(proxmox, patience);
+    var tasks = new TaskFollower(proxmox, waits);
     return new RunParts(
-        patience,
+        waits,
         guests,
         tasks,
-        new CallSettler(guests, tasks, patience, limits, user),
-        new HaWatch(proxmox, guests, tasks, patience, limits),
-        new TaskLeftovers(proxmox, guests, tasks, patience, limits, unlocker));
+        new CallSettler(guests, tasks, waits, limits, user),
+        new HaWatch(proxmox, guests, tasks, waits, limits),
+        new TaskLeftovers(proxmox, guests, tasks, waits, limits, unlocker));
   }
 }

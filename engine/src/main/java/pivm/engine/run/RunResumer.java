@@ -25,7 +25,7 @@ import pivm.engine.run.history.Journal;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.CallSettlement;
-import pivm.engine.run.progress.KeptBackup;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.progress.StepResult;
@@ -120,10 +120,10 @@ public final class RunResumer {
    */
   public Report settle(Run run, Journal journal, Map<Integer, Hold> holds) {
     JournalRecord.RunStarted start = run.started();
-    var patience = new RunWaits(time, stop);
+    var waits = new RunWaits(time, stop);
     RunParts parts =
         RunParts.of(
-            proxmox, observer, patience, limits, start == null ? null : start.user(), unlocker);
+            proxmox, observer, waits, limits, start == null ? null : start.user(), unlocker);
     List<JournalRecord> records = new ArrayList<>(run.records());
     Journal both =
         one -> {
@@ -137,14 +137,14 @@ public final class RunResumer {
     for (Run.InFlight flight : run.inFlight()) {
       try {
         Instant began = start == null ? flight.intent().at() : start.at();
-        Settling settling = new Settling(parts, recorder, flight, began);
+        StepSettler settling = new StepSettler(parts, recorder, flight, began);
         findings.add(
             switch (flight.intent().operation()) {
               case Operation.Call call -> settling.settle(call, Upid.parse(flight.upid()));
-              case Work work -> settling.settle(work, flight, context(flight, recorder, patience));
+              case Work work -> settling.settle(work, flight, context(flight, recorder, waits));
             });
         allSettled &= settling.certain;
-      } catch (RunWaits.Left left) {
+      } catch (RunWaits.Abandoned left) {
         allSettled = false;
         break;
       }
@@ -155,7 +155,7 @@ public final class RunResumer {
         Hold hold = holds.get(shutdown.operation().vmid());
         findings.add(startAgain(parts, recorder, now, shutdown, hold));
       }
-    } catch (RunWaits.Left left) {
+    } catch (RunWaits.Abandoned left) {
       allSettled = false;
     }
     allSettled &= new Run(run.id(), records, run.damaged()).openRestarts().isEmpty();
@@ -178,9 +178,9 @@ public final class RunResumer {
     RestartSettlement.Finding found;
     try {
       List<String> own = run.steps().stream().flatMap(step -> step.upids().stream()).toList();
-      found = new RestartSettlement(parts.guests(), parts.tasks()).look(shutdown, own, hold);
-    } catch (ProxmoxException cannotLook) {
-      String why = String.valueOf(cannotLook.getMessage());
+      found = new RestartSettlement(parts.guests(), parts.tasks()).inspect(shutdown, own, hold);
+    } catch (ProxmoxException readFailure) {
+      String why = String.valueOf(readFailure.getMessage());
       found = new RestartSettlement.Finding(shutdown.node(), new CallSettlement.OutOfReach(why));
     }
     var intent =
@@ -193,16 +193,16 @@ public final class RunResumer {
             null,
             StepCommand.of(start, found.node()));
     var flight = new Run.InFlight(intent, null, null, List.of());
-    var settling = new Settling(parts, recorder, flight, shutdown.at());
+    var settling = new StepSettler(parts, recorder, flight, shutdown.at());
     return found.settled() == null ? settling.send(start) : settling.end(found.settled());
   }
 
-  private WorkContext context(Run.InFlight flight, RunRecorder recorder, RunWaits patience) {
-    return new WorkContext(flight.intent().step(), proxmox, observer, recorder, patience);
+  private WorkContext context(Run.InFlight flight, RunRecorder recorder, RunWaits waits) {
+    return new WorkContext(flight.intent().step(), proxmox, observer, recorder, waits);
   }
 
   /** Settles a single step. */
-  private final class Settling {
+  private final class StepSettler {
     private final RunParts parts;
     private final RunRecorder recorder;
     private final JournalRecord.Intent intent;
@@ -210,7 +210,7 @@ public final class RunResumer {
     private final Instant runBegan;
     private boolean certain = true;
 
-    Settling(RunParts parts, RunRecorder recorder, Run.InFlight flight, Instant runBegan) {
+    StepSettler(RunParts parts, RunRecorder recorder, Run.InFlight flight, Instant runBegan) {
       this.runBegan = runBegan;
       this.parts = parts;
       this.recorder = recorder;
@@ -295,7 +295,7 @@ public final class RunResumer {
               .settle(
                   flight,
                   line -> {
-                    String named = KeptBackup.remark(call, line);
+                    String named = CreatedBackup.remark(call, line);
                     backup[0] = named == null ? backup[0] : named;
                   },
                   found -> {
@@ -340,7 +340,7 @@ public final class RunResumer {
       if (!(settlement instanceof CallSettlement.Failed)) {
         return List.of();
       }
-      TaskLeftovers.Cleared cleared =
+      TaskLeftovers.CleanupResult cleared =
           parts
               .leftovers()
               .clear(

@@ -20,7 +20,7 @@ sealed interface StepAttempt {
      * Returns the message. If the step succeeded with warnings, the warnings are appended to the
      * message.
      */
-    String told() {
+    String fullMessage() {
       List<String> warnings = status == StepStatus.DONE ? TaskWarnings.in(log) : List.<String>of();
       return warnings.isEmpty() ? message : message + ", but " + String.join("; ", warnings);
     }
@@ -31,7 +31,7 @@ sealed interface StepAttempt {
    *
    * @param pause delay before the next attempt
    */
-  record Again(String reason, Duration pause) implements StepAttempt {}
+  record Retry(String reason, Duration pause) implements StepAttempt {}
 
   static End done(String message, List<String> log) {
     return new End(StepStatus.DONE, message, log, true);

@@ -30,7 +30,7 @@ final class StepRunner {
   private final RunParts parts;
   private final BasisTracker basis;
   private final RunRecorder recorder;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final CallSender sender;
   private final WorkRunner works;
 
@@ -39,14 +39,14 @@ final class StepRunner {
       RunParts parts,
       BasisTracker basis,
       RunRecorder recorder,
-      RunWaits patience) {
+      RunWaits waits) {
     this.context = context;
     this.parts = parts;
     this.basis = basis;
     this.recorder = recorder;
-    this.patience = patience;
+    this.waits = waits;
     this.sender = new CallSender(context, parts, basis, recorder);
-    this.works = new WorkRunner(context, parts, recorder, patience);
+    this.works = new WorkRunner(context, parts, recorder, waits);
   }
 
   /** Executes a step and records its start and end. */
@@ -61,7 +61,7 @@ final class StepRunner {
           };
     } catch (RunWaits.Stopped stopped) {
       end = new StepAttempt.End(StepStatus.CANCELLED, "the run was stopped", List.of(), true);
-    } catch (RunWaits.Left left) {
+    } catch (RunWaits.Abandoned left) {
       end = StepAttempt.unsettled("still running in Proxmox; pivm resume checks the result");
     }
     if (RestartSteps.ends(step) && isUntried(end)) {
@@ -73,7 +73,7 @@ final class StepRunner {
         new StepResult(
             step.id(),
             end.status(),
-            end.told(),
+            end.fullMessage(),
             Duration.between(began, recorder.now()),
             end.log());
     context.guard().ended(step, result.done());
@@ -91,71 +91,71 @@ final class StepRunner {
   }
 
   private StepAttempt.End attempts(Step step, Operation.Call call) {
-    var life = new StepAttempts(step, call);
+    var attempts = new StepAttempts(step, call);
     while (true) {
-      if (!RestartSteps.ends(step) || life.tries() > 0) {
-        patience.checkNotStopping();
+      if (!RestartSteps.ends(step) || attempts.tries() > 0) {
+        waits.checkNotStopping();
       }
-      life.begin();
-      switch (attempt(life)) {
+      attempts.begin();
+      switch (attempt(attempts)) {
         case StepAttempt.End end -> {
           return end;
         }
-        case StepAttempt.Again again -> {
-          if (life.tries() >= context.limits().tries()) {
-            String why = again.reason() + "; gave up after " + life.tries() + " attempts";
+        case StepAttempt.Retry again -> {
+          if (attempts.tries() >= context.limits().tries()) {
+            String why = again.reason() + "; gave up after " + attempts.tries() + " attempts";
             return RestartSteps.ends(step)
                 ? StepAttempt.skipped(why)
                 : StepAttempt.failed(why, List.of());
           }
           if (!again.pause().isZero()) {
             recorder.waiting(step, again.reason() + "; trying again");
-            patience.beforeSending(again.pause());
+            waits.beforeSending(again.pause());
           }
         }
       }
     }
   }
 
-  private StepAttempt attempt(StepAttempts life) {
-    Step step = life.step();
+  private StepAttempt attempt(StepAttempts attempts) {
+    Step step = attempts.step();
     ObservedGuest guest;
     ObservedGuest actor;
     try {
-      guest = look(life);
-      actor = life.call() instanceof Operation.Clone clone ? source(clone, step) : guest;
-      String locked = awaitUnlocked(life, actor == null ? guest : actor);
+      guest = readGuest(attempts);
+      actor = attempts.call() instanceof Operation.Clone clone ? source(clone, step) : guest;
+      String locked = awaitUnlocked(attempts, actor == null ? guest : actor);
       if (locked != null) {
         return StepAttempt.skipped(locked);
       }
-      if (life.waited()) {
-        return attempt(life.waitedEnough());
+      if (attempts.waited()) {
+        return attempt(attempts.waitedEnough());
       }
-    } catch (ProxmoxException cannotLook) {
-      return unreadable(life, cannotLook);
+    } catch (ProxmoxException readFailure) {
+      return unreadable(attempts, readFailure);
     }
-    if (Postcondition.holdsAlready(life.call(), guest)) {
+    if (Postcondition.holdsAlready(attempts.call(), guest)) {
       return StepAttempt.done("already in the desired state", List.of());
     }
-    String refusal = refusal(life.call(), guest, actor);
+    String refusal = refusal(attempts.call(), guest, actor);
     if (refusal != null) {
       return StepAttempt.refused(refusal);
     }
-    String node = actor == null || !life.call().followsGuest() ? step.node() : actor.node();
+    String node = actor == null || !attempts.call().followsGuest() ? step.node() : actor.node();
     try {
       StepAttempt.End blocked = askRails(step, node, guest);
-      return blocked != null ? blocked : sender.send(life, guest, node);
-    } catch (ProxmoxException cannotJudge) {
-      return unreadable(life, cannotJudge);
+      return blocked != null ? blocked : sender.send(attempts, guest, node);
+    } catch (ProxmoxException checkFailure) {
+      return unreadable(attempts, checkFailure);
     }
   }
 
-  private @Nullable ObservedGuest look(StepAttempts life) {
-    Operation.Call operation = life.call();
+  private @Nullable ObservedGuest readGuest(StepAttempts attempts) {
+    Operation.Call operation = attempts.call();
     boolean makes = operation.makesGuest();
     return makes || operation instanceof Operation.SetPool
         ? parts.guests().find(operation.vmid())
-        : parts.guests().read(operation.type(), operation.vmid(), life.step().node());
+        : parts.guests().read(operation.type(), operation.vmid(), attempts.step().node());
   }
 
   private @Nullable ObservedGuest source(Operation.Clone clone, Step step) {
@@ -211,8 +211,8 @@ final class StepRunner {
    *
    * @return the reason to skip the step; null if the guest is unlocked
    */
-  private @Nullable String awaitUnlocked(StepAttempts life, @Nullable ObservedGuest guest) {
-    Operation.Call operation = life.call();
+  private @Nullable String awaitUnlocked(StepAttempts attempts, @Nullable ObservedGuest guest) {
+    Operation.Call operation = attempts.call();
     if (guest == null || !minds(operation, guest)) {
       return null;
     }
@@ -226,15 +226,15 @@ final class StepRunner {
             + context.policy().lockWait().toSeconds()
             + " s; apply again once the lock is released";
       }
-      life.hasWaited();
+      attempts.hasWaited();
       recorder.waiting(
-          life.step(),
+          attempts.step(),
           now.subject()
               + " is locked ("
               + now.lock()
               + "), until "
               + until.truncatedTo(ChronoUnit.SECONDS));
-      patience.beforeSending(context.limits().lockPoll());
+      waits.beforeSending(context.limits().lockPoll());
       now = parts.guests().read(now.type(), now.vmid(), now.node());
     }
     return null;
@@ -251,17 +251,17 @@ final class StepRunner {
     };
   }
 
-  private StepAttempt unreadable(StepAttempts life, ProxmoxException cannotLook) {
-    return switch (cannotLook) {
+  private StepAttempt unreadable(StepAttempts attempts, ProxmoxException readFailure) {
+    return switch (readFailure) {
       case ProxmoxException.Unreachable _,
           ProxmoxException.NodeUnreachable _,
           ProxmoxException.NotFound _ ->
-          new StepAttempt.Again(
-              "the current state can't be read: " + cannotLook.getMessage(),
-              context.limits().pauseAfter(life.tries()));
+          new StepAttempt.Retry(
+              "the current state can't be read: " + readFailure.getMessage(),
+              context.limits().pauseAfter(attempts.tries()));
       default ->
           StepAttempt.failed(
-              "the current state can't be read: " + cannotLook.getMessage(), List.of());
+              "the current state can't be read: " + readFailure.getMessage(), List.of());
     };
   }
 }

@@ -23,17 +23,17 @@ final class WorkRunner {
   private final RunContext context;
   private final RunParts parts;
   private final RunRecorder recorder;
-  private final RunWaits patience;
+  private final RunWaits waits;
 
-  WorkRunner(RunContext context, RunParts parts, RunRecorder recorder, RunWaits patience) {
+  WorkRunner(RunContext context, RunParts parts, RunRecorder recorder, RunWaits waits) {
     this.context = context;
     this.parts = parts;
     this.recorder = recorder;
-    this.patience = patience;
+    this.waits = waits;
   }
 
   StepAttempt.End run(Step step, Work work) {
-    patience.checkNotStopping();
+    waits.checkNotStopping();
     OperationWorker worker = context.services().workers().of(work);
     if (worker == null) {
       return StepAttempt.failed(
@@ -53,9 +53,9 @@ final class WorkRunner {
       if (refused != null) {
         return StepAttempt.refused(refused);
       }
-    } catch (ProxmoxException cannotJudge) {
+    } catch (ProxmoxException checkFailure) {
       return StepAttempt.failed(
-          "not started, because the current state can't be read: " + cannotJudge.getMessage(),
+          "not started, because the current state can't be read: " + checkFailure.getMessage(),
           List.of());
     }
     return work(step, worker, node);
@@ -81,7 +81,7 @@ final class WorkRunner {
             context.connection().proxmox(),
             context.connection().observer(),
             recorder,
-            patience);
+            waits);
     try {
       WorkEnd end = worker.work(step.on(node), around);
       boolean settled = end.status() != StepStatus.UNSETTLED;

@@ -17,8 +17,8 @@ import java.time.Duration;
  * memdb_lock_expired}).
  */
 final class ClusterFileLock implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(150);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofSeconds(150);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final FileTime RELEASE = FileTime.fromMillis(0);
 
   private final Path lock;
@@ -33,7 +33,7 @@ final class ClusterFileLock implements AutoCloseable {
   static ClusterFileLock take(Path pmxcfs) throws IOException {
     Path lock = pmxcfs.resolve("priv/lock/pivm");
     Files.createDirectories(lock.resolveSibling(""));
-    for (long looks = PATIENCE.dividedBy(LOOK_EVERY); looks > 0; looks--) {
+    for (long attempts = TIMEOUT.dividedBy(POLL_INTERVAL); attempts > 0; attempts--) {
       try {
         Files.createDirectory(lock);
         return new ClusterFileLock(lock);
@@ -58,7 +58,7 @@ final class ClusterFileLock implements AutoCloseable {
 
   private static void rest() throws IOException {
     try {
-      Thread.sleep(LOOK_EVERY);
+      Thread.sleep(POLL_INTERVAL);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for another node", interrupted);

@@ -98,9 +98,9 @@ public record FileStore(Path folder) implements Store {
   }
 
   @Override
-  public Held lock(String what) {
+  public Held lock(String purpose) {
     try {
-      return RunLock.take(folder, what);
+      return RunLock.take(folder, purpose);
     } catch (IOException unusable) {
       throw failed("cannot use the state folder " + folder, unusable);
     }
@@ -116,8 +116,8 @@ public record FileStore(Path folder) implements Store {
     return folder.resolve("images").resolve("cache");
   }
 
-  private static UncheckedIOException failed(String what, Exception why) {
+  private static UncheckedIOException failed(String message, Exception why) {
     IOException cause = why instanceof IOException io ? io : new IOException(why.getMessage(), why);
-    return new UncheckedIOException(what + ": " + why.getMessage(), cause);
+    return new UncheckedIOException(message + ": " + why.getMessage(), cause);
   }
 }

@@ -59,12 +59,12 @@ public final class FileStores {
    *
    * @throws Store.Busy if a run is in progress on one of the clusters
    */
-  public static Store.Held lockAll(Path state, String what) {
+  public static Store.Held lockAll(Path state, String purpose) {
     List<Store.Held> locks = new ArrayList<>();
     Store.Held all = () -> locks.forEach(Store.Held::close);
     try {
-      locks.add(new FileStore(state).lock(what));
-      all(state).forEach(cluster -> locks.add(cluster.lock(what)));
+      locks.add(new FileStore(state).lock(purpose));
+      all(state).forEach(cluster -> locks.add(cluster.lock(purpose)));
       return all;
     } catch (RuntimeException busy) {
       all.close();

@@ -15,7 +15,7 @@ import pivm.proxmox.json.JsonText;
  * written.
  */
 final class FormerFiles {
-  private static final String ENDING = ".json";
+  private static final String EXTENSION = ".json";
 
   /**
    * @param document the document's path without its suffix
@@ -39,9 +39,9 @@ final class FormerFiles {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
         String name = String.valueOf(file.getFileName());
-        if (name.endsWith(ENDING)) {
+        if (name.endsWith(EXTENSION)) {
           members.put(
-              name.substring(0, name.length() - ENDING.length()),
+              name.substring(0, name.length() - EXTENSION.length()),
               JsonText.read(Files.readString(file)));
         }
       }

@@ -43,19 +43,19 @@ public final class NodeStore implements Store {
   private final FileStore local;
   private final Path pmxcfs;
   private final FileStore shared;
-  private final UnaryOperator<String> gist;
+  private final UnaryOperator<String> extractor;
 
   /**
    * @param pmxcfs the cluster file system
-   * @param gist returns the journal lines that are needed to settle the run; empty after its end.
-   *     Adding lines to an extract and extracting again must give the same result as extracting
-   *     from the whole journal.
+   * @param extractor returns the journal lines that are needed to settle the run; empty after its
+   *     end. Adding lines to an extract and extracting again must give the same result as
+   *     extracting from the whole journal.
    */
-  public NodeStore(FileStore local, Path pmxcfs, UnaryOperator<String> gist) {
+  public NodeStore(FileStore local, Path pmxcfs, UnaryOperator<String> extractor) {
     this.local = local;
     this.pmxcfs = pmxcfs;
     this.shared = new FileStore(pmxcfs.resolve("priv/pivm"));
-    this.gist = gist;
+    this.extractor = extractor;
   }
 
   @Override
@@ -103,7 +103,7 @@ public final class NodeStore implements Store {
     }
     String own = local.journal(name);
     try {
-      Path end = endedElsewhere(name);
+      Path end = endMarker(name);
       String ended = Files.exists(end) ? OwnerOnly.text(end) : "";
       return own.contains(ended) ? own : own + "\n" + ended;
     } catch (IOException unreadable) {
@@ -111,7 +111,7 @@ public final class NodeStore implements Store {
     }
   }
 
-  private Path endedElsewhere(String run) {
+  private Path endMarker(String run) {
     return shared.runFile(run).resolveSibling(run + ".ended");
   }
 
@@ -160,27 +160,27 @@ public final class NodeStore implements Store {
      */
     private String known;
 
-    private String kept;
+    private String extract;
 
     SharedLines(String journal, Lines lines, String known) {
       this.journal = journal;
       this.lines = lines;
       this.known = known;
-      this.kept = gist.apply(local.journal(journal));
+      this.extract = extractor.apply(local.journal(journal));
     }
 
     @Override
     public synchronized void write(String line, boolean lasting) {
       lines.write(line, lasting);
-      kept = gist.apply(kept + line + "\n");
-      if (lasting && !kept.equals(known)) {
+      extract = extractor.apply(extract + line + "\n");
+      if (lasting && !extract.equals(known)) {
         try {
           publish(line);
-          known = kept;
+          known = extract;
         } catch (IOException unwritable) {
           // It is harmless if finished calls remain in the extract for a while, because a manager
           // that settles the run will find that they have finished.
-          if (!known.lines().toList().containsAll(kept.lines().toList())) {
+          if (!known.lines().toList().containsAll(extract.lines().toList())) {
             throw unwritable(journal, unwritable);
           }
         }
@@ -188,14 +188,14 @@ public final class NodeStore implements Store {
     }
 
     private void publish(String line) throws IOException {
-      if (!kept.isEmpty()) {
-        OwnerOnly.replace(shared.runFile(journal), kept);
+      if (!extract.isEmpty()) {
+        OwnerOnly.replace(shared.runFile(journal), extract);
         return;
       }
       // Other managers that started the run or tried to settle it still have a journal in which the
       // run hasn't ended.
       if (Files.deleteIfExists(takenOver(journal))) {
-        OwnerOnly.replace(endedElsewhere(journal), line + "\n");
+        OwnerOnly.replace(endMarker(journal), line + "\n");
       }
       Files.deleteIfExists(shared.runFile(journal));
     }
@@ -207,8 +207,8 @@ public final class NodeStore implements Store {
   }
 
   @Override
-  public Held lock(String what) {
-    return local.lock(what);
+  public Held lock(String purpose) {
+    return local.lock(purpose);
   }
 
   @Override

@@ -30,7 +30,7 @@ import pivm.proxmox.json.Json;
 /**
  * Converts records to JSON and back. Each record component becomes a JSON member with the same
  * name; components that are null are omitted. A component can be a string, number, boolean, enum,
- * record, JSON object or any type with a {@link Spelling}. It can also be a list, sorted set or map
+ * record, JSON object or any type with a {@link Adapter}. It can also be a list, sorted set or map
  * of these types.
  *
  * @param names the names of members that differ from their component: by {@code component}, or by
@@ -40,7 +40,7 @@ import pivm.proxmox.json.Json;
  *     match, the first one is used
  */
 public record RecordCodec(
-    Map<String, String> names, Set<Class<?>> flat, List<Spelling<?>> spellings) {
+    Map<String, String> names, Set<Class<?>> flat, List<Adapter<?>> spellings) {
 
   /** The codec for stored documents. Other codecs are derived from this one. */
   public static final RecordCodec COMMON =
@@ -48,10 +48,10 @@ public record RecordCodec(
           Map.of(),
           Set.of(),
           List.of(
-              Spelling.text(Instant.class, Instant::parse),
-              Spelling.text(Duration.class, Duration::parse),
-              Spelling.text(Path.class, Path::of),
-              Spelling.word(GuestType.class, GuestType::apiName)));
+              Adapter.text(Instant.class, Instant::parse),
+              Adapter.text(Duration.class, Duration::parse),
+              Adapter.text(Path.class, Path::of),
+              Adapter.word(GuestType.class, GuestType::apiName)));
 
   /** Caches the reflection data of each record type, because looking that data up is slow. */
   private static final ClassValue<Shape> SHAPES =
@@ -67,26 +67,26 @@ public record RecordCodec(
    *
    * @param read returns null if the member is missing and is optional
    */
-  public record Spelling<T>(
+  public record Adapter<T>(
       Class<T> type, Function<T, Json> write, Function<Json, ? extends @Nullable T> read) {
 
     /** Reads a missing string as an empty string. */
-    public static final Spelling<String> TEXT_OR_EMPTY =
-        new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), ""));
+    public static final Adapter<String> TEXT_OR_EMPTY =
+        new Adapter<>(String.class, Json::of, json -> Objects.toString(json.asText(), ""));
 
     /** Returns the spelling for a type whose {@code toString} output can be parsed. */
-    public static <T> Spelling<T> text(
+    public static <T> Adapter<T> text(
         Class<T> type, Function<String, ? extends @Nullable T> parse) {
       Function<Json, @Nullable T> read =
           json -> {
             String text = json.asText();
             return text == null ? null : parse.apply(text);
           };
-      return new Spelling<>(type, value -> Json.of(value.toString()), read);
+      return new Adapter<>(type, value -> Json.of(value.toString()), read);
     }
 
     /** Returns the spelling for an enum whose constants have user-facing words. */
-    public static <E extends Enum<E>> Spelling<E> word(Class<E> type, Function<E, String> word) {
+    public static <E extends Enum<E>> Adapter<E> word(Class<E> type, Function<E, String> word) {
       Function<Json, @Nullable E> read =
           json -> {
             String text = json.asText();
@@ -97,7 +97,7 @@ public record RecordCodec(
                     .findFirst()
                     .orElseThrow(() -> unknown(text, type));
           };
-      return new Spelling<>(type, constant -> Json.of(word.apply(constant)), read);
+      return new Adapter<>(type, constant -> Json.of(word.apply(constant)), read);
     }
 
     private Json written(Object value) {
@@ -105,18 +105,18 @@ public record RecordCodec(
     }
   }
 
-  private record Part(String name, Type type, Class<?> plain, Method accessor) {}
+  private record Component(String name, Type type, Class<?> plain, Method accessor) {}
 
-  private record Shape(String name, List<Part> parts, Constructor<?> constructor) {
+  private record Shape(String name, List<Component> parts, Constructor<?> constructor) {
     static Shape of(Class<?> type) {
-      var parts = new ArrayList<Part>();
+      var parts = new ArrayList<Component>();
       for (RecordComponent one : type.getRecordComponents()) {
         // Some records are private to the class that stores them.
         Method accessor = one.getAccessor();
         accessor.setAccessible(true);
-        parts.add(new Part(one.getName(), one.getGenericType(), one.getType(), accessor));
+        parts.add(new Component(one.getName(), one.getGenericType(), one.getType(), accessor));
       }
-      Class<?>[] types = parts.stream().map(Part::plain).toArray(Class[]::new);
+      Class<?>[] types = parts.stream().map(Component::plain).toArray(Class[]::new);
       try {
         Constructor<?> constructor = type.getDeclaredConstructor(types);
         constructor.setAccessible(true);
@@ -144,7 +144,7 @@ public record RecordCodec(
   /**
    * Returns a copy with additional spellings, which replace earlier spellings for the same types.
    */
-  public RecordCodec with(Spelling<?>... more) {
+  public RecordCodec with(Adapter<?>... more) {
     return new RecordCodec(
         names, flat, Stream.concat(Stream.of(more), spellings.stream()).toList());
   }
@@ -173,7 +173,7 @@ public record RecordCodec(
 
   private void members(Record value, BiConsumer<String, Json> each) {
     Shape shape = SHAPES.get(value.getClass());
-    for (Part part : shape.parts()) {
+    for (Component part : shape.parts()) {
       Json member = json(get(part, value));
       if (flat.contains(part.plain())) {
         member.asObject().members().forEach(each);
@@ -183,7 +183,7 @@ public record RecordCodec(
     }
   }
 
-  private String name(Shape shape, Part part) {
+  private String name(Shape shape, Component part) {
     String name = part.name();
     return names.isEmpty()
         ? name
@@ -192,7 +192,7 @@ public record RecordCodec(
 
   /** Converts a value of a supported type to JSON. */
   public Json json(@Nullable Object value) {
-    for (Spelling<?> spelling : spellings) {
+    for (Adapter<?> spelling : spellings) {
       if (spelling.type().isInstance(value) && value != null) {
         return spelling.written(value);
       }
@@ -238,7 +238,7 @@ public record RecordCodec(
   private Object read(Shape shape, Json.Obj form, @Nullable Record defaults) {
     @Nullable Object[] values = new @Nullable Object[shape.parts().size()];
     for (int i = 0; i < values.length; i++) {
-      Part part = shape.parts().get(i);
+      Component part = shape.parts().get(i);
       Json member = flat.contains(part.plain()) ? form : form.get(name(shape, part));
       values[i] =
           defaults != null && member.isNull() ? get(part, defaults) : value(part.type(), member);
@@ -290,7 +290,7 @@ public record RecordCodec(
    */
   public @Nullable Object value(Type type, Json json) {
     Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-    for (Spelling<?> spelling : spellings) {
+    for (Adapter<?> spelling : spellings) {
       if (spelling.type() == raw) {
         return spelling.read().apply(json);
       }
@@ -343,7 +343,7 @@ public record RecordCodec(
     return new IllegalArgumentException(text + " is no " + type.getSimpleName());
   }
 
-  private static @Nullable Object get(Part part, Record value) {
+  private static @Nullable Object get(Component part, Record value) {
     try {
       return part.accessor().invoke(value);
     } catch (ReflectiveOperationException hidden) {

@@ -27,7 +27,7 @@ final class RunLock implements Store.Held {
     this.file = file;
   }
 
-  static RunLock take(Path state, String what) throws IOException {
+  static RunLock take(Path state, String purpose) throws IOException {
     Path path = state.resolve(FILE);
     FileChannel file = OwnerOnly.open(path);
     if (tryLock(file) == null) {
@@ -35,7 +35,7 @@ final class RunLock implements Store.Held {
       throw new Store.Busy(busy(state, Files.readString(path).strip()));
     }
     file.truncate(0);
-    OwnerOnly.write(file, "process " + ProcessHandle.current().pid() + ", " + what);
+    OwnerOnly.write(file, "process " + ProcessHandle.current().pid() + ", " + purpose);
     return new RunLock(file);
   }
 

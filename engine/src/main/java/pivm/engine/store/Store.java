@@ -45,10 +45,10 @@ public interface Store {
    * Acquires the lock that allows only one run at a time. The lock is released when it is closed,
    * or when the process ends for any reason.
    *
-   * @param what a description for other users: {@code apply}
+   * @param purpose a description for other users: {@code apply}
    * @throws Busy if it is already held
    */
-  Held lock(String what);
+  Held lock(String purpose);
 
   /**
    * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This

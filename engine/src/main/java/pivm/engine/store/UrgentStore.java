@@ -63,9 +63,9 @@ public final class UrgentStore implements Store {
   }
 
   @Override
-  public Held lock(String what) {
+  public Held lock(String purpose) {
     try {
-      Held held = store.lock(what);
+      Held held = store.lock(purpose);
       locked = true;
       return held;
     } catch (Busy another) {

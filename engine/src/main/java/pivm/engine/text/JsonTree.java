@@ -68,14 +68,14 @@ public sealed interface JsonTree {
 
   record Flag(int start, int end, boolean value) implements JsonTree {}
 
-  record Nothing(int start, int end) implements JsonTree {}
+  record Null(int start, int end) implements JsonTree {}
 
   /** Returns the text of a string or number; null for other values. */
   default @Nullable String scalar() {
     return switch (this) {
       case Text text -> text.value();
       case Num num -> num.literal();
-      case Obj _, Arr _, Flag _, Nothing _ -> null;
+      case Obj _, Arr _, Flag _, Null _ -> null;
     };
   }
 
@@ -85,14 +85,14 @@ public sealed interface JsonTree {
   }
 
   /** Returns the value's type, for messages. */
-  default String what() {
+  default String describe() {
     return switch (this) {
       case Obj _ -> "an object";
       case Arr _ -> "a list";
       case Text text -> "'" + text.value() + "'";
       case Num num -> num.literal();
       case Flag flag -> Boolean.toString(flag.value());
-      case Nothing _ -> "null";
+      case Null _ -> "null";
     };
   }
 }

@@ -125,7 +125,7 @@ public final class JsonTreeReader {
       }
       case VALUE_TRUE -> new JsonTree.Flag(start, start + 4, true);
       case VALUE_FALSE -> new JsonTree.Flag(start, start + 5, false);
-      default -> new JsonTree.Nothing(start, start + 4);
+      default -> new JsonTree.Null(start, start + 4);
     };
   }
 

@@ -89,8 +89,8 @@ public final class ManifestFormatter {
       out.append(text, value.start(), value.end());
       return;
     }
-    boolean kept = document && level > 0 && forced == 1 && isOneLine(value);
-    if (forced <= 0 || items.isEmpty() || kept) {
+    boolean staysOnOneLine = document && level > 0 && forced == 1 && isOneLine(value);
+    if (forced <= 0 || items.isEmpty() || staysOnOneLine) {
       String inline = inline(value);
       if (inline != null && column + inline.length() < WIDTH) {
         out.append(inline);

@@ -106,7 +106,7 @@ public final class TextEdit {
   }
 
   /** Returns true if the object contains only this member and no comment. */
-  public boolean isAlone(JsonTree.Obj object, JsonTree.Member member) {
+  public boolean isOnlyMember(JsonTree.Obj object, JsonTree.Member member) {
     return object.members().equals(List.of(member))
         && TextGap.read(text, object.start() + 1, member.start()).comments().isEmpty()
         && TextGap.read(text, member.end(), object.end() - 1).comments().isEmpty();

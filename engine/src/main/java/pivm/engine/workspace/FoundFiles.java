@@ -20,8 +20,8 @@ import pivm.engine.workspace.secret.FileTrust;
  */
 record FoundFiles(Workspace workspace, boolean ownTree) {
   Path trusted(Path file) {
-    String flaw = flaw(file);
-    if (flaw == null) {
+    String problem = problem(file);
+    if (problem == null) {
       return file;
     }
     Path tree = workspace.tree();
@@ -29,12 +29,12 @@ record FoundFiles(Workspace workspace, boolean ownTree) {
     throw new PivmException(
         ExitCode.NOT_PERMITTED,
         List.of(
-            workspace.relative(file) + " was not read: " + flaw + ". Nothing was changed.",
+            workspace.relative(file) + " was not read: " + problem + ". Nothing was changed.",
             "If you trust its contents: export " + FileTrust.VARIABLE + "=" + place),
         null);
   }
 
-  private @Nullable String flaw(Path file) {
+  private @Nullable String problem(Path file) {
     List<Path> named =
         new ArrayList<>(FileTrust.allowed(workspace.environment(), workspace.directory()));
     Stream.concat(
@@ -47,9 +47,9 @@ record FoundFiles(Workspace workspace, boolean ownTree) {
         .forEach(path -> named.add(workspace.directory().resolve(path)));
     // A user who can write to PIVM's own folder already controls PIVM.
     boolean own = ownTree && file.startsWith(workspace.home());
-    if (own && new FileTrust(named).flaw(workspace.home()) != null) {
+    if (own && new FileTrust(named).problem(workspace.home()) != null) {
       return null;
     }
-    return new FileTrust(named).flaw(file);
+    return new FileTrust(named).problem(file);
   }
 }

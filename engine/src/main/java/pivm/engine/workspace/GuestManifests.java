@@ -116,7 +116,7 @@ public final class GuestManifests {
    * Simplifies edits so that they don't repeat values that a profile or the defaults already
    * define.
    */
-  public static List<EntryEdit> plainest(Workspace workspace, List<EntryEdit> edits, KnownKeys keys)
+  public static List<EntryEdit> simplify(Workspace workspace, List<EntryEdit> edits, KnownKeys keys)
       throws IOException {
     if (edits.isEmpty()) {
       return edits;
@@ -130,7 +130,7 @@ public final class GuestManifests {
               workspace.relative(file), EntryEdit.apply(Files.readString(file), without)));
     }
     DesiredState inherited = ManifestReader.read(sources, keys).value();
-    return edits.stream().map(edit -> edit.plainest(inherited)).toList();
+    return edits.stream().map(edit -> edit.simplify(inherited)).toList();
   }
 
   /** Reads all files and collects their errors and warnings. */
@@ -147,7 +147,7 @@ public final class GuestManifests {
 
   /** Returns the scripts that entries can refer to. */
   SetupScripts scripts() {
-    return SetupScripts.beside(workspace, first());
+    return SetupScripts.forManifest(workspace, first());
   }
 
   /**

@@ -28,7 +28,7 @@ public final class ManifestEditLock {
     T run() throws IOException;
   }
 
-  public static <T extends @Nullable Object> T alone(Workspace workspace, Edit<T> edit)
+  public static <T extends @Nullable Object> T withLock(Workspace workspace, Edit<T> edit)
       throws IOException {
     synchronized (TURN) {
       try (FileChannel file = open(StateFolder.of(workspace))) {

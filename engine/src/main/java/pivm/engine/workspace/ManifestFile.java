@@ -28,7 +28,7 @@ public final class ManifestFile<T> {
   private final Workspace workspace;
   private final ResourceKind<T> kind;
   private final List<Path> files;
-  private boolean alone = true;
+  private boolean selfContained = true;
 
   /**
    * The declared resources, together with the text that they were read from.
@@ -58,7 +58,7 @@ public final class ManifestFile<T> {
    *
    * @throws PivmException if a named file doesn't exist, or another user can write to it
    */
-  public static <T> ManifestFile<T> alone(Workspace workspace, ResourceKind<T> kind) {
+  public static <T> ManifestFile<T> forSingleKind(Workspace workspace, ResourceKind<T> kind) {
     return new ManifestFile<>(workspace, kind, new ManifestSearch(workspace, kind, true).files());
   }
 
@@ -162,7 +162,7 @@ public final class ManifestFile<T> {
     }
     ReadManifest<T> read = read(sources, keys);
     check(workspace, read.findings());
-    boolean same = alone && !keys.hasAsked() && read.findings().isEmpty();
+    boolean same = selfContained && !keys.hasAsked() && read.findings().isEmpty();
     return new Declared<>(read.value(), same ? sources : null);
   }
 
@@ -186,9 +186,9 @@ public final class ManifestFile<T> {
 
   /** Reads a file that an entry refers to. */
   private String named(String path) throws IOException {
-    alone = false;
+    selfContained = false;
     try {
-      return SetupScripts.beside(workspace, files.getFirst()).text(path);
+      return SetupScripts.forManifest(workspace, files.getFirst()).text(path);
     } catch (IOException unreadable) {
       throw new IOException(SafeFile.why(unreadable), unreadable);
     }

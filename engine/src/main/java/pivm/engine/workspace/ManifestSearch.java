@@ -18,9 +18,9 @@ import pivm.engine.model.settings.SettingKeys;
 /**
  * Finds the manifest files for one kind of resource.
  *
- * @param alone true if the command is only about this kind
+ * @param singleKind true if the command is only about this kind
  */
-record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean alone) {
+record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleKind) {
   private static final String OPTION = "--manifest";
 
   /**
@@ -39,7 +39,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean alone) 
     List<Path> found = byOption();
     // If an update ran without its manifest, it would include the guests or nodes that the manifest
     // excludes.
-    return found == null || (found.isEmpty() && !kind.planned()) ? elsewhere() : found;
+    return found == null || (found.isEmpty() && !kind.planned()) ? configuredFiles() : found;
   }
 
   /**
@@ -65,7 +65,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean alone) 
   }
 
   /** Uses the location in the settings if there is one, and otherwise the manifest folder. */
-  private List<Path> elsewhere() {
+  private List<Path> configuredFiles() {
     SettingKey setting = kind.location().setting();
     String set = setting == null ? null : workspace.settings().text(setting);
     boolean guests = kind.equals(ResourceKinds.GUESTS);
@@ -122,7 +122,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean alone) 
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);
-    return found == null ? alone || kind.equals(ResourceKinds.GUESTS) : kind.equals(found);
+    return found == null ? singleKind || kind.equals(ResourceKinds.GUESTS) : kind.equals(found);
   }
 
   private @Nullable ResourceKind<?> recognized(Path file) {

@@ -58,19 +58,19 @@ public final class SafeFile {
   private static void put(Path named, @Nullable String before, String text) throws IOException {
     Path file = Files.isSymbolicLink(named) ? named.toRealPath() : named.toAbsolutePath();
     Path folder = file.resolveSibling("");
-    boolean there = Files.exists(file);
-    if (there && !mayBeWritten(file)) {
+    boolean exists = Files.exists(file);
+    if (exists && !mayBeWritten(file)) {
       throw new FileSystemException(named.toString(), null, "it is read-only");
     }
     Files.createDirectories(folder);
     Path fresh = Files.createTempFile(folder, ".pivm-", ".tmp");
     try {
       fill(fresh, text);
-      boolean alike = !there || dress(fresh, file);
-      if (!there) {
+      boolean alike = !exists || copyAttributes(fresh, file);
+      if (!exists) {
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
       }
-      if (before != null && there && !Files.readString(file).equals(before)) {
+      if (before != null && exists && !Files.readString(file).equals(before)) {
         throw new Changed(named);
       }
       if (alike) {
@@ -107,7 +107,7 @@ public final class SafeFile {
   /**
    * Copies owner, group and permissions from the old file; returns false if that isn't possible.
    */
-  private static boolean dress(Path fresh, Path file) throws IOException {
+  private static boolean copyAttributes(Path fresh, Path file) throws IOException {
     PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
     PosixFileAttributes own = Files.readAttributes(fresh, PosixFileAttributes.class);
     var view = Files.getFileAttributeView(fresh, PosixFileAttributeView.class);

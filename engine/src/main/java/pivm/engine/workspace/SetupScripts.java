@@ -29,7 +29,7 @@ public final class SetupScripts {
    * Returns the scripts that a manifest can refer to: those in the enclosing manifest folder or, if
    * there is no such folder, those in the folder that contains the file.
    */
-  static SetupScripts beside(Workspace workspace, Path manifest) {
+  static SetupScripts forManifest(Workspace workspace, Path manifest) {
     Path parent = manifest.toAbsolutePath().getParent();
     Path folder = parent == null ? workspace.directory() : parent;
     Path tree = Workspace.treeAbove(folder);

@@ -21,14 +21,14 @@ public final class StateFolder {
    */
   public static Path of(Workspace workspace) {
     Path folder = place(workspace);
-    String flaw =
+    String problem =
         new FileTrust(FileTrust.allowed(workspace.environment(), workspace.directory()))
-            .flaw(folder);
-    if (flaw != null) {
+            .problem(folder);
+    if (problem != null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "The state folder " + folder + " can't be trusted with approvals: " + flaw + ".",
+              "The state folder " + folder + " can't be trusted with approvals: " + problem + ".",
               "If you trust its contents: export " + FileTrust.VARIABLE + "=" + folder),
           null);
     }

@@ -62,8 +62,8 @@ public final class Workspace {
   }
 
   /** Returns a workspace with the given folder, environment and options. */
-  public Workspace with(Path folder, Map<String, String> surroundings, Map<String, String> others) {
-    return new Workspace(folder, home, shipped, surroundings, others, remarks);
+  public Workspace with(Path folder, Map<String, String> variables, Map<String, String> others) {
+    return new Workspace(folder, home, shipped, variables, others, remarks);
   }
 
   /** Returns a workspace that has the same settings but takes its manifests from another folder. */

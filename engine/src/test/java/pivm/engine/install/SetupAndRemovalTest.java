@@ -101,9 +101,9 @@ class SetupAndRemovalTest extends SetupFixture {
     Path second = root;
 
     root = first;
-    List<PartRemover.Gone> stayed = uninstall(true);
+    List<PartRemover.Removal> stayed = uninstall(true);
     assertThat(stayed).extracting(gone -> gone.entry().what()).contains("grant", "user", "role");
-    assertThat(stayed).noneMatch(PartRemover.Gone::failed);
+    assertThat(stayed).noneMatch(PartRemover.Removal::failed);
     assertThat(stayed.getFirst().stayed()).contains("pivm-pve-2");
 
     root = second;

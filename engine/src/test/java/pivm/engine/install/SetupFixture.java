@@ -106,7 +106,7 @@ abstract class SetupFixture {
     return plan;
   }
 
-  List<PartRemover.Gone> uninstall(boolean purge) throws IOException {
+  List<PartRemover.Removal> uninstall(boolean purge) throws IOException {
     SetupRecord made = made();
     var remover =
         new PartRemover(made, new InstallParts(layout(), made, Systemd.none(), cluster)::of);
@@ -160,8 +160,8 @@ abstract class SetupFixture {
   /** An installation part during which the process can be killed, before or after its effect. */
   record Mortal(InstallPart part, AtomicInteger left) implements InstallPart {
     @Override
-    public String what() {
-      return part.what();
+    public String type() {
+      return part.type();
     }
 
     @Override
@@ -185,8 +185,8 @@ abstract class SetupFixture {
     }
 
     @Override
-    public Look look() throws IOException {
-      return part.look();
+    public Inspection inspect() throws IOException {
+      return part.inspect();
     }
 
     @Override
@@ -230,7 +230,7 @@ abstract class SetupFixture {
 
   static Intent find(List<Intent> plan, String what) {
     return plan.stream()
-        .filter(intent -> intent.part().what().equals(what))
+        .filter(intent -> intent.part().type().equals(what))
         .findFirst()
         .orElseThrow();
   }

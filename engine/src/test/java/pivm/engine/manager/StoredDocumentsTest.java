@@ -65,7 +65,7 @@ class StoredDocumentsTest {
     assertThat(text("drift-looks")).isEqualTo("{\"2026-12-24T12:00:00Z\":[210,212]}");
     assertThat(drift.changed())
         .containsExactly(
-            java.util.Map.entry(memory, new DriftLog.Changed(AT.minusSeconds(60), AT)));
+            java.util.Map.entry(memory, new DriftLog.ChangePeriod(AT.minusSeconds(60), AT)));
     assertThat(drift.wasCorrected(whole, AT)).isTrue();
   }
 

@@ -60,8 +60,8 @@ class HoldTest {
     assertThat(Hold.entry(other.getValue())).isNotEqualTo(Hold.entry(ENTRY));
     var hold =
         new Hold(210, NOW, Hold.Cause.ROLLED_BACK, "rolled back by human:root", Hold.entry(ENTRY));
-    assertThat(hold.stands(ENTRY, NOW)).isTrue();
-    assertThat(hold.stands(other.getValue(), NOW)).isFalse();
+    assertThat(hold.isActive(ENTRY, NOW)).isTrue();
+    assertThat(hold.isActive(other.getValue(), NOW)).isFalse();
   }
 
   @Test
@@ -80,7 +80,7 @@ class HoldTest {
   void aHoldOfAnEarlierVersionStandsAndNoApprovalCountsByItsHash() {
     String earlier = "fce8364fa7b0";
     var hold = new Hold(210, NOW, Hold.Cause.ROLLED_BACK, "rolled back by human:root", earlier);
-    assertThat(hold.stands(ENTRY, NOW)).isTrue();
+    assertThat(hold.isActive(ENTRY, NOW)).isTrue();
     assertThat(Hold.entry(ENTRY)).isNotEqualTo(earlier);
   }
 

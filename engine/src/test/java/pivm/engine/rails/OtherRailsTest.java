@@ -188,7 +188,7 @@ class OtherRailsTest {
       world.configure(vmid, "cores=2");
     }
     List<Question> choices = world.review().choices();
-    assertThat(choices).hasSize(5).noneMatch(Question::isAboutAll);
+    assertThat(choices).hasSize(5).noneMatch(Question::isAboutWholePlan);
     world.approvals.add(Answer.approval(choices.getFirst(), new Actor.Human("mara"), world.now));
     assertThat(world.review().openConfirmations()).hasSize(1);
     world.approvals.add(Answer.approval(choices.get(1), new Actor.Human("mara"), world.now));

@@ -105,7 +105,7 @@ class WorkRailsTest {
         .contains("once a person has approved this entry");
 
     ReviewRequest request = world.request().withShells(new TreeSet<>(Set.of("pve-01")));
-    var agreed = Rails.consents(request);
+    var agreed = Rails.permissions(request);
     assertThat(agreed).hasSize(1);
     assertThat(Rails.review(request.withApprovals(World.standing(agreed))).openConfirmations())
         .isEmpty();
@@ -261,7 +261,7 @@ class WorkRailsTest {
 
   private static boolean stillAgreed(World then, World now) {
     ReviewRequest request = now.request().withShells(new TreeSet<>(Set.of("pve-01")));
-    return Rails.review(request.withApprovals(World.standing(Rails.consents(then.request()))))
+    return Rails.review(request.withApprovals(World.standing(Rails.permissions(then.request()))))
         .openConfirmations()
         .isEmpty();
   }

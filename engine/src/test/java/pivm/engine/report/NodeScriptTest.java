@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.Operation;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.proxmox.GuestType;
 
 /** Converts plans, and the records of past runs, into shell commands. */
@@ -15,10 +15,10 @@ class NodeScriptTest {
   void guestsThatGetTheSameShareALoopOnTheirNode() {
     var plan = new Plans();
     for (int vmid : List.of(301, 302, 512)) {
-      plan.step("lxc " + vmid, "pve-1", Standing.RUNS, new Operation.Start(GuestType.LXC, vmid));
+      plan.step("lxc " + vmid, "pve-1", StepState.RUNS, new Operation.Start(GuestType.LXC, vmid));
     }
-    plan.step("vm 9", "pve-2", Standing.RUNS, new Operation.Destroy(GuestType.QEMU, 109));
-    plan.step("vm 9", "pve-2", Standing.BLOCKED, new Operation.Start(GuestType.QEMU, 110));
+    plan.step("vm 9", "pve-2", StepState.RUNS, new Operation.Destroy(GuestType.QEMU, 109));
+    plan.step("vm 9", "pve-2", StepState.BLOCKED, new Operation.Start(GuestType.QEMU, 110));
 
     assertThat(NodeScript.of(plan.report(4)))
         .isEqualTo(
@@ -43,8 +43,8 @@ class NodeScriptTest {
                     "change lxc 303 web-03: cores 2 → 4",
                     "restart vm 203 db-01")))
         .isEqualTo("jenkins-old destroyed; web-01 to web-03: cores 2 → 4; db-01 restarted");
-    assertThat(PastChanges.isAbout("change lxc 301 web-01: cores 2 → 4", "web-01")).isTrue();
-    assertThat(PastChanges.isAbout("change lxc 301 web-01: cores 2 → 4", "301")).isTrue();
-    assertThat(PastChanges.isAbout("change lxc 301 web-01: cores 2 → 4", "web-0")).isFalse();
+    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "web-01")).isTrue();
+    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "301")).isTrue();
+    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "web-0")).isFalse();
   }
 }

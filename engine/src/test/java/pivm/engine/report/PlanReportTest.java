@@ -67,7 +67,7 @@ class PlanReportTest {
             ChangeEffect.NONE,
             0,
             new TreeSet<>()),
-        PlanReport.Standing.RUNS);
+        PlanReport.StepState.RUNS);
   }
 
   static final PlanReport REPORT =
@@ -96,7 +96,7 @@ class PlanReportTest {
           List.of("lxc 105 dns on pve-01"),
           List.of(UnreadPart.offline("node pve-03", "offline")),
           Coverage.of(2, List.of()),
-          new PlanReport.Seen(3, 41, Duration.ofMillis(212)),
+          new PlanReport.Observed(3, 41, Duration.ofMillis(212)),
           "");
 
   @Test
@@ -147,7 +147,7 @@ class PlanReportTest {
                 List.of(),
                 List.of(),
                 Coverage.of(1, List.of()),
-                new PlanReport.Seen(1, 1, null),
+                new PlanReport.Observed(1, 1, null),
                 ""));
 
     assertThat(text).contains("| a\\|b | c d | live |");

@@ -12,7 +12,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.Rail;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.proxmox.GuestType;
 
 /** Complete terminal output of plans. */
@@ -174,8 +174,8 @@ class PlanTextTest {
     String volume = "local:iso/old.iso";
     PlanReport plan =
         new Plans()
-            .image(volume, "pve-1", "pve-1", Standing.RUNS)
-            .image(volume, "pve-2", "pve-2", Standing.BLOCKED)
+            .image(volume, "pve-1", "pve-1", StepState.RUNS)
+            .image(volume, "pve-2", "pve-2", StepState.BLOCKED)
             .report(0);
 
     assertThat(PlanText.of(plan, Plans.pipe(), null).lines())
@@ -185,7 +185,7 @@ class PlanTextTest {
 
   @Test
   void aChangeWithoutANodeHasItsSteps() {
-    PlanReport plan = new Plans().image("nfs:iso/old.iso", null, "pve-1", Standing.RUNS).report(0);
+    PlanReport plan = new Plans().image("nfs:iso/old.iso", null, "pve-1", StepState.RUNS).report(0);
 
     assertThat(PlanText.of(plan, Plans.pipe(), null))
         .isEqualTo("1 image to destroy\ndestroyed  image  nfs:iso/old.iso\n");
@@ -194,9 +194,9 @@ class PlanTextTest {
   @Test
   void aPlanWithStepsIsNeverInSync() {
     var start = new Operation.Start(GuestType.QEMU, 203);
-    PlanReport plan = new Plans().step("vm 203", "pve-1", Standing.RUNS, start).report(195);
+    PlanReport plan = new Plans().step("vm 203", "pve-1", StepState.RUNS, start).report(195);
 
-    assertThat(plan.standing()).doesNotContain("in sync");
+    assertThat(plan.status()).doesNotContain("in sync");
     assertThat(PlanText.of(plan, Plans.pipe(), null)).doesNotContain("in sync");
   }
 

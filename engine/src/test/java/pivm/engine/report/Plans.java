@@ -27,8 +27,8 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
-import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.proxmox.GuestType;
 
 /** Builds checked plans for tests. */
@@ -59,7 +59,7 @@ final class Plans {
     plan.restarted();
     String full = "9.9 GiB are missing to keep 20 % free on pve-5";
     plan.change("vm 227 build-07", "pve-5", ChangeAction.CREATE, field("memory", null, "8192"));
-    plan.step("vm 227", "pve-5", Standing.BLOCKED, new Operation.Start(GuestType.QEMU, 227));
+    plan.step("vm 227", "pve-5", StepState.BLOCKED, new Operation.Start(GuestType.QEMU, 227));
     plan.verdicts.add(new Verdict(Rail.RAM, plan.last(), Verdict.Result.BLOCKED, full));
     for (int i = 1; i <= 34; i++) {
       String name = String.format("lxc %d web-%02d", 300 + i, i);
@@ -73,7 +73,7 @@ final class Plans {
           ChangeAction.CREATE,
           field("cores", null, "2"),
           field("memory", null, "4096"));
-      plan.step(name, "pve-4", Standing.RUNS, new Operation.Start(GuestType.LXC, vmid));
+      plan.step(name, "pve-4", StepState.RUNS, new Operation.Start(GuestType.LXC, vmid));
     }
     plan.live("vm 231 erp-01", "pve-2", field("node", "pve-2", "pve-4"));
     plan.live("vm 118 mail-01", "pve-3", field("scsi1.size", "400G", "600G"));
@@ -86,7 +86,7 @@ final class Plans {
     for (int i = 0; i < advice.length; i++) {
       String name = "lxc " + (100 + i) + " web-0" + i;
       plan.change(name, "pve-1", ChangeAction.START, field("power", "stopped", "running"));
-      plan.step(name, "pve-1", Standing.BLOCKED, new Operation.Start(GuestType.LXC, 100 + i));
+      plan.step(name, "pve-1", StepState.BLOCKED, new Operation.Start(GuestType.LXC, 100 + i));
       plan.verdicts.add(Verdict.blocked(rail, plan.last(), finding).advising(advice[i]));
     }
     return plan.report(advice.length);
@@ -95,7 +95,7 @@ final class Plans {
   private void destroyed() {
     change(
         "vm 147 jenkins-old", "pve-3", ChangeAction.DESTROY, field("scsi0", "local-lvm:x", null));
-    step("vm 147", "pve-3", Standing.ASKS, new Operation.Destroy(GuestType.QEMU, 147));
+    step("vm 147", "pve-3", StepState.ASKS, new Operation.Destroy(GuestType.QEMU, 147));
     asks("vm 147 jenkins-old", "destroy with its disks", "the last backup is 41 d old");
     Instant backup = Instant.parse("2026-11-06T01:30:00Z");
     preflights.put(
@@ -116,7 +116,7 @@ final class Plans {
         ChangeAction.CHANGE,
         new FieldChange(
             "memory", "32768", "49152", ChangeEffect.RESTART, "memory is not in hotplug"));
-    step("vm 203", "pve-1", Standing.ASKS, new Operation.Reboot(GuestType.QEMU, 203, 180));
+    step("vm 203", "pve-1", StepState.ASKS, new Operation.Reboot(GuestType.QEMU, 203, 180));
     asks("vm 203 db-01", "restart", "");
     preflights.put(
         203,
@@ -190,11 +190,11 @@ final class Plans {
     PlanSubject guest = PlanSubject.of(subject, node);
     GuestType type = guest.type().equals("lxc") ? GuestType.LXC : GuestType.QEMU;
     var snapshot = new Operation.TakeSnapshot(type, guest.vmid(), "pre_automation_backup", "PIVM");
-    step(subject, node, Standing.RUNS, snapshot);
+    step(subject, node, StepState.RUNS, snapshot);
     return this;
   }
 
-  Plans step(String subject, String node, Standing standing, Operation operation) {
+  Plans step(String subject, String node, StepState standing, Operation operation) {
     String id = subject.replaceAll("^\\D+(\\d+).*", "$1") + "/" + steps.size();
     Step step =
         new Step(id, new TreeSet<>(), operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
@@ -203,7 +203,7 @@ final class Plans {
   }
 
   /** Deletes an image. */
-  Plans image(String volume, @Nullable String node, String where, Standing standing) {
+  Plans image(String volume, @Nullable String node, String where, StepState standing) {
     var delete = new ImageOperation.Delete("local", volume, true);
     changes.add(
         new Change(
@@ -257,7 +257,7 @@ final class Plans {
         List.of(),
         List.of(),
         Coverage.of(declared, unseen),
-        new PlanReport.Seen(5, 195, null),
+        new PlanReport.Observed(5, 195, null),
         "");
   }
 }

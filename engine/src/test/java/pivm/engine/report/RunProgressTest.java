@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.engine.report.progress.RunProgress;
 import pivm.engine.report.progress.RunProgress.Running;
 import pivm.engine.report.progress.RunSummary;
@@ -29,13 +29,13 @@ class RunProgressTest {
           .step(
               "vm 147",
               "pve-3",
-              Standing.RUNS,
+              StepState.RUNS,
               new Operation.Backup(GuestType.QEMU, 147, "pbs-1", "snapshot", "PIVM"))
-          .step("vm 147", "pve-3", Standing.RUNS, new Operation.Destroy(GuestType.QEMU, 147))
+          .step("vm 147", "pve-3", StepState.RUNS, new Operation.Destroy(GuestType.QEMU, 147))
           .change("vm 203 db-01", "pve-1", ChangeAction.RESTART)
-          .step("vm 203", "pve-1", Standing.RUNS, new Operation.Reboot(GuestType.QEMU, 203, 180))
+          .step("vm 203", "pve-1", StepState.RUNS, new Operation.Reboot(GuestType.QEMU, 203, 180))
           .change("lxc 227 build-07", "pve-5", ChangeAction.START)
-          .step("lxc 227", "pve-5", Standing.BLOCKED, new Operation.Start(GuestType.LXC, 227));
+          .step("lxc 227", "pve-5", StepState.BLOCKED, new Operation.Start(GuestType.LXC, 227));
 
   private final RunProgress run = new RunProgress(plan.report(3), Plans.screen(80).dates());
   private final List<StepResult> results = new ArrayList<>();
@@ -66,7 +66,7 @@ class RunProgressTest {
     begin(1, "203/2");
     run.on(new RunEvent.StepLog(after(9), "147/0", "INFO:  38% (12.2 GiB of 32.0 GiB) in 9s"));
 
-    RunProgress.Now now = run.at(after(10));
+    RunProgress.Status now = run.at(after(10));
 
     assertThat(now.answer()).isEqualTo("0 of 2 guests done, 2 in progress");
     assertThat(now.passed()).isEqualTo(Duration.ofSeconds(10));

@@ -44,7 +44,7 @@ class TextTableTest {
   void aCommandStaysOnALineOfItsOwn() {
     TextTable steps =
         TextTable.of("Step", "Result", "Command")
-            .whole("Command")
+            .noWrap("Command")
             .row("101/config", "done", "pct set 101 --memory 1024")
             .build();
     assertThat(steps.text(30, ScreenStyle.PLAIN))

@@ -61,7 +61,7 @@ class ImageEdgesTest {
   }
 
   @TempDir Path folder;
-  private final Mirror mirror = Mirror.start(Mirror.Look.NGINX).put("/" + NAME, CONTENT);
+  private final Mirror mirror = Mirror.start(Mirror.ListingStyle.NGINX).put("/" + NAME, CONTENT);
 
   @SuppressWarnings("NullAway.Init")
   private SimulatedCluster cluster;
@@ -173,13 +173,13 @@ class ImageEdgesTest {
     }
 
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       boolean mine = !done && call.path().endsWith(path);
       done |= mine;
       if (mine) {
         meddle.accept(false);
       }
-      Answer answer = proxmox.answer(call);
+      Response answer = proxmox.answer(call);
       if (mine) {
         meddle.accept(true);
       }
@@ -188,7 +188,7 @@ class ImageEdgesTest {
 
     /** Sends all bytes of an upload first, then the end of the request. */
     @Override
-    public Answer upload(ApiCall call, FileUpload file) {
+    public Response upload(ApiCall call, FileUpload file) {
       file.sent().accept(CONTENT.length / 2);
       if (path.equals("/upload")) {
         meddle.accept(false);
@@ -324,12 +324,12 @@ class ImageEdgesTest {
     }
 
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       return proxmox.answer(call);
     }
 
     @Override
-    public Answer answer(ApiCall call, Consumer<String> lines) {
+    public Response answer(ApiCall call, Consumer<String> lines) {
       lines.accept("Length: 400000 (391K) [application/octet-stream]");
       lines.accept("   192K ........ ........ ........ ........  49% 1.20M 3s");
       during = List.copyOf(heard);

@@ -67,7 +67,7 @@ class ImageKillTest {
   }
 
   @TempDir Path folder;
-  private final Mirror mirror = Mirror.start(Mirror.Look.NGINX).put("/" + NAME, CONTENT);
+  private final Mirror mirror = Mirror.start(Mirror.ListingStyle.NGINX).put("/" + NAME, CONTENT);
 
   @AfterEach
   void close() {

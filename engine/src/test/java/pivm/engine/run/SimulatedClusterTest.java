@@ -36,9 +36,9 @@ import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
+import pivm.simulator.fault.Disruptions;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
-import pivm.simulator.fault.Mischief;
 import pivm.simulator.state.SimulatedTime;
 
 /** Applies manifests to the simulated cluster with the real planner and safety rails. */
@@ -224,7 +224,7 @@ class SimulatedClusterTest {
     world
         .faults
         .once(start, new Fault.FailTask("start failed: command '" + kvm + "' failed: got timeout"))
-        .once(start, Mischief.lingers(310, Duration.ofSeconds(20)));
+        .once(start, Disruptions.lingers(310, Duration.ofSeconds(20)));
     MortalJournal journal = MortalJournal.immortal();
 
     world.run(journal);
@@ -270,11 +270,11 @@ class SimulatedClusterTest {
             new Fault.LoseAnswer(),
             new Fault.LoseRequest(),
             new Fault.AnswerAfterEffect(596, "Broken pipe"),
-            new Fault.Answer(595, "No route to host"),
+            new Fault.ErrorResponse(595, "No route to host"),
             new Fault.SlowTask(20),
             new Fault.FailTask("can't lock file '/var/lock/x' - got timeout"),
-            Mischief.moves(101, "pve-1"),
-            Mischief.backupLocks(100));
+            Disruptions.moves(101, "pve-1"),
+            Disruptions.backupLocks(100));
     int cases = 0;
     for (int write = 1; write <= calm.faults.writes(); write++) {
       for (Fault kind : kinds) {

@@ -26,7 +26,7 @@ record TickingProxmox(SimulatedCluster cluster, String token, String secret)
   private static final Duration CALL = Duration.ofMillis(10);
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     cluster.advance(CALL);
     SimResponse response =
         cluster.handle(
@@ -41,7 +41,7 @@ record TickingProxmox(SimulatedCluster cluster, String token, String secret)
             ? Json.object().build()
             : JsonText.read(response.bodyText()).asObject();
     if (response.isOk()) {
-      return new Answer(whole);
+      return new Response(whole);
     }
     var errors = new TreeMap<String, String>();
     whole
@@ -54,7 +54,7 @@ record TickingProxmox(SimulatedCluster cluster, String token, String secret)
 
   /** Sends one character for each byte, as expected by the simulator. */
   @Override
-  public Answer upload(ApiCall call, FileUpload file) {
+  public Response upload(ApiCall call, FileUpload file) {
     try {
       String data = Files.readString(file.file(), StandardCharsets.ISO_8859_1);
       return answer(call.with("filename", file.name()).with("data", data));

@@ -90,7 +90,7 @@ final class ToyCluster implements TimeSource {
   Proxmox as(String user, ToyFaults faults) {
     return new Proxmox() {
       @Override
-      public Answer answer(ApiCall call) {
+      public Response answer(ApiCall call) {
         faults.arriving();
         synchronized (ToyCluster.this) {
           passTime(Duration.ofMillis(10));
@@ -99,7 +99,7 @@ final class ToyCluster implements TimeSource {
           if (!call.isRead()) {
             faults.after(ToyCluster.this, call);
           }
-          return new Answer(Json.object().put("data", data).build());
+          return new Response(Json.object().put("data", data).build());
         }
       }
 

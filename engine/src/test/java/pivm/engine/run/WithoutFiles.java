@@ -7,7 +7,7 @@ import pivm.proxmox.Proxmox;
 record WithoutFiles(Proxmox proxmox) implements Proxmox {
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     return proxmox.answer(call);
   }
 

@@ -57,11 +57,11 @@ public final class FakeProxmox implements Proxmox {
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     calls.add(call);
     Function<ApiCall, String> prepared = answers.get(key(call));
     if (prepared != null) {
-      return new Answer(Json.object().put("data", JsonText.read(prepared.apply(call))).build());
+      return new Response(Json.object().put("data", JsonText.read(prepared.apply(call))).build());
     }
     String path = call.path();
     if (path.matches("/nodes/[^/]+/(qemu|lxc)/\\d+/.*")) {

@@ -15,7 +15,7 @@ public record SimulatedCommands(Simulation simulation) implements CommandRunner 
 
   @Override
   public Result run(List<String> command, @Nullable String input, Consumer<String> lines) {
-    var terminal = new Terminal.Kept(input == null ? "" : input);
+    var terminal = new Terminal.Buffered(input == null ? "" : input);
     int code = simulation.shell().run(command, terminal);
     terminal.output().lines().forEach(lines);
     return new Result(code, terminal.output(), terminal.errors());

@@ -51,7 +51,7 @@ public final class SimulatedNodes implements NodeShell {
     if (away[0]) {
       throw new IOException("ssh: connect to host " + node + " port 22: No route to host");
     }
-    var terminal = new Terminal.Kept(task.input() == null ? "" : task.input());
+    var terminal = new Terminal.Buffered(task.input() == null ? "" : task.input());
     int code = cluster.shell(node).run(task.command(), terminal);
     terminal.output().lines().forEach(lines);
     var output = new StringBuilder(terminal.output());

@@ -34,7 +34,7 @@ public final class SimulatedProxmox implements Proxmox, TimeSource {
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     SimRequest request = SimRequest.of(call.method().name(), call.path()).with(call.parameters());
     int equals = token == null ? -1 : token.lastIndexOf('=');
     request =
@@ -51,13 +51,13 @@ public final class SimulatedProxmox implements Proxmox, TimeSource {
     };
   }
 
-  private static Answer answered(ApiCall call, SimResponse response) {
+  private static Response answered(ApiCall call, SimResponse response) {
     Json.Obj body =
         response.bodyText().isEmpty()
             ? Json.object().build()
             : JsonText.read(response.bodyText()).asObject();
     if (response.status() == 200) {
-      return new Answer(body);
+      return new Response(body);
     }
     Map<String, String> errors = new TreeMap<>();
     body.get("errors")

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
  * other clusters.
  */
 final class AgentLimiter {
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private final Semaphore room =
       new Semaphore(2 * Runtime.getRuntime().availableProcessors(), true);
 
   /** Waits for a free slot; returns true if one was acquired. {@link #leave} releases the slot. */
   boolean enter() throws InterruptedException {
-    return room.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return room.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   void leave() {

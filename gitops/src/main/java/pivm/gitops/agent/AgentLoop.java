@@ -18,90 +18,90 @@ public final class AgentLoop {
   private static final Duration LONGEST = Duration.ofMinutes(15);
 
   /** The interval between checks of the wake-up file. A check costs almost nothing. */
-  private static final Duration GLANCE = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private static final Duration REST = Duration.ofSeconds(2);
-  private static final Duration RARE = Duration.ofMinutes(1);
+  private static final Duration QUIET_PERIOD = Duration.ofMinutes(1);
 
   private final Supplier<GitAgent> agents;
   private final RepositorySettings repository;
   private final TimeSource time;
-  private final Consumer<SyncStatus> tell;
-  private final Beside beside;
-  private final AgentLimiter gate;
+  private final Consumer<SyncStatus> statusListener;
+  private final AfterCheck afterCheck;
+  private final AgentLimiter limiter;
   private int failures;
 
   /** The number of consecutive checks that ran early because of a wake-up signal. */
   private int hints;
 
   private @Nullable GitAgent agent;
-  private @Nullable SyncStatus told;
+  private @Nullable SyncStatus lastReported;
   private @Nullable String trouble;
 
   /** An additional task that runs after each check, such as posting comments on a forge. */
   @FunctionalInterface
-  public interface Beside {
+  public interface AfterCheck {
     /** Does nothing. */
-    Beside NOTHING = () -> {};
+    AfterCheck NOTHING = () -> {};
 
-    void look() throws GitException, InterruptedException;
+    void execute() throws GitException, InterruptedException;
   }
 
   /**
    * @param agents creates the agent when the cluster can be reached
    * @param repository the followed repository
-   * @param tell receives each changed status
-   * @param beside a task whose failure doesn't delay commits
+   * @param statusListener receives each changed status
+   * @param afterCheck a task whose failure doesn't delay commits
    */
   public AgentLoop(
       Supplier<GitAgent> agents,
       RepositorySettings repository,
       TimeSource time,
-      Consumer<SyncStatus> tell,
-      Beside beside) {
-    this(agents, repository, time, tell, beside, new AgentLimiter());
+      Consumer<SyncStatus> statusListener,
+      AfterCheck afterCheck) {
+    this(agents, repository, time, statusListener, afterCheck, new AgentLimiter());
   }
 
   /**
    * Creates the loop for an agent that runs alongside other agents.
    *
-   * @param gate shared by all agents
+   * @param limiter shared by all agents
    */
   AgentLoop(
       Supplier<GitAgent> agents,
       RepositorySettings repository,
       TimeSource time,
-      Consumer<SyncStatus> tell,
-      Beside beside,
-      AgentLimiter gate) {
-    this.gate = gate;
+      Consumer<SyncStatus> statusListener,
+      AfterCheck afterCheck,
+      AgentLimiter limiter) {
+    this.limiter = limiter;
     this.agents = agents;
     this.repository = repository;
     this.time = time;
-    this.tell = tell;
-    this.beside = beside;
+    this.statusListener = statusListener;
+    this.afterCheck = afterCheck;
   }
 
   /** Runs until the agent is asked to stop. */
-  public void run(ShutdownSignal ending) throws InterruptedException {
+  public void run(ShutdownSignal shutdown) throws InterruptedException {
     try (var turn = new AgentLock(repository.state().resolve("agent"))) {
-      run(ending, turn);
+      run(shutdown, turn);
     }
   }
 
-  private void run(ShutdownSignal ending, AgentLock turn) throws InterruptedException {
+  private void run(ShutdownSignal shutdown, AgentLock turn) throws InterruptedException {
     Duration interval = repository.interval();
     var hint = new WakeUpSignal(repository);
-    while (!ending.asked()) {
+    while (!shutdown.asked()) {
       FileTime before = hint.given();
-      boolean away = mine(turn) && isAway(look(ending, false));
+      boolean away = mine(turn) && isAway(check(shutdown, false));
       failures = away ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
       Duration pause = interval.multipliedBy(1L << failures);
       // Staggers the checks, so that many PIVM instances don't send their requests at the same
       // time.
       long spread = ThreadLocalRandom.current().nextLong(interval.toMillis() / 10 + 1);
-      Duration whole = (pause.compareTo(LONGEST) > 0 ? LONGEST : pause).plusMillis(spread);
-      pause(ending, whole, () -> !hint.given().equals(before));
+      Duration duration = (pause.compareTo(LONGEST) > 0 ? LONGEST : pause).plusMillis(spread);
+      pause(shutdown, duration, () -> !hint.given().equals(before));
     }
   }
 
@@ -115,22 +115,22 @@ public final class AgentLoop {
    * requests to the forge. The first signal therefore takes effect immediately, but repeated
    * signals are subject to an increasing delay.
    */
-  private void pause(ShutdownSignal ending, Duration whole, BooleanSupplier hinted)
+  private void pause(ShutdownSignal shutdown, Duration duration, BooleanSupplier hinted)
       throws InterruptedException {
     long begun = System.nanoTime();
-    long left = whole.toNanos();
-    while (!ending.asked() && !hinted.getAsBoolean()) {
+    long left = duration.toNanos();
+    while (!shutdown.asked() && !hinted.getAsBoolean()) {
       if (left <= 0) {
         hints = 0;
         return;
       }
-      ending.pause(Duration.ofNanos(Math.min(left, GLANCE.toNanos())));
-      left = whole.toNanos() - (System.nanoTime() - begun);
+      shutdown.pause(Duration.ofNanos(Math.min(left, POLL_INTERVAL.toNanos())));
+      left = duration.toNanos() - (System.nanoTime() - begun);
     }
-    boolean rare = System.nanoTime() - begun > RARE.toNanos();
-    hints = rare ? 0 : hints;
+    boolean wasQuiet = System.nanoTime() - begun > QUIET_PERIOD.toNanos();
+    hints = wasQuiet ? 0 : hints;
     if (hints > 0) {
-      ending.pause(REST.multipliedBy(1L << hints));
+      shutdown.pause(REST.multipliedBy(1L << hints));
     }
     hints = Math.min(hints + 1, MOST_DOUBLINGS);
   }
@@ -145,20 +145,20 @@ public final class AgentLoop {
   }
 
   /** Checks the repository once, at a person's request. */
-  public SyncStatus look(ShutdownSignal ending) throws InterruptedException {
-    return look(ending, true);
+  public SyncStatus check(ShutdownSignal shutdown) throws InterruptedException {
+    return check(shutdown, true);
   }
 
-  private SyncStatus look(ShutdownSignal ending, boolean asked) throws InterruptedException {
+  private SyncStatus check(ShutdownSignal shutdown, boolean asked) throws InterruptedException {
     SyncStatus now;
-    boolean entered = gate.enter();
+    boolean entered = limiter.enter();
     try {
       GitAgent known = agent;
       if (known == null) {
         known = agents.get();
         agent = known;
       }
-      now = known.look(ending, asked);
+      now = known.check(shutdown, asked);
     } catch (ProxmoxException refused) {
       now = failed(SyncStatus.State.UNREACHABLE, refused);
     } catch (RuntimeException refused) {
@@ -166,25 +166,25 @@ public final class AgentLoop {
       now = failed(SyncStatus.State.FAILED, refused);
     } finally {
       if (entered) {
-        gate.leave();
+        limiter.leave();
       }
     }
     SyncStatus same = once(now);
-    if (!ending.asked()) {
-      beside();
+    if (!shutdown.asked()) {
+      runAfterCheck();
     }
     return same;
   }
 
-  private void beside() throws InterruptedException {
+  private void runAfterCheck() throws InterruptedException {
     String failed = null;
     try {
-      beside.look();
+      afterCheck.execute();
     } catch (GitException | RuntimeException refused) {
       failed = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
     }
     if (failed != null && !failed.equals(trouble)) {
-      tell(
+      report(
           SyncStatus.of(
               SyncStatus.State.WAITS,
               "Open pull requests can't be planned: " + failed,
@@ -195,10 +195,10 @@ public final class AgentLoop {
 
   /** Reports a status unless it is the same as the previously reported status. */
   private SyncStatus once(SyncStatus now) {
-    SyncStatus before = told;
+    SyncStatus before = lastReported;
     SyncStatus same = before == null ? now : now.after(before);
     if (!same.equals(before)) {
-      told = tell(same) ? same : null;
+      lastReported = report(same) ? same : null;
     }
     return same;
   }
@@ -207,11 +207,11 @@ public final class AgentLoop {
    * If the status can't be reported, for example because the disk is full, the agent tries again
    * after the next check.
    */
-  private boolean tell(SyncStatus status) {
+  private boolean report(SyncStatus status) {
     try {
-      tell.accept(status);
+      statusListener.accept(status);
       return true;
-    } catch (RuntimeException unheard) {
+    } catch (RuntimeException failure) {
       return false;
     }
   }

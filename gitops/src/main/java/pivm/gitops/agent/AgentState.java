@@ -31,13 +31,13 @@ public record AgentState(
     @Nullable String applied,
     @Nullable String accepted,
     @Nullable String seen,
-    Left left,
+    Remaining left,
     int tries,
     Instant tried,
     Instant compared,
     SyncStatus outcome,
     SyncStatus status,
-    List<Reached> reached) {
+    List<AppliedCommit> reached) {
   private static final String DOCUMENT = "gitops";
 
   private static final int MOST_MINUTES = 15;
@@ -46,17 +46,26 @@ public record AgentState(
       SyncStatus.of(SyncStatus.State.WAITS, "No commit has been applied yet.", Instant.EPOCH);
   private static final AgentState NEW =
       new AgentState(
-          null, null, null, Left.NOTHING, 0, Instant.EPOCH, Instant.EPOCH, NONE, NONE, List.of());
+          null,
+          null,
+          null,
+          Remaining.NOTHING,
+          0,
+          Instant.EPOCH,
+          Instant.EPOCH,
+          NONE,
+          NONE,
+          List.of());
 
   /**
    * The differences that remain between the cluster and a commit.
    *
    * @param resources the names of the resource kinds that still differ, excluding guests
    */
-  public record Left(SortedSet<Integer> guests, SortedSet<String> resources) {
-    static final Left NOTHING = new Left(new TreeSet<>(), new TreeSet<>());
+  public record Remaining(SortedSet<Integer> guests, SortedSet<String> resources) {
+    static final Remaining NOTHING = new Remaining(new TreeSet<>(), new TreeSet<>());
 
-    public Left {
+    public Remaining {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
       resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
     }
@@ -71,7 +80,7 @@ public record AgentState(
    *
    * @param since the time of the last change that the commit made
    */
-  public record Reached(String commit, Instant since) {}
+  public record AppliedCommit(String commit, Instant since) {}
 
   public AgentState {
     reached = List.copyOf(reached);
@@ -82,8 +91,8 @@ public record AgentState(
     return of(store.read(DOCUMENT));
   }
 
-  private static AgentState of(Json kept) {
-    return kept.isNull() ? NEW : RecordCodec.COMMON.read(NEW, kept.asObject());
+  private static AgentState of(Json stored) {
+    return stored.isNull() ? NEW : RecordCodec.COMMON.read(NEW, stored.asObject());
   }
 
   void keep(Store store) {
@@ -99,8 +108,8 @@ public record AgentState(
   void keep(Store store, AgentState before) {
     store.change(
         DOCUMENT,
-        kept -> {
-          String now = of(kept).accepted;
+        stored -> {
+          String now = of(stored).accepted;
           return RecordCodec.COMMON.write(
               now == null || now.equals(before.accepted) ? this : accepting(now));
         });
@@ -113,7 +122,7 @@ public record AgentState(
 
   /** Accepts a commit that the agent would not apply automatically. */
   public static void accept(Store store, String commit) {
-    store.change(DOCUMENT, kept -> RecordCodec.COMMON.write(of(kept).accepting(commit)));
+    store.change(DOCUMENT, stored -> RecordCodec.COMMON.write(of(stored).accepting(commit)));
   }
 
   private AgentState accepting(String commit) {
@@ -160,7 +169,7 @@ public record AgentState(
 
   /** The obstacle is gone. */
   AgentState plain() {
-    return isBeside(status) ? this : with(outcome);
+    return hasOtherDrift(status) ? this : with(outcome);
   }
 
   AgentState seeing(String head) {
@@ -180,7 +189,7 @@ public record AgentState(
    * the rest of the cluster, so if drift was reported earlier, a full comparison is scheduled to
    * run soon.
    */
-  AgentState applied(String commit, Left rest, SyncStatus result, Instant now) {
+  AgentState applied(String commit, Remaining rest, SyncStatus result, Instant now) {
     int more = rest.isEmpty() ? 0 : commit.equals(applied) ? tries + 1 : 1;
     return new AgentState(
         commit,
@@ -189,10 +198,12 @@ public record AgentState(
         rest,
         more,
         now,
-        outcome.state() == SyncStatus.State.DIFFERS || isBeside(status) ? Instant.EPOCH : compared,
+        outcome.state() == SyncStatus.State.DIFFERS || hasOtherDrift(status)
+            ? Instant.EPOCH
+            : compared,
         result,
         result.after(status),
-        isWhole(rest, result) ? reaching(commit, now) : reached);
+        isFullyApplied(rest, result) ? reaching(commit, now) : reached);
   }
 
   /**
@@ -200,7 +211,7 @@ public record AgentState(
    * restart the waiting periods between rollout rings.
    */
   AgentState untouched(String commit, SyncStatus result, Instant now) {
-    AgentState after = applied(commit, Left.NOTHING, result, now);
+    AgentState after = applied(commit, Remaining.NOTHING, result, now);
     Instant since = reached.isEmpty() ? now : reached.getLast().since();
     return new AgentState(
         after.applied,
@@ -215,14 +226,14 @@ public record AgentState(
         reaching(commit, since));
   }
 
-  private List<Reached> reaching(String commit, Instant since) {
+  private List<AppliedCommit> reaching(String commit, Instant since) {
     var all = new ArrayList<>(reached);
     all.removeIf(one -> one.commit().equals(commit));
-    all.add(new Reached(commit, since));
+    all.add(new AppliedCommit(commit, since));
     return all.subList(Math.max(0, all.size() - MOST_REACHED), all.size());
   }
 
-  private static boolean isWhole(Left rest, SyncStatus result) {
+  private static boolean isFullyApplied(Remaining rest, SyncStatus result) {
     return rest.isEmpty()
         && (result.state() == SyncStatus.State.APPLIED
             || result.state() == SyncStatus.State.DIFFERS);
@@ -233,7 +244,9 @@ public record AgentState(
    * window.
    */
   public SortedSet<Integer> scheduled() {
-    return outcome.state() == SyncStatus.State.SCHEDULED ? left.guests() : Left.NOTHING.guests();
+    return outcome.state() == SyncStatus.State.SCHEDULED
+        ? left.guests()
+        : Remaining.NOTHING.guests();
   }
 
   /** Returns the newest commit that was carried out, possibly in part; null if there is none. */
@@ -243,8 +256,8 @@ public record AgentState(
   }
 
   /** Returns true if no part of the applied commit remains to be done. */
-  boolean isWhole() {
-    return applied != null && isWhole(left, outcome);
+  boolean isFullyApplied() {
+    return applied != null && isFullyApplied(left, outcome);
   }
 
   /** Returns a copy with a new time for the last comparison. */
@@ -258,7 +271,7 @@ public record AgentState(
    * differences first, and also mentions the unapplied part of the commit.
    */
   AgentState compared(SyncStatus result, Instant now) {
-    if (isBeside(result)) {
+    if (hasOtherDrift(result)) {
       SyncStatus both = result.and(outcome.sentence()).after(status);
       return new AgentState(
           applied, accepted, seen, left, tries, tried, now, outcome, both, reached);
@@ -271,7 +284,7 @@ public record AgentState(
    * Returns true if the cluster has differences that the unapplied part of the commit doesn't
    * explain.
    */
-  private boolean isBeside(SyncStatus result) {
+  private boolean hasOtherDrift(SyncStatus result) {
     return !left.isEmpty()
         && result.state() == SyncStatus.State.DIFFERS
         && outcome.state() != SyncStatus.State.DIFFERS;

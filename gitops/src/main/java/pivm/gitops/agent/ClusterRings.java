@@ -19,7 +19,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
 import pivm.engine.workspace.Workspace;
-import pivm.gitops.agent.AgentState.Reached;
+import pivm.gitops.agent.AgentState.AppliedCommit;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.Commit;
@@ -43,7 +43,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
    * @param commit null if there is none
    * @param waits why the newest commit has to wait; empty if it doesn't
    */
-  record Passage(@Nullable Commit commit, String waits) {}
+  record Promotion(@Nullable Commit commit, String waits) {}
 
   /**
    * @throws PivmException if the settings name a cluster that has no git agent on this machine, or
@@ -75,12 +75,12 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   }
 
   private static List<ManagedCluster> before(Workspace settings, ManagedClusters clusters) {
-    String said = settings.settings().text(GitKeys.AFTER);
-    if (said == null || said.equals("none")) {
+    String setting = settings.settings().text(GitKeys.AFTER);
+    if (setting == null || setting.equals("none")) {
       return List.of();
     }
     List<ManagedCluster> before = new ArrayList<>();
-    for (String name : said.strip().split("[,\\s]+")) {
+    for (String name : setting.strip().split("[,\\s]+")) {
       before.add(
           clusters.all().stream()
               .filter(one -> one.name().equals(name))
@@ -110,7 +110,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
    * @param head the newest commit of the branch
    * @param applied the commit applied here; null for none
    */
-  Passage passage(Commit head, @Nullable String applied, RepositoryMirror mirror, Instant now)
+  Promotion promotion(Commit head, @Nullable String applied, RepositoryMirror mirror, Instant now)
       throws InterruptedException {
     Commit ready = head;
     String waits = "";
@@ -121,15 +121,15 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
         waits = waits.isEmpty() ? why(ring, state, head, now) : waits;
       }
       if (passed == null) {
-        return new Passage(null, waits);
+        return new Promotion(null, waits);
       }
       ready = passed;
     }
     if (ready.id().equals(applied) || (applied != null && isBehind(ready, applied, mirror))) {
-      return new Passage(null, waits);
+      return new Promotion(null, waits);
     }
-    String ill = ill(now);
-    return ill.isEmpty() ? new Passage(ready, waits) : new Passage(null, ill);
+    String problem = healthProblem(now);
+    return problem.isEmpty() ? new Promotion(ready, waits) : new Promotion(null, problem);
   }
 
   /**
@@ -157,10 +157,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   private @Nullable Commit passed(
       AgentState state, Commit most, RepositoryMirror mirror, Instant now)
       throws InterruptedException {
-    if (!state.isWhole()) {
+    if (!state.isFullyApplied()) {
       return null;
     }
-    for (Reached one : state.reached().reversed()) {
+    for (AppliedCommit one : state.reached().reversed()) {
       Commit commit = one.since().plus(rest).isAfter(now) ? null : mirror.find(one.commit());
       if (commit != null && mirror.descends(most, commit.id())) {
         return commit;
@@ -173,10 +173,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     if (state == null || state.applied() == null) {
       return ring.name() + ", where nothing has been applied yet";
     }
-    if (!state.isWhole()) {
+    if (!state.isFullyApplied()) {
       return ring.name() + ": " + state.outcome().sentence();
     }
-    Reached last = state.reached().isEmpty() ? null : state.reached().getLast();
+    AppliedCommit last = state.reached().isEmpty() ? null : state.reached().getLast();
     return last == null || !last.commit().equals(head.id())
         ? ring.name() + ", where it isn't applied yet"
         : ring.name()
@@ -188,7 +188,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
    * Returns the reason why the change must not be rolled out to further clusters. It may take a
    * while before a broken guest is detected.
    */
-  private String ill(Instant now) throws InterruptedException {
+  private String healthProblem(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);
       try (ClusterManager manager =
@@ -200,7 +200,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
         }
         for (Hold hold : manager.answers().holds().values()) {
           DesiredGuest entry = manager.declared().guests().guest(hold.vmid());
-          if (entry != null && hold.stands(entry, now)) {
+          if (entry != null && hold.isActive(entry, now)) {
             return ring.name() + ", where guest " + hold.vmid() + " is held: " + hold.reason();
           }
         }

@@ -73,7 +73,7 @@ final class CommitChecks {
                       + settings.command("gitops resume " + head.shortId())),
           List.of());
     }
-    if (!repository.signers().anybody()) {
+    if (!repository.signers().allowsAnyone()) {
       signed(head);
     }
     try {

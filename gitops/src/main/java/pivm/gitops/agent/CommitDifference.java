@@ -79,7 +79,7 @@ record CommitDifference(
   }
 
   /** Adds the changes from an earlier commit that haven't been applied yet. */
-  CommitDifference and(AgentState.Left left) {
+  CommitDifference and(AgentState.Remaining left) {
     var all = new TreeSet<>(guests);
     all.addAll(left.guests());
     var more = new TreeSet<>(resources);

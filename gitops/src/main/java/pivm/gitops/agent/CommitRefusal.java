@@ -7,15 +7,15 @@ import pivm.engine.PivmException;
 
 /** The reason why the newest commit can't be applied as it is. */
 final class CommitRefusal extends Exception {
-  private final transient StatusSentence told;
+  private final transient StatusSentence statusSentence;
   private final List<String> details;
 
   /**
-   * @param told the problem, its cause, and the next action
+   * @param statusSentence the problem, its cause, and the next action
    */
-  CommitRefusal(StatusSentence told, List<String> details) {
-    super(told.sentence());
-    this.told = told;
+  CommitRefusal(StatusSentence statusSentence, List<String> details) {
+    super(statusSentence.sentence());
+    this.statusSentence = statusSentence;
     this.details = List.copyOf(details);
   }
 
@@ -30,10 +30,10 @@ final class CommitRefusal extends Exception {
   }
 
   String sentence() {
-    return told.sentence();
+    return statusSentence.sentence();
   }
 
   SyncStatus status(Instant now) {
-    return SyncStatus.of(SyncStatus.State.REFUSED, told, details, now);
+    return SyncStatus.of(SyncStatus.State.REFUSED, statusSentence, details, now);
   }
 }

@@ -50,7 +50,7 @@ record CommitResult(
   }
 
   /** Returns the changes that are still unapplied and will be retried. */
-  AgentState.Left left(CommitDifference wanted) {
+  AgentState.Remaining left(CommitDifference wanted) {
     SortedSet<Integer> guests = new TreeSet<>();
     SortedSet<String> resources = new TreeSet<>();
     now.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
@@ -84,7 +84,7 @@ record CommitResult(
             .forEach(resource -> resources.add(resource.word()));
       }
     }
-    return new AgentState.Left(guests, resources);
+    return new AgentState.Remaining(guests, resources);
   }
 
   /** Returns the questions that a person has to answer, excluding those that were declined. */
@@ -107,7 +107,7 @@ record CommitResult(
   /**
    * @param approve the command that answers the questions; null if there are none
    */
-  SyncStatus status(AgentState.Left left, @Nullable String approve, Instant at) {
+  SyncStatus status(AgentState.Remaining left, @Nullable String approve, Instant at) {
     List<String> failed = failed();
     List<String> held = held();
     if (!failed.isEmpty()) {
@@ -148,7 +148,7 @@ record CommitResult(
           "is applied except for "
               + CountedNouns.of(left.guests().size() + left.resources().size(), "object")
               + ", which will be retried automatically.",
-          hindrances(),
+          obstacles(),
           at);
     }
     return status(
@@ -208,7 +208,7 @@ record CommitResult(
     return held.isEmpty() ? "" : " except for " + CountedNouns.of(held.size(), "held guest");
   }
 
-  private List<String> hindrances() {
+  private List<String> obstacles() {
     var all = new ArrayList<String>();
     for (Verdict verdict : now.reviewed().verdicts()) {
       if (verdict.stopsRun() || verdict.isBlocked()) {

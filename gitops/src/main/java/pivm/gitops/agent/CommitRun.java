@@ -83,7 +83,8 @@ record CommitRun(
   /**
    * @param delta the part to apply
    */
-  AgentState apply(CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal ending)
+  AgentState apply(
+      CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal shutdown)
       throws InterruptedException {
     Commit commit = tree.commit();
     if (delta.isEmpty()) {
@@ -94,7 +95,7 @@ record CommitRun(
     RailPolicy.MaintenanceWindow set = settings.settings().railPolicy().maintenanceWindow();
     WindowState window = MaintenanceTime.at(set, time.now(), ZoneId.systemDefault());
     return set == null || window.open() || atOnce
-        ? run(tree, delta, state, ending)
+        ? run(tree, delta, state, shutdown)
         : schedule(tree, delta, state, window);
   }
 
@@ -102,9 +103,9 @@ record CommitRun(
    * Rolls back guests that were left broken when a run was killed, and retries until the rollback
    * succeeds.
    */
-  void settle(CommitTree tree, ShutdownSignal ending) throws InterruptedException {
+  void settle(CommitTree tree, ShutdownSignal shutdown) throws InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(tree.commit()))) {
-      manager.settle(new UnattendedClient(ending, events));
+      manager.settle(new UnattendedClient(shutdown, events));
     } catch (PivmException | ProxmoxException later) {
       // The planning step that follows will report the cause.
     }
@@ -130,16 +131,16 @@ record CommitRun(
     Instant now = time.now();
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
       PreparedPlan prepared = manager.plan(request(delta));
-      CommitResult foreseen =
+      CommitResult predicted =
           CommitResult.of(
               commit, false, new ApplyOutcome(prepared, null, null), manager.answers().declines());
-      AgentState.Left left = foreseen.left(delta);
+      AgentState.Remaining left = predicted.left(delta);
       if (left.isEmpty()) {
-        return state.applied(commit.id(), left, foreseen.status(left, null, now), now);
+        return state.applied(commit.id(), left, predicted.status(left, null, now), now);
       }
       manager.approvals().keep(prepared);
       String plan = prepared.planned().plan().id();
-      return state.applied(commit.id(), left, scheduled(commit, foreseen, plan, window), now);
+      return state.applied(commit.id(), left, scheduled(commit, predicted, plan, window), now);
     } catch (PivmException | ProxmoxException refused) {
       return refused(commit, state, refused);
     }
@@ -147,12 +148,12 @@ record CommitRun(
 
   /** The status details list what can be approved before the maintenance window opens. */
   private SyncStatus scheduled(
-      Commit commit, CommitResult foreseen, String plan, WindowState window) {
-    List<String> asked = foreseen.questions().stream().map(Question::question).toList();
+      Commit commit, CommitResult predicted, String plan, WindowState window) {
+    List<String> asked = predicted.questions().stream().map(Question::question).toList();
     // Use an absolute date: a relative one would change the text from day to day, and every new
     // text is reported again.
     var dates = new DateText(ZoneId.systemDefault(), time.now(), false);
-    StatusSentence told =
+    StatusSentence sentence =
         StatusSentence.of(
             "Commit "
                 + commit.title()
@@ -160,8 +161,9 @@ record CommitRun(
                 + (window.opens() == null ? "" : ", which opens " + dates.moment(window.opens()))
                 + ".");
     if (!asked.isEmpty()) {
-      told =
-          told.and(
+      sentence =
+          sentence
+              .and(
                   " "
                       + CountedNouns.of(asked.size(), "change needs", "changes need")
                       + " approval until then")
@@ -170,24 +172,24 @@ record CommitRun(
     }
     return SyncStatus.of(
         SyncStatus.State.SCHEDULED,
-        told.typed(" To apply it now: " + settings.command("gitops run --once --now")),
+        sentence.typed(" To apply it now: " + settings.command("gitops run --once --now")),
         asked,
         time.now());
   }
 
   private AgentState run(
-      CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal ending)
+      CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal shutdown)
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
     Request request = request(delta);
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
-      approvedFirst(manager, delta, ending);
+      approvedFirst(manager, delta, shutdown);
       ApplyOutcome outcome =
-          manager.apply(request, List.of(), new UnattendedClient(ending, events));
+          manager.apply(request, List.of(), new UnattendedClient(shutdown, events));
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
       CommitResult applied = CommitResult.of(commit, again, outcome, manager.answers().declines());
-      AgentState.Left left = applied.left(delta);
+      AgentState.Remaining left = applied.left(delta);
       String approve =
           applied.questions().isEmpty()
               ? null
@@ -213,7 +215,8 @@ record CommitRun(
    * Applies approved changes in a separate run. Later changes may mean that the plan as a whole
    * needs a new approval, but that must not delay the changes that are already approved.
    */
-  private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
+  private void approvedFirst(
+      ClusterManager manager, CommitDifference delta, ShutdownSignal shutdown)
       throws InterruptedException {
     var approved = new TreeSet<Integer>();
     for (Answer approval : manager.answers().approvals()) {
@@ -230,7 +233,7 @@ record CommitRun(
       manager.apply(
           request(new CommitDifference(approved, guests, 0)),
           List.of(),
-          new UnattendedClient(ending, events));
+          new UnattendedClient(shutdown, events));
     }
   }
 

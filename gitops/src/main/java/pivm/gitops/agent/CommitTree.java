@@ -65,7 +65,7 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
    * version of PIVM may find an error in the previous commit, and that error must not block the
    * commit that corrects it.
    */
-  @Nullable DesiredState declaredIfSound() {
+  @Nullable DesiredState declaredIfValid() {
     try {
       return declared();
     } catch (CommitRefusal unreadable) {

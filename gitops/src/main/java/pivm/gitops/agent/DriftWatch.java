@@ -40,7 +40,7 @@ record DriftWatch(CommitRun runs, Store store) {
     return state.compared().isAfter(now) || !state.compared().plus(PAUSE).isAfter(now);
   }
 
-  AgentState look(CommitTree tree, AgentState state, ShutdownSignal ending)
+  AgentState check(CommitTree tree, AgentState state, ShutdownSignal shutdown)
       throws CommitRefusal, InterruptedException {
     DesiredState declared = tree.declared();
     var compared = new TreeSet<Integer>();
@@ -92,23 +92,23 @@ record DriftWatch(CommitRun runs, Store store) {
       back.forEach(field -> guests.add(field.vmid()));
       // Include the commit's unapplied changes, so that they stay pending.
       CommitDifference both = new CommitDifference(guests, new TreeSet<>(), 0).and(state.left());
-      return runs.apply(tree, both, state, ending).comparedAt(now);
+      return runs.apply(tree, both, state, shutdown).comparedAt(now);
     }
     return state.compared(status(tree, planned, since, state, now), now);
   }
 
   /** Returns the guests whose manual changes are reverted automatically. */
   private SortedSet<Integer> corrected(ClusterManager manager) {
-    String said = runs.settings().settings().text(GitKeys.CORRECT);
-    if (said == null || said.equals("none")) {
+    String setting = runs.settings().settings().text(GitKeys.CORRECT);
+    if (setting == null || setting.equals("none")) {
       return new TreeSet<>();
     }
-    if (said.equals("all")) {
+    if (setting.equals("all")) {
       var all = new TreeSet<Integer>();
       manager.declared().guests().guests().forEach(guest -> all.add(guest.vmid()));
       return all;
     }
-    return manager.guests(List.of(said.strip().split("[,\\s]+")));
+    return manager.guests(List.of(setting.strip().split("[,\\s]+")));
   }
 
   private SyncStatus status(
@@ -189,9 +189,9 @@ record DriftWatch(CommitRun runs, Store store) {
     SortedMap<Field, String> authors = new DriftLog(store).authors();
     List<String> values = new ArrayList<>();
     for (FieldChange field : change.fields()) {
-      var about = new Field(change.vmid() == null ? 0 : change.vmid(), field.path());
-      Instant first = since.get(about);
-      String by = authors.get(about);
+      var key = new Field(change.vmid() == null ? 0 : change.vmid(), field.path());
+      Instant first = since.get(key);
+      String by = authors.get(key);
       if (first != null) {
         values.add(
             field.sentence()

@@ -38,7 +38,7 @@ public record FollowPreview(
     RepositorySettings repository = RepositorySettings.of(settings);
     RepositoryMirror mirror = repository.mirror();
     Commit head = mirror.fetch(repository.branch());
-    if (!repository.signers().anybody()) {
+    if (!repository.signers().allowsAnyone()) {
       mirror.signer(head, repository.signers());
     }
     CommitTree tree =

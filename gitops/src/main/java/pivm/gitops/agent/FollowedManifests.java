@@ -43,7 +43,8 @@ public final class FollowedManifests {
    *
    * @throws PivmException if none was applied yet, or it can't be read
    */
-  public static Manifested applied(Workspace settings, Store store) throws InterruptedException {
+  public static CommitWorkspace applied(Workspace settings, Store store)
+      throws InterruptedException {
     RepositorySettings repository = RepositorySettings.of(settings);
     String applied = AgentState.of(store).applied();
     if (applied == null) {
@@ -60,7 +61,8 @@ public final class FollowedManifests {
             GitException.Kind.MISSING, "the local copy of the repository no longer contains it");
       }
       Path folder = repository.manifests(mirror).of(commit, repository.below());
-      return new Manifested(commit, folder, CommitTree.of(commit, folder, settings).workspace());
+      return new CommitWorkspace(
+          commit, folder, CommitTree.of(commit, folder, settings).workspace());
     } catch (GitException unreadable) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -81,7 +83,7 @@ public final class FollowedManifests {
    * @param folder the manifest folder
    * @param workspace reads them, with the agent's settings
    */
-  public record Manifested(Commit commit, Path folder, Workspace workspace) {}
+  public record CommitWorkspace(Commit commit, Path folder, Workspace workspace) {}
 
   /**
    * This variant is for callers that only display the cluster. The workspace it returns is empty

@@ -29,7 +29,7 @@ import pivm.proxmox.TimeSource;
  * previous commit, and retries any changes that had to wait.
  */
 public final class GitAgent {
-  private static final Duration KEPT = Duration.ofDays(8);
+  private static final Duration RETENTION = Duration.ofDays(8);
   private static final int MOST_COMMITS = 100;
 
   private final Workspace settings;
@@ -71,9 +71,9 @@ public final class GitAgent {
    *
    * @param asked true if a person requested the check, in which case waiting times are skipped
    */
-  public SyncStatus look(ShutdownSignal ending, boolean asked) throws InterruptedException {
+  public SyncStatus check(ShutdownSignal shutdown, boolean asked) throws InterruptedException {
     AgentState before = AgentState.of(store);
-    AgentState after = after(asked ? before.dueNow() : before, ending);
+    AgentState after = after(asked ? before.dueNow() : before, shutdown);
     if (!after.equals(before)) {
       after.keep(store, before);
     }
@@ -88,7 +88,7 @@ public final class GitAgent {
     return unread;
   }
 
-  private AgentState after(AgentState before, ShutdownSignal ending) throws InterruptedException {
+  private AgentState after(AgentState before, ShutdownSignal shutdown) throws InterruptedException {
     unread = false;
     try {
       RepositoryMirror mirror = repository.mirror();
@@ -99,16 +99,18 @@ public final class GitAgent {
       } catch (GitException away) {
         unread = true;
         boolean gone = away.kind() == GitException.Kind.UNREACHABLE;
-        SyncStatus told =
+        SyncStatus failure =
             status(
                 gone ? SyncStatus.State.UNREACHABLE : SyncStatus.State.FAILED,
                 "The repository " + reason(away));
-        return suspended() == null ? rest(before, checks, ending).with(told) : before.with(told);
+        return suspended() == null
+            ? rest(before, checks, shutdown).with(failure)
+            : before.with(failure);
       }
       AgentState state = before.seeing(head.id());
       GitSource.Pause pause = suspended();
       return pause == null
-          ? through(head, state, checks, ending)
+          ? through(head, state, checks, shutdown)
           : state.with(suspended(pause, head, state, mirror));
     } catch (GitException broken) {
       return before.with(status(SyncStatus.State.FAILED, "The repository " + reason(broken)));
@@ -139,7 +141,7 @@ public final class GitAgent {
         StatusSentence.of(
                 "Suspended by "
                     + pause.by()
-                    + (pause.lasts()
+                    + (pause.isIndefinite()
                         ? ""
                         : " until "
                             + new DateText(ZoneId.systemDefault(), time.now(), false)
@@ -155,24 +157,24 @@ public final class GitAgent {
    * that has succeeded on those clusters instead.
    */
   private AgentState through(
-      Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)
+      Commit head, AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
     String accepted = state.accepted();
     if (rings.before().isEmpty() || head.id().equals(state.applied())) {
-      return follow(head, state, checks, ending);
+      return follow(head, state, checks, shutdown);
     }
     RepositoryMirror mirror = checks.mirror();
     if (accepted != null && !accepted.equals(state.applied()) && mirror.descends(head, accepted)) {
-      return follow(mirror.known(accepted), state, checks, ending);
+      return follow(mirror.known(accepted), state, checks, shutdown);
     }
-    ClusterRings.Passage passage = rings.passage(head, state.applied(), mirror, time.now());
+    ClusterRings.Promotion promotion = rings.promotion(head, state.applied(), mirror, time.now());
     AgentState after =
-        passage.commit() == null
-            ? rest(state, checks, ending)
-            : follow(passage.commit(), state, checks, ending);
+        promotion.commit() == null
+            ? rest(state, checks, shutdown)
+            : follow(promotion.commit(), state, checks, shutdown);
     // A status that needs a person's attention takes priority over the message about waiting.
     boolean quiet = after.applied() == null || after.outcome().state() == SyncStatus.State.APPLIED;
-    return passage.waits().isEmpty() || !quiet
+    return promotion.waits().isEmpty() || !quiet
         ? after
         : after.with(
             status(
@@ -181,7 +183,7 @@ public final class GitAgent {
                         "Commit "
                             + head.title()
                             + " waits for "
-                            + passage.waits().replaceFirst("\\.$", "")
+                            + promotion.waits().replaceFirst("\\.$", "")
                             + ".")
                     .typed(
                         " To apply it now: "
@@ -189,10 +191,10 @@ public final class GitAgent {
   }
 
   private AgentState follow(
-      Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)
+      Commit head, AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
     if (head.id().equals(state.applied())) {
-      return rest(state.plain(), checks, ending);
+      return rest(state.plain(), checks, shutdown);
     }
     if (!state.due(time.now())) {
       return state;
@@ -201,7 +203,7 @@ public final class GitAgent {
       CommitTree next = checks.next(head, state);
       DesiredState now = next.declared();
       CommitTree before = checks.applied(state);
-      DesiredState was = before == null ? null : before.declaredIfSound();
+      DesiredState was = before == null ? null : before.declaredIfValid();
       CommitDifference delta =
           before == null || was == null
               ? CommitDifference.all(now)
@@ -210,15 +212,15 @@ public final class GitAgent {
       if (held != null) {
         return held;
       }
-      AgentState applied = runs.apply(next, delta, state, ending);
+      AgentState applied = runs.apply(next, delta, state, shutdown);
       if (head.id().equals(applied.applied())) {
         checks.keep(head);
       }
-      checks.manifests().forget(List.of(head.id()), time.now().minus(KEPT));
+      checks.manifests().forget(List.of(head.id()), time.now().minus(RETENTION));
       // The differences still exist.
-      return delta.isEmpty() ? rest(applied, checks, ending) : applied;
+      return delta.isEmpty() ? rest(applied, checks, shutdown) : applied;
     } catch (CommitRefusal refusal) {
-      return rest(state, checks, ending).besides(refusal.status(time.now()));
+      return rest(state, checks, shutdown).besides(refusal.status(time.now()));
     } catch (IOException unwritable) {
       throw new UncheckedIOException(
           "the folder for checked-out manifests can't be used", unwritable);
@@ -251,7 +253,7 @@ public final class GitAgent {
    * Continues work on the applied commit: applies the remaining changes if a retry is due or they
    * have been approved, and checks for manual changes.
    */
-  private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal ending)
+  private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
     boolean approved =
         new AnswerStore(store)
@@ -267,15 +269,15 @@ public final class GitAgent {
       return state;
     }
     if (ClusterManager.isUnsettled(store)) {
-      runs.settle(applied, ending);
+      runs.settle(applied, shutdown);
     }
     if (again) {
       CommitDifference left =
           new CommitDifference(new TreeSet<>(), new TreeSet<>(), 0).and(state.left());
-      return runs.apply(applied, left, state, ending);
+      return runs.apply(applied, left, state, shutdown);
     }
     try {
-      return drift.look(applied, state, ending);
+      return drift.check(applied, state, shutdown);
     } catch (CommitRefusal unreadable) {
       // The commit was valid when it was applied, but a newer version of PIVM may find errors in
       // it.
@@ -299,7 +301,7 @@ public final class GitAgent {
     return status(state, StatusSentence.of(sentence));
   }
 
-  private SyncStatus status(SyncStatus.State state, StatusSentence told) {
-    return SyncStatus.of(state, told, List.of(), time.now());
+  private SyncStatus status(SyncStatus.State state, StatusSentence sentence) {
+    return SyncStatus.of(state, sentence, List.of(), time.now());
   }
 }

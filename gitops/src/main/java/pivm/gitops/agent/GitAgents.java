@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.run.progress.RunEventListener;
-import pivm.gitops.agent.AgentLoop.Beside;
+import pivm.gitops.agent.AgentLoop.AfterCheck;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.proxmox.TimeSource;
 
@@ -24,44 +24,44 @@ import pivm.proxmox.TimeSource;
  */
 public final class GitAgents {
   /** Interval for detecting new clusters and changed settings. */
-  private static final Duration GLANCE = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private final Supplier<List<ManagedCluster>> clusters;
   private final Listener listener;
-  private final Beside beside;
+  private final AfterCheck afterCheck;
   private final String version;
   private final boolean atOnce;
-  private final ShutdownSignal ending = new ShutdownSignal();
-  private final AgentLimiter gate = new AgentLimiter();
-  private final Map<String, Running> running = new HashMap<>();
+  private final ShutdownSignal shutdown = new ShutdownSignal();
+  private final AgentLimiter limiter = new AgentLimiter();
+  private final Map<String, RunningAgent> running = new HashMap<>();
 
   /** Receives the status of clusters. */
   public interface Listener {
-    void told(ManagedCluster cluster, SyncStatus status);
+    void onStatus(ManagedCluster cluster, SyncStatus status);
 
     /** Returns the listener that receives the events of a cluster's runs. */
     RunEventListener events(ManagedCluster cluster);
   }
 
   /** A running agent, and the modification time that its cluster's settings had when it started. */
-  private record Running(
-      ManagedCluster cluster, FileTime written, ShutdownSignal ending, @Nullable Thread thread) {}
+  private record RunningAgent(
+      ManagedCluster cluster, FileTime written, ShutdownSignal shutdown, @Nullable Thread thread) {}
 
   /**
    * @param clusters read repeatedly
-   * @param beside a task that runs after each check, such as posting comments on a forge
+   * @param afterCheck a task that runs after each check, such as posting comments on a forge
    * @param version PIVM's version, for the record
    * @param atOnce true if a person asked not to wait for the maintenance window
    */
   public GitAgents(
       Supplier<List<ManagedCluster>> clusters,
       Listener listener,
-      Beside beside,
+      AfterCheck afterCheck,
       String version,
       boolean atOnce) {
     this.clusters = clusters;
     this.listener = listener;
-    this.beside = beside;
+    this.afterCheck = afterCheck;
     this.version = version;
     this.atOnce = atOnce;
   }
@@ -78,20 +78,20 @@ public final class GitAgents {
                 atOnce),
         RepositorySettings.of(cluster.settings()),
         TimeSource.system(),
-        status -> listener.told(cluster, status),
-        beside,
-        gate);
+        status -> listener.onStatus(cluster, status),
+        afterCheck,
+        limiter);
   }
 
   /** Checks every cluster once; the checks run in parallel. */
-  public List<SyncStatus> look() throws InterruptedException {
-    List<Callable<SyncStatus>> looks = new ArrayList<>();
+  public List<SyncStatus> checkAll() throws InterruptedException {
+    List<Callable<SyncStatus>> checks = new ArrayList<>();
     for (ManagedCluster cluster : clusters.get()) {
       var own = new ShutdownSignal();
       begun(cluster, own, null);
-      looks.add(() -> {
+      checks.add(() -> {
         try {
-          return loop(cluster).look(own);
+          return loop(cluster).check(own);
         } catch (PivmException wrong) {
           return wrong(cluster, wrong);
         }
@@ -99,8 +99,8 @@ public final class GitAgents {
     }
     try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
       List<SyncStatus> statuses = new ArrayList<>();
-      for (Future<SyncStatus> look : threads.invokeAll(looks)) {
-        statuses.add(look.get());
+      for (Future<SyncStatus> future : threads.invokeAll(checks)) {
+        statuses.add(future.get());
       }
       return statuses;
     } catch (ExecutionException failed) {
@@ -110,11 +110,11 @@ public final class GitAgents {
 
   /** Runs until it is asked to stop, then stops active runs gracefully. */
   public void run() throws InterruptedException {
-    while (!ending.asked()) {
+    while (!shutdown.asked()) {
       keepUp();
-      ending.pause(GLANCE);
+      shutdown.pause(POLL_INTERVAL);
     }
-    for (Running one : all()) {
+    for (RunningAgent one : all()) {
       if (one.thread() != null) {
         one.thread().join();
       }
@@ -123,18 +123,18 @@ public final class GitAgents {
 
   /** Asks all agents to stop. Can be called from any thread and from signal handlers. */
   public void end() {
-    ending.ask();
-    all().forEach(one -> one.ending().ask());
+    shutdown.ask();
+    all().forEach(one -> one.shutdown().ask());
   }
 
-  private synchronized List<Running> all() {
+  private synchronized List<RunningAgent> all() {
     return List.copyOf(running.values());
   }
 
   private synchronized void begun(
       ManagedCluster cluster, ShutdownSignal own, @Nullable Thread thread) {
-    running.put(cluster.name(), new Running(cluster, cluster.written(), own, thread));
-    if (ending.asked()) {
+    running.put(cluster.name(), new RunningAgent(cluster, cluster.written(), own, thread));
+    if (shutdown.asked()) {
       own.ask();
     }
   }
@@ -143,7 +143,7 @@ public final class GitAgents {
   private void keepUp() {
     Map<String, ManagedCluster> now = new HashMap<>();
     clusters.get().forEach(cluster -> now.put(cluster.name(), cluster));
-    for (Running one : all()) {
+    for (RunningAgent one : all()) {
       String name = one.cluster().name();
       ManagedCluster cluster = now.get(name);
       boolean same =
@@ -153,14 +153,14 @@ public final class GitAgents {
       if (same) {
         now.remove(name);
       } else {
-        one.ending().ask();
+        one.shutdown().ask();
         forget(one);
       }
     }
     now.values().forEach(this::begin);
   }
 
-  private synchronized void forget(Running one) {
+  private synchronized void forget(RunningAgent one) {
     running.remove(one.cluster().name(), one);
   }
 
@@ -168,7 +168,7 @@ public final class GitAgents {
   private SyncStatus wrong(ManagedCluster cluster, PivmException why) {
     String first = String.valueOf(why.getMessage()).lines().findFirst().orElse("");
     SyncStatus status = SyncStatus.of(SyncStatus.State.FAILED, first, TimeSource.system().now());
-    listener.told(cluster, status);
+    listener.onStatus(cluster, status);
     return status;
   }
 

@@ -96,7 +96,7 @@ public record MergePreview(
       throws GitException, InterruptedException {
     CommitTree next = tree(after);
     GuestCountLimit.check(next.folder());
-    Compared compared = Compared.of(tree(before), next);
+    Comparison compared = Comparison.of(tree(before), next);
     CommitDifference delta = compared.delta();
     if (delta.isEmpty()) {
       return null;
@@ -133,7 +133,7 @@ public record MergePreview(
    * so its content never determines which API requests are sent. The commit is only compared with
    * data about guests that were declared before it.
    */
-  public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
+  public @Nullable PlanningResult planUntrusted(Commit before, Commit after)
       throws GitException, InterruptedException {
     repository.manifests(mirror).checkSize(after, repository.below());
     CommitTree base = tree(before);
@@ -188,7 +188,7 @@ public record MergePreview(
     Commit applied = state.applied() == null ? null : mirror.find(state.applied());
     if (applied == null || !applied.id().equals(newest.id())) {
       CommitTree next = tree(newest);
-      waiting.addAll(Compared.of(applied == null ? null : tree(applied), next).delta().guests());
+      waiting.addAll(Comparison.of(applied == null ? null : tree(applied), next).delta().guests());
     }
     return waiting;
   }
@@ -198,16 +198,16 @@ public record MergePreview(
    *
    * @param was null if there is no earlier commit, or it can't be read
    */
-  private record Compared(@Nullable DesiredState was, DesiredState now, CommitDifference delta) {
+  private record Comparison(@Nullable DesiredState was, DesiredState now, CommitDifference delta) {
 
     /**
      * @throws PivmException if the manifests of the later commit have errors
      */
-    static Compared of(@Nullable CommitTree before, CommitTree next) {
+    static Comparison of(@Nullable CommitTree before, CommitTree next) {
       try {
         DesiredState now = next.declared();
-        DesiredState was = before == null ? null : before.declaredIfSound();
-        return new Compared(
+        DesiredState was = before == null ? null : before.declaredIfValid();
+        return new Comparison(
             was,
             now,
             before == null || was == null

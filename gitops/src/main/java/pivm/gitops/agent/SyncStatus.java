@@ -54,8 +54,8 @@ public record SyncStatus(
     return of(state, StatusSentence.of(sentence), List.of(), since);
   }
 
-  static SyncStatus of(State state, StatusSentence told, List<String> details, Instant since) {
-    return new SyncStatus(state, told.sentence(), told.plain(), details, since);
+  static SyncStatus of(State state, StatusSentence message, List<String> details, Instant since) {
+    return new SyncStatus(state, message.sentence(), message.plain(), details, since);
   }
 
   /** Variant with an additional detail. */

@@ -26,14 +26,14 @@ record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements
     ReviewedPlan reviewed = prepared.planned().reviewed();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     return nothing && !prepared.planned().plan().steps().isEmpty()
-        ? new PlanDecision.Leave()
+        ? new PlanDecision.Cancel()
         : new PlanDecision.Run();
   }
 
   @Override
-  public Following follow(StopSignal run) {
+  public ProgressListener follow(StopSignal run) {
     ending.during(run);
-    return new Following() {
+    return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
         told.on(event);

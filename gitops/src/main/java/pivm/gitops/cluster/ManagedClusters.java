@@ -68,7 +68,7 @@ public final class ManagedClusters {
 
   private List<String> names() {
     var names = new ArrayList<String>();
-    if (isThere(FIRST)) {
+    if (exists(FIRST)) {
       names.add(FIRST);
     }
     Path others = folder(state, "x").resolveSibling("");
@@ -76,7 +76,7 @@ public final class ManagedClusters {
       try (Stream<Path> folders = Files.list(others)) {
         folders
             .map(folder -> String.valueOf(folder.getFileName()))
-            .filter(name -> NAME.matcher(name).matches() && isThere(name))
+            .filter(name -> NAME.matcher(name).matches() && exists(name))
             .sorted()
             .forEach(names::add);
       } catch (IOException unreadable) {
@@ -86,13 +86,13 @@ public final class ManagedClusters {
     return names;
   }
 
-  private boolean isThere(String name) {
+  private boolean exists(String name) {
     return Files.isRegularFile(file(folder(state, name)));
   }
 
-  private ManagedCluster cluster(String name, boolean alone) {
+  private ManagedCluster cluster(String name, boolean isOnly) {
     return new ManagedCluster(
-        name, alone, settings(name, file(folder(state, name)), name.equals(FIRST) && alone));
+        name, isOnly, settings(name, file(folder(state, name)), name.equals(FIRST) && isOnly));
   }
 
   /**
@@ -102,8 +102,8 @@ public final class ManagedClusters {
    * @throws PivmException if the name is invalid
    */
   public ManagedCluster draft(String name, Path file) {
-    boolean alone = names().stream().allMatch(name::equals);
-    return new ManagedCluster(name, alone, settings(name, file, name.equals(FIRST) && alone));
+    boolean isOnly = names().stream().allMatch(name::equals);
+    return new ManagedCluster(name, isOnly, settings(name, file, name.equals(FIRST) && isOnly));
   }
 
   /**
@@ -136,16 +136,17 @@ public final class ManagedClusters {
   /** Returns the environment, minus any variables that may belong to another cluster. */
   private Map<String, String> environment(Path file) {
     var around = new HashMap<>(workspace.environment());
-    Set<String> said = Set.of();
+    Set<String> configuredKeys = Set.of();
     try {
       if (Files.isRegularFile(file)) {
-        said = VariablesFile.read(file.toString(), Files.readString(file)).entries().keySet();
+        configuredKeys =
+            VariablesFile.read(file.toString(), Files.readString(file)).entries().keySet();
       }
     } catch (IOException unreadable) {
       // The settings reader reports the error.
     }
     for (SettingKey key : SettingKeys.ALL) {
-      if (OWN.contains(key.section()) && said.contains(key.path())) {
+      if (OWN.contains(key.section()) && configuredKeys.contains(key.path())) {
         key.variables().forEach(around::remove);
       }
     }
@@ -154,7 +155,7 @@ public final class ManagedClusters {
   }
 
   /** Returns the cluster named in the options, or all clusters if the options don't name one. */
-  public List<ManagedCluster> meant() {
+  public List<ManagedCluster> selected() {
     String name = workspace.option(Workspace.CLUSTER);
     return name == null ? all() : List.of(find(name));
   }
@@ -166,16 +167,16 @@ public final class ManagedClusters {
    *     name one
    */
   public ManagedCluster one() {
-    List<ManagedCluster> meant = some();
-    if (meant.size() > 1) {
+    List<ManagedCluster> selected = some();
+    if (selected.size() > 1) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "There are " + meant.size() + " clusters: " + names(meant) + ".",
-              "Name one: " + Workspace.CLUSTER + " " + meant.getLast().name()),
+              "There are " + selected.size() + " clusters: " + names(selected) + ".",
+              "Name one: " + Workspace.CLUSTER + " " + selected.getLast().name()),
           null);
     }
-    return meant.getFirst();
+    return selected.getFirst();
   }
 
   /**
@@ -185,12 +186,12 @@ public final class ManagedClusters {
    * @throws PivmException if several match
    */
   public @Nullable ManagedCluster own() {
-    List<ManagedCluster> meant = meant();
+    List<ManagedCluster> selected = selected();
     String here = workspace.settings().text(SettingKeys.ENDPOINT);
     if (here == null) {
-      return meant.isEmpty() ? null : one();
+      return selected.isEmpty() ? null : one();
     }
-    return meant.stream()
+    return selected.stream()
         .filter(one ->
             (one.alone() && one.name().equals(FIRST))
                 || here.equals(one.settings().settings().text(SettingKeys.ENDPOINT)))
@@ -199,13 +200,13 @@ public final class ManagedClusters {
   }
 
   /**
-   * Like {@link #meant}, but throws an exception instead of returning null.
+   * Like {@link #selected}, but throws an exception instead of returning null.
    *
    * @throws PivmException if there is none
    */
   public List<ManagedCluster> some() {
-    List<ManagedCluster> meant = meant();
-    if (meant.isEmpty()) {
+    List<ManagedCluster> selected = selected();
+    if (selected.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
@@ -213,7 +214,7 @@ public final class ManagedClusters {
               "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
           null);
     }
-    return meant;
+    return selected;
   }
 
   /**

@@ -19,7 +19,7 @@ public interface Forge {
    *     access
    * @param changed time of the last change or comment, as the forge writes it; empty if unknown
    */
-  record Pull(
+  record PullRequest(
       long number,
       String page,
       String title,
@@ -27,7 +27,8 @@ public interface Forge {
       String ref,
       boolean own,
       String changed) {
-    public Pull(long number, String page, String title, String head, String ref, boolean own) {
+    public PullRequest(
+        long number, String page, String title, String head, String ref, boolean own) {
       this(number, page, title, head, ref, own, "");
     }
   }
@@ -61,11 +62,11 @@ public interface Forge {
   boolean mayWrite(String login) throws GitException, InterruptedException;
 
   /** Opens a pull request. */
-  Pull open(String branch, String into, String title, String text)
+  PullRequest open(String branch, String into, String title, String text)
       throws GitException, InterruptedException;
 
   /** Returns the open pull requests for a branch. */
-  List<Pull> pulls(String into) throws GitException, InterruptedException;
+  List<PullRequest> pulls(String into) throws GitException, InterruptedException;
 
   /** Returns the comments on a pull request, the oldest first. */
   List<Comment> comments(long pull) throws GitException, InterruptedException;
@@ -75,7 +76,7 @@ public interface Forge {
    *
    * @param instead the id of one of PIVM's own comments to replace; null for a new one
    */
-  void say(long pull, @Nullable Long instead, String text)
+  void postComment(long pull, @Nullable Long instead, String text)
       throws GitException, InterruptedException;
 
   /**

@@ -31,7 +31,7 @@ import pivm.proxmox.json.JsonText;
  * Calls a forge's API. Redirects are not followed, since another server would receive the token.
  */
 final class ForgeApi {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int LARGEST = 32 << 20;
   private static final int MOST_PAGES = 20;
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm");
@@ -52,9 +52,9 @@ final class ForgeApi {
    * All forges share one HTTP client, because each client starts threads and reads the certificate
    * authorities.
    */
-  private static final class Shared {
+  private static final class SharedClient {
     static final OutgoingHttp HTTP =
-        OutgoingHttp.direct(Duration.ofSeconds(10), PATIENCE).trustingSystem();
+        OutgoingHttp.direct(Duration.ofSeconds(10), TIMEOUT).trustingSystem();
     static final HttpClient CLIENT = HTTP.client().version(HttpClient.Version.HTTP_1_1).build();
   }
 
@@ -71,8 +71,8 @@ final class ForgeApi {
 
     /** Returns the error message. */
     String message() {
-      String said = body.asObject().text("message");
-      return said == null || said.isBlank() ? "answer " + status : said;
+      String message = body.asObject().text("message");
+      return message == null || message.isBlank() ? "answer " + status : message;
     }
   }
 
@@ -139,7 +139,7 @@ final class ForgeApi {
       throw paused(until);
     }
     HttpRequest.Builder request =
-        Shared.HTTP
+        SharedClient.HTTP
             .request(URI.create(base + path))
             .header("Accept", "application/json")
             .header("User-Agent", "pivm");
@@ -152,7 +152,7 @@ final class ForgeApi {
     }
     try {
       HttpResponse<InputStream> response =
-          Shared.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+          SharedClient.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
       return answer(response);
     } catch (IOException | UnresolvedAddressException away) {
       throw new GitException(
@@ -227,7 +227,7 @@ final class ForgeApi {
   }
 
   /** Converts an error response to an exception. */
-  private static GitException refused(Response answer, String what) {
+  private static GitException refused(Response answer, String context) {
     GitException.Kind kind =
         switch (answer.status()) {
           case 401, 403 -> GitException.Kind.REFUSED;
@@ -235,6 +235,6 @@ final class ForgeApi {
           case 429, 500, 502, 503, 504 -> GitException.Kind.UNREACHABLE;
           default -> GitException.Kind.FAILED;
         };
-    return new GitException(kind, what + ": " + answer.message());
+    return new GitException(kind, context + ": " + answer.message());
   }
 }

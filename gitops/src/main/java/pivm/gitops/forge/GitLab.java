@@ -35,8 +35,8 @@ final class GitLab implements Forge {
   static boolean answersAt(String web, String token) throws GitException, InterruptedException {
     ForgeApi.Response version =
         new ForgeApi(api(web), Map.of("PRIVATE-TOKEN", token)).get("/version");
-    Json.Obj said = version.body().asObject();
-    return said.has("revision") || (version.status() == 401 && said.has("message"));
+    Json.Obj body = version.body().asObject();
+    return body.has("revision") || (version.status() == 401 && body.has("message"));
   }
 
   @Override
@@ -97,7 +97,7 @@ final class GitLab implements Forge {
   }
 
   @Override
-  public Pull open(String branch, String into, String title, String text)
+  public PullRequest open(String branch, String into, String title, String text)
       throws GitException, InterruptedException {
     return pull(
         api.send(
@@ -113,9 +113,9 @@ final class GitLab implements Forge {
             "the forge rejected the merge request"));
   }
 
-  private static Pull pull(Json.Obj request) {
+  private static PullRequest pull(Json.Obj request) {
     long number = request.integer("iid", 0);
-    return new Pull(
+    return new PullRequest(
         number,
         request.text("web_url", ""),
         request.text("title", ""),
@@ -125,7 +125,7 @@ final class GitLab implements Forge {
   }
 
   @Override
-  public List<Pull> pulls(String into) throws GitException, InterruptedException {
+  public List<PullRequest> pulls(String into) throws GitException, InterruptedException {
     return api
         .list(
             project
@@ -160,7 +160,7 @@ final class GitLab implements Forge {
   }
 
   @Override
-  public void say(long pull, @Nullable Long instead, String text)
+  public void postComment(long pull, @Nullable Long instead, String text)
       throws GitException, InterruptedException {
     api.send(
         instead == null ? "POST" : "PUT",

@@ -65,7 +65,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   }
 
   @Override
-  public Pull open(String branch, String into, String title, String text)
+  public PullRequest open(String branch, String into, String title, String text)
       throws GitException, InterruptedException {
     return pull(
         api.send(
@@ -80,12 +80,12 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
             "the forge rejected the pull request"));
   }
 
-  private Pull pull(Json.Obj pull) {
+  private PullRequest pull(Json.Obj pull) {
     long number = pull.integer("number", 0);
     Json.Obj head = pull.get("head").asObject();
     // If the fork has been deleted, the pull request has no source repository.
     String from = head.get("repo").asObject().text("full_name", "");
-    return new Pull(
+    return new PullRequest(
         number,
         pull.text("html_url", ""),
         pull.text("title", ""),
@@ -96,7 +96,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   }
 
   @Override
-  public List<Pull> pulls(String into) throws GitException, InterruptedException {
+  public List<PullRequest> pulls(String into) throws GitException, InterruptedException {
     return api
         .list(
             repository + "/pulls?state=open&" + page(), "the forge didn't return the pull requests")
@@ -122,7 +122,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   }
 
   @Override
-  public void say(long pull, @Nullable Long instead, String text)
+  public void postComment(long pull, @Nullable Long instead, String text)
       throws GitException, InterruptedException {
     api.send(
         instead == null ? "POST" : "PATCH",

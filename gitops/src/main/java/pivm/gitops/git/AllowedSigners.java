@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param keyring a GnuPG folder with only their keys; null for none
  */
 public record AllowedSigners(@Nullable Path file, @Nullable Path keyring) {
-  public static final AllowedSigners ANYBODY = new AllowedSigners(null, null);
+  public static final AllowedSigners ANYONE = new AllowedSigners(null, null);
 
-  public boolean anybody() {
+  public boolean allowsAnyone() {
     return file == null && keyring == null;
   }
 }

@@ -138,7 +138,7 @@ public final class CommitManifests {
   }
 
   /** Deletes the manifests of commits that are no longer used. */
-  public void forget(List<String> kept, Instant before) throws IOException {
+  public void forget(List<String> retained, Instant before) throws IOException {
     if (!Files.isDirectory(trees)) {
       return;
     }
@@ -146,7 +146,7 @@ public final class CommitManifests {
       for (Path folder : folders.toList()) {
         boolean old = Files.getLastModifiedTime(folder).toInstant().isBefore(before);
         String name = String.valueOf(folder.getFileName());
-        if (old && kept.stream().noneMatch(name::startsWith)) {
+        if (old && retained.stream().noneMatch(name::startsWith)) {
           delete(folder);
         }
       }

@@ -16,7 +16,7 @@ import pivm.engine.model.manifest.edit.FieldSource;
 
 /** The history of a manifest up to a commit. */
 public final class FileHistory {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MOST_STEPS = 100;
   private static final int MOST_TEXTS = 6;
 
@@ -71,7 +71,7 @@ public final class FileHistory {
         read(here, List.of("rev-parse", "--show-toplevel", "--show-prefix")).lines().toList();
     String prefix = place.size() > 1 ? place.get(1) : "";
     GitCommand.Result head =
-        here.run(PATIENCE, NOTHING, List.of("rev-parse", "--verify", "--quiet", "HEAD"));
+        here.run(TIMEOUT, NOTHING, List.of("rev-parse", "--verify", "--quiet", "HEAD"));
     return new FileHistory(
         GitCommand.in(Path.of(place.getFirst())),
         head.done() ? head.text().strip() : NO_COMMIT,
@@ -80,7 +80,7 @@ public final class FileHistory {
 
   private static String read(GitCommand git, List<String> words)
       throws GitException, InterruptedException {
-    GitCommand.Result result = git.run(PATIENCE, NOTHING, words);
+    GitCommand.Result result = git.run(TIMEOUT, NOTHING, words);
     if (!result.done()) {
       boolean none = result.errors().contains("not a git repository");
       throw new GitException(
@@ -182,7 +182,7 @@ public final class FileHistory {
     if (text == null) {
       text =
           git.run(
-              PATIENCE,
+              TIMEOUT,
               NOTHING,
               List.of("cat-file", "blob", version.commit() + ":" + version.path()));
       if (texts.size() >= MOST_TEXTS) {

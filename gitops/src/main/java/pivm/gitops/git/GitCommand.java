@@ -94,11 +94,11 @@ final class GitCommand {
   }
 
   /**
-   * @param patience time limit for the command
+   * @param timeout time limit for the command
    * @param input the data for git's standard input; may be empty
    * @throws GitException if git is missing or the time limit is exceeded
    */
-  Result run(Duration patience, byte[] input, List<String> words)
+  Result run(Duration timeout, byte[] input, List<String> words)
       throws GitException, InterruptedException {
     var command = new ArrayList<>(List.of("git"));
     command.addAll(place);
@@ -118,8 +118,8 @@ final class GitCommand {
       Future<byte[]> errors = threads.submit(() -> read(process.getErrorStream()));
       threads.execute(() -> write(process.getOutputStream(), input));
       try {
-        tooMuch = bound != null && bound.exceededBy(process, patience);
-        if (tooMuch || !process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        tooMuch = bound != null && bound.exceededBy(process, timeout);
+        if (tooMuch || !process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
           late = !tooMuch;
           end(process);
         }
@@ -129,13 +129,13 @@ final class GitCommand {
         }
         if (late) {
           throw new GitException(
-              GitException.Kind.UNREACHABLE, "no response within " + patience.toMinutes() + " min");
+              GitException.Kind.UNREACHABLE, "no response within " + timeout.toMinutes() + " min");
         }
         if (read.length == MOST_BYTES) {
           throw new GitException(GitException.Kind.UNUSABLE, "the output is too long");
         }
-        String said = new String(errors.get(), StandardCharsets.UTF_8);
-        return new Result(process.waitFor(), read, said);
+        String errorOutput = new String(errors.get(), StandardCharsets.UTF_8);
+        return new Result(process.waitFor(), read, errorOutput);
       } catch (ExecutionException broken) {
         throw new GitException(GitException.Kind.FAILED, "git broke off: " + broken.getCause());
       } finally {

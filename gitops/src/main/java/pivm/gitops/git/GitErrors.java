@@ -19,20 +19,20 @@ final class GitErrors {
    * @param access what PIVM tried to do with the repository, as the end of a sentence
    */
   static GitException refused(String errors, String branch, String access) {
-    String said = errors.toLowerCase(Locale.ROOT);
-    if (said.contains("couldn't find remote ref")) {
+    String message = errors.toLowerCase(Locale.ROOT);
+    if (message.contains("couldn't find remote ref")) {
       return new GitException(GitException.Kind.MISSING, "it has no branch " + branch);
     }
-    if (said.contains("host key verification failed")) {
+    if (message.contains("host key verification failed")) {
       return new GitException(
           GitException.Kind.REFUSED, "the server's host key differs from the accepted one");
     }
-    if (said.contains("does not appear to be a git repository")) {
+    if (message.contains("does not appear to be a git repository")) {
       return new GitException(
           GitException.Kind.REFUSED,
           "there is no git repository at that address, or PIVM isn't allowed to read it");
     }
-    if (said.contains("dubious ownership") || said.contains("unsafe repository")) {
+    if (message.contains("dubious ownership") || message.contains("unsafe repository")) {
       return new GitException(
           GitException.Kind.REFUSED, "it belongs to another user, so git won't let PIVM use it");
     }
@@ -45,13 +45,13 @@ final class GitErrors {
             "access denied",
             "error: 403",
             "error: 401")) {
-      if (said.contains(sign)) {
+      if (message.contains(sign)) {
         return new GitException(
             GitException.Kind.REFUSED,
             "the server doesn't let PIVM " + access + " (" + last(errors) + ")");
       }
     }
-    boolean disk = said.contains("no space left") || said.contains("unable to write");
+    boolean disk = message.contains("no space left") || message.contains("unable to write");
     return new GitException(
         disk ? GitException.Kind.FAILED : GitException.Kind.UNREACHABLE, last(errors));
   }

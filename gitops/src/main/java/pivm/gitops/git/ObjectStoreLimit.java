@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param most the limit in bytes, including the existing files
  */
 record ObjectStoreLimit(Path folder, long most) {
-  private static final int LOOK_MILLIS = 500;
+  private static final int POLL_MILLIS = 500;
 
   /** Creates a limit that lets a folder grow by the given number of bytes. */
   static ObjectStoreLimit by(Path folder, long bytes) {
@@ -28,10 +28,10 @@ record ObjectStoreLimit(Path folder, long most) {
    *
    * @return true if it exceeded the limit; its unfinished files are deleted
    */
-  boolean exceededBy(Process process, Duration patience) throws InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
+  boolean exceededBy(Process process, Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
     while (System.nanoTime() < end) {
-      if (process.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         return false;
       }
       if (size(folder) > most) {

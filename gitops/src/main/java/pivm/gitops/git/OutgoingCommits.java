@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OutgoingCommits(
     RepositoryMirror mirror, RepositoryAddress address, GitAccess access) {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final byte[] NOTHING = new byte[0];
   private static final String NAME = "PIVM";
   private static final String MAIL = "pivm@localhost";
@@ -84,7 +84,7 @@ public record OutgoingCommits(
       throws GitException, InterruptedException {
     GitCommand git = mirror.git().with(author(other.at()));
     GitCommand.Result merged =
-        git.run(PATIENCE, NOTHING, List.of("merge-tree", "--write-tree", branch.id(), other.id()));
+        git.run(TIMEOUT, NOTHING, List.of("merge-tree", "--write-tree", branch.id(), other.id()));
     if (merged.text().isEmpty()) {
       throw new GitException(GitException.Kind.FAILED, GitErrors.last(merged.errors()));
     }
@@ -117,7 +117,7 @@ public record OutgoingCommits(
 
   private static String run(GitCommand git, String input, List<String> words)
       throws GitException, InterruptedException {
-    GitCommand.Result result = git.run(PATIENCE, input.getBytes(StandardCharsets.UTF_8), words);
+    GitCommand.Result result = git.run(TIMEOUT, input.getBytes(StandardCharsets.UTF_8), words);
     if (!result.done()) {
       throw new GitException(GitException.Kind.FAILED, GitErrors.last(result.errors()));
     }
@@ -166,18 +166,18 @@ public record OutgoingCommits(
     if (!result.done()) {
       throw refused(result, branch);
     }
-    Matcher told = PAGE.matcher(result.errors());
-    while (told.find()) {
-      if (told.group(1).equalsIgnoreCase(address.host())) {
-        return told.group();
+    Matcher matcher = PAGE.matcher(result.errors());
+    while (matcher.find()) {
+      if (matcher.group(1).equalsIgnoreCase(address.host())) {
+        return matcher.group();
       }
     }
     return null;
   }
 
   private static GitException refused(GitCommand.Result result, String branch) {
-    String said = result.text() + result.errors();
-    return said.contains("[remote rejected]")
+    String output = result.text() + result.errors();
+    return output.contains("[remote rejected]")
         ? new GitException(
             GitException.Kind.REFUSED,
             "the server rejected branch " + branch + reason(result.errors()))
@@ -200,6 +200,6 @@ public record OutgoingCommits(
     var command = new ArrayList<>(List.of("push", "--porcelain", "--no-verify"));
     command.addAll(FolderServer.toWrite(address));
     command.addAll(words);
-    return mirror.git().with(access.environment(address)).run(PATIENCE, NOTHING, command);
+    return mirror.git().with(access.environment(address)).run(TIMEOUT, NOTHING, command);
   }
 }

@@ -21,7 +21,7 @@ import pivm.engine.store.OwnerOnly;
  * @param file has a line for each commit: its id, the id of its patch, and the user
  */
 public record ProposedCommits(Path file) {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MOST = 1_000;
   private static final int MOST_COMMITS = 100;
   private static final Pattern LINE =
@@ -30,20 +30,20 @@ public record ProposedCommits(Path file) {
   /** Two proposals can be sent at the same time. */
   private static final Object TURN = new Object();
 
-  private record Known(String commit, String patch, String by) {}
+  private record ProposedPatch(String commit, String patch, String by) {}
 
   /** Records who requested a commit, before it is pushed. */
   public void note(RepositoryMirror mirror, Commit commit, String by) throws InterruptedException {
     // An assistant chooses its own name, so make sure that the name can't inject an extra line into
     // the file.
-    String who = PrintableText.line(by);
+    String requester = PrintableText.line(by);
     try {
       Set<String> patches = patches(mirror, List.of("-1", commit.id()));
       synchronized (TURN) {
         List<String> lines = new ArrayList<>(lines());
-        patches.forEach(patch -> lines.add(commit.id() + " " + patch + " " + who));
-        List<String> kept = lines.subList(Math.max(0, lines.size() - MOST), lines.size());
-        OwnerOnly.replace(file, String.join("\n", kept) + "\n");
+        patches.forEach(patch -> lines.add(commit.id() + " " + patch + " " + requester));
+        List<String> newest = lines.subList(Math.max(0, lines.size() - MOST), lines.size());
+        OwnerOnly.replace(file, String.join("\n", newest) + "\n");
       }
     } catch (GitException | IOException unwritable) {
       // The proposal is valid even without this record.
@@ -54,12 +54,12 @@ public record ProposedCommits(Path file) {
     return Files.isRegularFile(file) ? Files.readAllLines(file, StandardCharsets.UTF_8) : List.of();
   }
 
-  private List<Known> known() {
+  private List<ProposedPatch> known() {
     try {
       return lines().stream()
           .map(LINE::matcher)
           .filter(line -> line.matches())
-          .map(line -> new Known(line.group(1), line.group(2), line.group(3)))
+          .map(line -> new ProposedPatch(line.group(1), line.group(2), line.group(3)))
           .toList();
     } catch (IOException unreadable) {
       return List.of();
@@ -70,7 +70,7 @@ public record ProposedCommits(Path file) {
   public String by(Commit sent) {
     return known().stream()
         .filter(one -> one.commit().equals(sent.id()))
-        .map(Known::by)
+        .map(ProposedPatch::by)
         .findFirst()
         .orElse("");
   }
@@ -83,18 +83,18 @@ public record ProposedCommits(Path file) {
    */
   public Commit with(RepositoryMirror mirror, Commit commit, @Nullable String earlier)
       throws InterruptedException {
-    List<Known> known = known();
+    List<ProposedPatch> known = known();
     if (known.isEmpty()) {
       return commit;
     }
     try {
       String since = earlier == null ? commit.id() + "^" : earlier;
-      Set<String> brought =
+      Set<String> newPatches =
           patches(mirror, List.of("-" + MOST_COMMITS, "--no-merges", since + ".." + commit.id()));
       return commit.with(
           known.stream()
-              .filter(one -> brought.contains(one.patch()))
-              .map(Known::by)
+              .filter(one -> newPatches.contains(one.patch()))
+              .map(ProposedPatch::by)
               .distinct()
               .toList());
     } catch (GitException firstOrTooLong) {
@@ -118,7 +118,7 @@ public record ProposedCommits(Path file) {
     words.addAll(commits);
     words.add("--");
     byte[] log = mirror.local(words).output();
-    String ids = mirror.git().run(PATIENCE, log, List.of("patch-id", "--stable")).text();
+    String ids = mirror.git().run(TIMEOUT, log, List.of("patch-id", "--stable")).text();
     var patches = new HashSet<String>();
     ids.lines().forEach(line -> patches.add(line.replaceFirst(" .*", "")));
     return patches;

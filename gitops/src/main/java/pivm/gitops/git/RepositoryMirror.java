@@ -122,10 +122,10 @@ public final class RepositoryMirror {
     return fetched(ref, "refs/others/" + ref.replaceFirst("^refs/", ""), ref, MOST_OF_OTHERS);
   }
 
-  private Commit fetched(String ref, String kept, String name, long most)
+  private Commit fetched(String ref, String localRef, String name, long most)
       throws GitException, InterruptedException {
-    fetch(List.of(), ref + ":" + kept, name, most);
-    return known(kept);
+    fetch(List.of(), ref + ":" + localRef, name, most);
+    return known(localRef);
   }
 
   /**
@@ -133,10 +133,10 @@ public final class RepositoryMirror {
    */
   void fetchSent() throws GitException, InterruptedException {
     String all = "refs/heads/" + OutgoingCommits.BRANCHES + "*";
-    fetch(List.of("--prune"), all + ":" + SentBranch.KEPT + "*", all, MOST_OF_OTHERS);
+    fetch(List.of("--prune"), all + ":" + SentBranch.REF_PREFIX + "*", all, MOST_OF_OTHERS);
   }
 
-  private void fetch(List<String> options, String what, String name, long most)
+  private void fetch(List<String> options, String refspec, String name, long most)
       throws GitException, InterruptedException {
     var words =
         new ArrayList<>(
@@ -151,7 +151,7 @@ public final class RepositoryMirror {
                 "--no-write-fetch-head"));
     words.addAll(options);
     words.addAll(FolderServer.toRead(address));
-    words.addAll(List.of("--", address.text(), what));
+    words.addAll(List.of("--", address.text(), refspec));
     GitCommand.Result result =
         git.bounded(folder.resolve("objects"), most).run(AWAY, NOTHING, words);
     if (!result.done()) {

@@ -9,7 +9,7 @@ import java.util.List;
  */
 public record SentBranch(String name, Commit commit) {
   /** The ref prefix for proposal branches in the local copy of the repository. */
-  static final String KEPT = "refs/sent/";
+  static final String REF_PREFIX = "refs/sent/";
 
   private static final int PARTS = 5;
 
@@ -22,7 +22,9 @@ public record SentBranch(String name, Commit commit) {
             + "%00%(contents:subject)%00";
     String all =
         mirror
-            .local(List.of("for-each-ref", "--sort=-committerdate", "--count=" + most, form, KEPT))
+            .local(
+                List.of(
+                    "for-each-ref", "--sort=-committerdate", "--count=" + most, form, REF_PREFIX))
             .text();
     String[] parts = all.split("\0", -1);
     List<SentBranch> open = new ArrayList<>();

@@ -92,7 +92,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
   private static final Pattern SIZE = Pattern.compile("storage=[^:]*:(\\d{1,9}).*");
 
   /** Fields that grant permanent permissions, run commands in guests, or give access to guests. */
-  private static final Pattern CONSENT =
+  private static final Pattern PERMISSION_FIELD =
       Pattern.compile(
           "(restart|snapshot|setup|health|health_checks?|others|ignore|ssh_keys|password"
               + "|cloud_init[.](sshkeys|password|cicustom|user)"
@@ -103,8 +103,8 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
   }
 
   public static ApprovalNeed of(
-      PlanDraft draft, PlanRecord kept, PlanRecords records, Instant now) {
-    PreparedPlan prepared = draft.proposal();
+      PlanDraft draft, PlanRecord planRecord, PlanRecords records, Instant now) {
+    PreparedPlan prepared = draft.prepared();
     AssistantPolicy policy = AssistantPolicy.of(records.store());
     String outside = outside(policy, draft);
     if (outside != null) {
@@ -123,21 +123,22 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
           "A person has stopped all assistants. They stay stopped until a person allows them to continue.");
     }
     boolean asks = asks(draft);
-    if (kept.approved()) {
+    if (planRecord.approved()) {
       return asks
           ? new ApprovalNeed(Needs.PERSON, "The plan would now destroy more than was approved.")
           : new ApprovalNeed(Needs.NOTHING, "");
     }
     // An answer given for another plan, or on another day, doesn't count for this plan.
     asks |= prepared != null && !reviewed(prepared).usedAnswers().isEmpty();
-    String why = person(policy, kept, prepared == null ? null : prepared.planned(), records, now);
+    String why =
+        person(policy, planRecord, prepared == null ? null : prepared.planned(), records, now);
     return asks || why != null
         ? new ApprovalNeed(Needs.PERSON, why == null ? "" : why)
         : new ApprovalNeed(Needs.NOTHING, "");
   }
 
   private static boolean asks(PlanDraft draft) {
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     return prepared != null
         && !LaterStart.adapts(draft.resolved())
         && !reviewed(prepared).openConfirmations().isEmpty();
@@ -147,8 +148,8 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
    * Returns true if the plan would now destroy more than a person approved, so that a new approval
    * is needed.
    */
-  public static boolean outgrown(PlanDraft draft, PlanRecord kept) {
-    return kept.approved() && asks(draft);
+  public static boolean exceedsApproval(PlanDraft draft, PlanRecord planRecord) {
+    return planRecord.approved() && asks(draft);
   }
 
   /**
@@ -156,16 +157,16 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
    * approval would be enough.
    */
   public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     return outside(policy, draft.resolved(), prepared == null ? null : prepared.planned());
   }
 
   static @Nullable String outside(
       AssistantPolicy policy, Json.Obj resolved, @Nullable PlanningResult planned) {
-    String what = policy.limits().outside(resolved, planned);
-    return what == null
+    String violation = policy.limits().outside(resolved, planned);
+    return violation == null
         ? null
-        : what + ", and assistants are limited to " + policy.limits().words() + " here.";
+        : violation + ", and assistants are limited to " + policy.limits().words() + " here.";
   }
 
   private static ReviewedPlan reviewed(PreparedPlan prepared) {
@@ -185,7 +186,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
       return null;
     }
     var blocking = reviewed.verdicts().stream().filter(one -> one.isBlocked()).toList();
-    if (reviewed.onlyLooks() || reviewed.notPermitted()) {
+    if (reviewed.isReadOnly() || reviewed.notPermitted()) {
       return new ApprovalNeed(
           Needs.RIGHT,
           blocking.isEmpty()
@@ -210,15 +211,17 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
    */
   private static @Nullable String person(
       AssistantPolicy policy,
-      PlanRecord kept,
+      PlanRecord planRecord,
       @Nullable PlanningResult planned,
       PlanRecords records,
       Instant now) {
     if (policy.mode() != Mode.OPERATE) {
-      List<String> consents = consents(kept.resolved());
-      return consents.isEmpty() ? "" : "It permanently sets: " + String.join(", ", consents) + ".";
+      List<String> permissions = permissions(planRecord.resolved());
+      return permissions.isEmpty()
+          ? ""
+          : "It permanently sets: " + String.join(", ", permissions) + ".";
     }
-    if (LaterStart.of(kept.resolved()) != null) {
+    if (LaterStart.of(planRecord.resolved()) != null) {
       return "";
     }
     if (policy.hasRead()) {
@@ -226,21 +229,21 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
     }
     if (planned != null
         && planned.plan().changes().stream()
-            .anyMatch(one -> !RequestedChanges.beside(kept.resolved(), one).isEmpty())) {
+            .anyMatch(one -> !RequestedChanges.unrequested(planRecord.resolved(), one).isEmpty())) {
       return "The plan also reverts manual changes.";
     }
-    if (planned != null && !kept.resolved().has("task") && takes(planned)) {
+    if (planned != null && !planRecord.resolved().has("task") && takes(planned)) {
       return "The plan reduces a guest's memory or CPU count.";
     }
-    String task = kept.resolved().text("task", "");
+    String task = planRecord.resolved().text("task", "");
     if (!task.isEmpty() && !USUAL_TASKS.contains(task)) {
       return task + " needs a person's decision.";
     }
-    String field = unusual(kept.resolved());
+    String field = unusual(planRecord.resolved());
     if (field != null) {
       return field + " needs a person's decision.";
     }
-    if (undoesPeople(kept.resolved(), records)) {
+    if (undoesPeople(planRecord.resolved(), records)) {
       return "The plan reverts a change that a person made or approved.";
     }
     int most = policy.limits().perHour();
@@ -265,13 +268,13 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
    * Returns the fields that have a permanent effect, each preceded by the object it belongs to:
    * {@code 106 restart=allowed}. Approval pages list them by name.
    */
-  public static List<String> consents(Json.Obj resolved) {
+  public static List<String> permissions(Json.Obj resolved) {
     List<String> found = new ArrayList<>();
     for (Json.Obj change : resolved.get("changes").objects()) {
       String kind = change.text("kind", "");
       String object = kind.equals("guest") ? change.text("id", "") : kind.replace('_', ' ');
       for (String word : AssistantChanges.words(change)) {
-        if (CONSENT.matcher(word).matches()) {
+        if (PERMISSION_FIELD.matcher(word).matches()) {
           found.add(object + " " + word);
         }
       }

@@ -24,27 +24,32 @@ public record ApprovedRun(
    * @return false if another process has started or ended the plan, or this one is being stopped
    * @throws PivmException if Proxmox can't be reached; the plan then stays open
    */
-  public boolean run(Workspace workspace, PlanRecord kept) throws InterruptedException {
-    if (!kept.approved()) {
-      throw new IllegalArgumentException("plan " + kept.id() + " is not approved");
+  public boolean run(Workspace workspace, PlanRecord planRecord) throws InterruptedException {
+    if (!planRecord.approved()) {
+      throw new IllegalArgumentException("plan " + planRecord.id() + " is not approved");
     }
-    ManagerCaller caller = ScheduledPlans.caller(PlanDraft.caller(kept, version), kept);
+    ManagerCaller caller = ScheduledPlans.caller(PlanDraft.caller(planRecord, version), planRecord);
     PlanDraft draft;
     try {
-      draft = PlanDraft.of(workspace.at(kept.directory(), kept.options()), kept.resolved(), caller);
+      draft =
+          PlanDraft.of(
+              workspace.at(planRecord.directory(), planRecord.options()),
+              planRecord.resolved(),
+              caller);
     } catch (PivmException impossible) {
       if (impossible.exit() == ExitCode.UNREACHABLE) {
         throw impossible;
       }
-      return records.expire(kept.id(), PrintableText.line(impossible.lines().getFirst()));
+      return records.expire(planRecord.id(), PrintableText.line(impossible.lines().getFirst()));
     }
     boolean begun = false;
     try (var runs = new PlanRuns(time)) {
-      String refusal = refusal(draft, kept);
+      String refusal = refusal(draft, planRecord);
       if (refusal != null) {
-        return records.expire(kept.id(), PrintableText.line(refusal));
+        return records.expire(planRecord.id(), PrintableText.line(refusal));
       }
-      begun = !observer.stop().stopping() && runs.begin(draft, kept, records, caller, observer);
+      begun =
+          !observer.stop().stopping() && runs.begin(draft, planRecord, records, caller, observer);
       return begun;
     } finally {
       if (!begun) {
@@ -53,23 +58,23 @@ public record ApprovedRun(
     }
   }
 
-  private @Nullable String refusal(PlanDraft draft, PlanRecord kept) {
-    if (!LaterStart.adapts(kept.resolved()) && !draft.isStill(kept)) {
-      return draft.whyChanged(kept);
+  private @Nullable String refusal(PlanDraft draft, PlanRecord planRecord) {
+    if (!LaterStart.adapts(planRecord.resolved()) && !draft.isStill(planRecord)) {
+      return draft.whyChanged(planRecord);
     }
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     String others =
-        prepared == null || !LaterStart.adapts(kept.resolved())
+        prepared == null || !LaterStart.adapts(planRecord.resolved())
             ? null
-            : new ApprovedGuests(records.store()).exceeded(kept, prepared.planned());
+            : new ApprovedGuests(records.store()).exceeded(planRecord, prepared.planned());
     if (others != null) {
       return others;
     }
-    String lost = UserRights.lost(kept, draft, draft.proxmox(), time.now());
+    String lost = UserRights.lost(planRecord, draft, draft.proxmox(), time.now());
     if (lost != null) {
       return lost;
     }
-    ApprovalNeed need = ApprovalNeed.of(draft, kept, records, time.now());
+    ApprovalNeed need = ApprovalNeed.of(draft, planRecord, records, time.now());
     return need.needs() == PlanRecord.Needs.NOTHING ? null : need.why();
   }
 }

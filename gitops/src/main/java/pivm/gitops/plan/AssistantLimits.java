@@ -184,7 +184,7 @@ public record AssistantLimits(
         && !(nodes.isEmpty() && pools.isEmpty() && tags.isEmpty())) {
       return "This moves all guests off a node";
     }
-    if (!nodes.isEmpty() && letsGo(step.operation())) {
+    if (!nodes.isEmpty() && releasesToHa(step.operation())) {
       return "This lets HA move guest " + step.vmid() + " to other nodes";
     }
     for (int vmid : guests(step)) {
@@ -197,7 +197,7 @@ public record AssistantLimits(
         : null;
   }
 
-  private static boolean letsGo(Operation operation) {
+  private static boolean releasesToHa(Operation operation) {
     return operation instanceof Operation.JoinHaRule
         || (operation instanceof Operation.SetHa care && !care.exists());
   }

@@ -2,7 +2,7 @@ package pivm.gitops.plan;
 
 import java.util.Locale;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -19,8 +19,8 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
       new AssistantPolicy(Mode.PROPOSE, false, false, AssistantLimits.none());
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          new Spelling<>(Mode.class, mode -> Json.of(mode.word()), AssistantPolicy::mode),
-          new Spelling<>(
+          new Adapter<>(Mode.class, mode -> Json.of(mode.word()), AssistantPolicy::mode),
+          new Adapter<>(
               AssistantLimits.class,
               AssistantLimits::form,
               json -> AssistantLimits.of(json.asObject())));

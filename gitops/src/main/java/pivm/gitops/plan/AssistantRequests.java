@@ -32,7 +32,7 @@ import pivm.proxmox.json.Json;
 final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
-  private static final String APART =
+  private static final String UPDATE_SEPARATELY =
       "Update containers, VMs and nodes in separate calls, or update everything in one call with the targets all and all_vms. Without all_vms, all only includes the VMs selected by the vms field of container_updates.";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
@@ -44,10 +44,11 @@ final class AssistantRequests {
   static @Nullable Request of(Json.Obj resolved, ClusterManager manager, Workspace workspace) {
     Request request =
         resolved.has("task") ? task(resolved, manager, workspace) : change(resolved, workspace);
-    var manner = new RunOptions(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
+    var runOptions =
+        new RunOptions(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
     try {
       // An undo changes guests one at a time if the original run did.
-      return request == null || request instanceof Request.Undo ? request : request.in(manner);
+      return request == null || request instanceof Request.Undo ? request : request.in(runOptions);
     } catch (IllegalArgumentException wrong) {
       throw AssistantChanges.refused(
           "one_by_one: "
@@ -214,9 +215,9 @@ final class AssistantRequests {
     return resolved.list("targets").stream().map(one -> String.valueOf(one.asText())).toList();
   }
 
-  private static String one(List<String> targets, String what) {
+  private static String one(List<String> targets, String noun) {
     if (targets.size() != 1) {
-      throw AssistantChanges.refused("This only works on one " + what + " at a time.");
+      throw AssistantChanges.refused("This only works on one " + noun + " at a time.");
     }
     return targets.getFirst();
   }
@@ -236,7 +237,7 @@ final class AssistantRequests {
     }
     if (targets.size() > 1
         && targets.stream().anyMatch(Set.of(CONTAINERS, VMS, NODES, "all")::contains)) {
-      throw AssistantChanges.refused(APART);
+      throw AssistantChanges.refused(UPDATE_SEPARATELY);
     }
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
@@ -253,7 +254,7 @@ final class AssistantRequests {
             .filter(one -> one != null && one.type() == GuestType.QEMU)
             .count();
     if (vms > 0 && vms < guests.size()) {
-      throw AssistantChanges.refused(APART);
+      throw AssistantChanges.refused(UPDATE_SEPARATELY);
     }
     return vms == 0 ? new Request.UpdateContainers(guests) : new Request.UpdateVms(guests);
   }

@@ -28,10 +28,10 @@ public record ClientTokens(Store store) {
    * @param user the Proxmox user whose rights it has: {@code ops@pve}
    * @param by the person who created it
    */
-  public record Pass(String digest, String client, String user, String by, Instant until) {}
+  public record Token(String digest, String client, String user, String by, Instant until) {}
 
-  public List<Pass> all() {
-    return RecordCodec.COMMON.list(Pass.class, store.read(DOCUMENT));
+  public List<Token> all() {
+    return RecordCodec.COMMON.list(Token.class, store.read(DOCUMENT));
   }
 
   /**
@@ -47,7 +47,7 @@ public record ClientTokens(Store store) {
     byte[] bytes = new byte[BYTES];
     new SecureRandom().nextBytes(bytes);
     String token = BEGIN + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    var pass = new Pass(digest(token), client, user, by.label(), until);
+    var pass = new Token(digest(token), client, user, by.label(), until);
     change(client, user, pass);
     return token;
   }
@@ -57,26 +57,27 @@ public record ClientTokens(Store store) {
     change(client, null, null);
   }
 
-  private void change(String client, @Nullable String user, @Nullable Pass fresh) {
+  private void change(String client, @Nullable String user, @Nullable Token fresh) {
     store.change(
         DOCUMENT,
         before -> {
-          var kept = new ArrayList<Json>();
+          var remaining = new ArrayList<Json>();
           for (Json.Obj form : before.objects()) {
-            Pass one = RecordCodec.COMMON.read(Pass.class, form);
+            Token one = RecordCodec.COMMON.read(Token.class, form);
             if (!one.client().equals(client) || (user != null && !one.user().equals(user))) {
-              kept.add(form);
+              remaining.add(form);
             }
           }
           if (fresh != null) {
-            kept.add(RecordCodec.COMMON.write(fresh));
+            remaining.add(RecordCodec.COMMON.write(fresh));
           }
-          return Json.array(kept.subList(Math.max(0, kept.size() - MOST), kept.size()));
+          return Json.array(
+              remaining.subList(Math.max(0, remaining.size() - MOST), remaining.size()));
         });
   }
 
   /** Finds the owner of a token; null if the token is unknown or expired. */
-  public @Nullable Pass find(String token, Instant now) {
+  public @Nullable Token find(String token, Instant now) {
     String digest = digest(token);
     return all().stream()
         .filter(one -> one.digest().equals(digest) && now.isBefore(one.until()))

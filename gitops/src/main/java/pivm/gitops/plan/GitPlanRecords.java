@@ -38,7 +38,8 @@ public record GitPlanRecords(
    * @param lines the removed and added lines of manifests: {@code -…}, {@code +…}
    * @param planned the plan after a merge; null if only manifests change
    */
-  public record Proposed(PlanRecord kept, List<String> lines, @Nullable PlanningResult planned) {}
+  public record Proposed(
+      PlanRecord planRecord, List<String> lines, @Nullable PlanningResult planned) {}
 
   /**
    * Proposes a request.
@@ -65,9 +66,9 @@ public record GitPlanRecords(
               "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals."),
           null);
     }
-    Proposals.Sent sent = proposals.send(draft);
+    Proposals.SentProposal sent = proposals.send(draft);
     String id = TextDigest.of(JsonText.write(resolved) + "\n" + draft.commit().id(), DIGITS);
-    PlanRecord kept =
+    PlanRecord planRecord =
         PlanTopic.keep(
             records,
             new PlanRecord(
@@ -85,7 +86,7 @@ public record GitPlanRecords(
                 Objects.requireNonNullElse(sent.page(), sent.merging()),
                 PlanRecord.Needs.PERSON),
             now);
-    return new Proposed(kept, draft.lines(), draft.planned());
+    return new Proposed(planRecord, draft.lines(), draft.planned());
   }
 
   /** Returns the newest manifests of the watched branch. */

@@ -28,7 +28,7 @@ record InterruptedPlans(ClusterManager manager) {
   private static final String IDLE = "scheduled-idle";
 
   /** After a reboot, an update waits up to 10 minutes for quorum before it continues. */
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   /** The actor that continues an update after PIVM's own node has restarted. */
   private static final String AT_BOOT = "timer:pivm-continue.service";
@@ -64,7 +64,7 @@ record InterruptedPlans(ClusterManager manager) {
     for (PlanRecord plan : manager.changing() == null ? running : List.<PlanRecord>of()) {
       Instant since = before.getOrDefault(plan.id(), now);
       RunWords words = continued(plan, store);
-      if (words == null && now.isAfter(since.plus(PATIENCE))) {
+      if (words == null && now.isAfter(since.plus(TIMEOUT))) {
         words =
             new RunWords(
                 State.FAILED,

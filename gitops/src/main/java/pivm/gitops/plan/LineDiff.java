@@ -16,21 +16,21 @@ final class LineDiff {
     int to = 0;
     while (from < old.size() || to < fresh.size()) {
       int lost = lost(old.subList(from, old.size()), fresh.subList(to, fresh.size()));
-      int got = got(old.subList(from + lost, old.size()), fresh.subList(to, fresh.size()));
+      int added = countAdded(old.subList(from + lost, old.size()), fresh.subList(to, fresh.size()));
       old.subList(from, from + lost).forEach(one -> lines.add("- " + one));
-      fresh.subList(to, to + got).forEach(one -> lines.add("+ " + one));
+      fresh.subList(to, to + added).forEach(one -> lines.add("+ " + one));
       from += lost + 1;
-      to += got + 1;
+      to += added + 1;
     }
     return lines;
   }
 
   /** Returns the number of removed lines before the next common line. */
   private static int lost(List<String> old, List<String> fresh) {
-    for (int apart = 0; apart < old.size() + fresh.size(); apart++) {
-      int most = Math.min(apart, old.size());
-      for (int lost = Math.max(0, apart - fresh.size()); lost <= most; lost++) {
-        if (goOn(old, lost, fresh, apart - lost)) {
+    for (int distance = 0; distance < old.size() + fresh.size(); distance++) {
+      int most = Math.min(distance, old.size());
+      for (int lost = Math.max(0, distance - fresh.size()); lost <= most; lost++) {
+        if (goOn(old, lost, fresh, distance - lost)) {
           return lost;
         }
       }
@@ -38,13 +38,13 @@ final class LineDiff {
     return old.size();
   }
 
-  private static int got(List<String> old, List<String> fresh) {
-    int got = old.isEmpty() ? fresh.size() : fresh.indexOf(old.getFirst());
-    return got < 0 ? fresh.size() : got;
+  private static int countAdded(List<String> old, List<String> fresh) {
+    int added = old.isEmpty() ? fresh.size() : fresh.indexOf(old.getFirst());
+    return added < 0 ? fresh.size() : added;
   }
 
-  private static boolean goOn(List<String> old, int lost, List<String> fresh, int got) {
-    return lost < old.size() && got < fresh.size() && old.get(lost).equals(fresh.get(got));
+  private static boolean goOn(List<String> old, int lost, List<String> fresh, int added) {
+    return lost < old.size() && added < fresh.size() && old.get(lost).equals(fresh.get(added));
   }
 
   private LineDiff() {}

@@ -97,14 +97,14 @@ public final class PlanDraft implements AutoCloseable {
    * @param workspace the workspace with the manifests
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft toApprove(Workspace workspace, PlanRecord kept, String version)
+  public static PlanDraft toApprove(Workspace workspace, PlanRecord planRecord, String version)
       throws InterruptedException {
-    return of(workspace, kept.resolved(), caller(kept, version));
+    return of(workspace, planRecord.resolved(), caller(planRecord, version));
   }
 
   /** Returns the assistant that made a plan. */
-  static ManagerCaller caller(PlanRecord kept, String version) {
-    return new ManagerCaller(Actor.parse(kept.by()), version, NetworkConfirmation.NOBODY);
+  static ManagerCaller caller(PlanRecord planRecord, String version) {
+    return new ManagerCaller(Actor.parse(planRecord.by()), version, NetworkConfirmation.NOBODY);
   }
 
   private static PlanDraft copied(Workspace workspace, Json.Obj resolved, ManagerCaller caller)
@@ -133,21 +133,22 @@ public final class PlanDraft implements AutoCloseable {
    * Returns true if the plan is unchanged, meaning that it still makes the same changes to the same
    * guests.
    */
-  public boolean isStill(PlanRecord kept) {
+  public boolean isStill(PlanRecord planRecord) {
     PreparedPlan planned = prepared;
     // Earlier versions of PIVM tied every plan to the whole configuration of the affected guests.
-    return id(kept.by(), kept.user()).equals(kept.id())
+    return id(planRecord.by(), planRecord.user()).equals(planRecord.id())
         || (planned != null
-            && id(kept.by(), kept.user(), planned.planned().plan().id()).equals(kept.id()));
+            && id(planRecord.by(), planRecord.user(), planned.planned().plan().id())
+                .equals(planRecord.id()));
   }
 
   /** Explains why the current plan differs from the stored one. */
-  public String whyChanged(PlanRecord kept) {
+  public String whyChanged(PlanRecord planRecord) {
     PreparedPlan planned = prepared;
     return planned == null
         ? "The manifest has been edited since the plan was made."
         : PlanEffect.whyChanged(
-            kept, planned.planned().plan(), new History(manager.context().store()));
+            planRecord, planned.planned().plan(), new History(manager.context().store()));
   }
 
   /**
@@ -178,7 +179,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /** The plan for the cluster; null if only settings change. */
-  public @Nullable PreparedPlan proposal() {
+  public @Nullable PreparedPlan prepared() {
     return prepared;
   }
 
@@ -219,28 +220,30 @@ public final class PlanDraft implements AutoCloseable {
   /**
    * Approves the plan as it was shown, under the same rules as any other plan.
    *
-   * @param kept the record that the draft was made from
+   * @param planRecord the record that the draft was made from
    * @param answers the answers, as {@link PlanApprovals#approve} takes them
    * @return false if the plan is no longer open; nothing is stored then
    * @throws IllegalArgumentException if the actor is not a person, or an answer is missing
    */
-  public boolean approve(PlanRecords records, PlanRecord kept, Actor actor, List<Answer> answers) {
+  public boolean approve(
+      PlanRecords records, PlanRecord planRecord, Actor actor, List<Answer> answers) {
     PreparedPlan planned = prepared;
     if (planned == null) {
-      return records.approve(kept, actor);
+      return records.approve(planRecord, actor);
     }
     Question missing = PlanApprovals.unanswered(planned, answers);
     if (missing != null) {
       throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
     }
-    if (!records.approve(kept, actor)) {
+    if (!records.approve(planRecord, actor)) {
       return false;
     }
     if (LaterStart.adapts(resolved)) {
-      new ApprovedGuests(records.store()).keep(kept, planned.planned());
+      new ApprovedGuests(records.store()).keep(planRecord, planned.planned());
     }
     var person = new ManagerCaller(actor, version, NetworkConfirmation.NOBODY);
-    try (var own = ClusterManager.open(copy.workspace(), ScheduledPlans.caller(person, kept))) {
+    try (var own =
+        ClusterManager.open(copy.workspace(), ScheduledPlans.caller(person, planRecord))) {
       own.approvals().approve(planned, answers);
     }
     return true;
@@ -347,7 +350,7 @@ public final class PlanDraft implements AutoCloseable {
     var edits = new FileEdits();
     changed()
         .forEach((name, text) -> edits.add(folder.root().resolve(name), before.get(name), text));
-    return ManifestEditLock.alone(
+    return ManifestEditLock.withLock(
         folder.workspace(),
         () -> {
           try {

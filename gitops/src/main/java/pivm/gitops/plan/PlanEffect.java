@@ -8,7 +8,7 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.DoneToGuest;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Step;
@@ -61,19 +61,19 @@ final class PlanEffect {
    *
    * @param now the current plan for the same request
    */
-  static String whyChanged(PlanRecord kept, Plan now, History history) {
+  static String whyChanged(PlanRecord planRecord, Plan now, History history) {
     if (now.isEmpty()) {
       return "There is nothing left to do.";
     }
     List<String> causes = new ArrayList<>();
     for (Run run : history.latestFirst()) {
       JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(kept.at())) {
+      if (end != null && end.at().isBefore(planRecord.at())) {
         break;
       }
       RunChanges.of(run).guests().entrySet().stream()
           .filter(one -> now.basis().containsKey(one.getKey()))
-          .forEach(one -> causes.add(one.getKey() + " (" + what(one.getValue()) + ")"));
+          .forEach(one -> causes.add(one.getKey() + " (" + describe(one.getValue()) + ")"));
     }
     return causes.isEmpty()
         ? "The cluster or a manifest has changed since the plan was made; check for manual changes and commits."
@@ -90,7 +90,7 @@ final class PlanEffect {
     return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
   }
 
-  private static String what(DoneToGuest done) {
+  private static String describe(GuestRunChanges done) {
     return done.made()
         ? "created"
         : done.fields().isEmpty()

@@ -32,10 +32,10 @@ public final class PlanNotes {
    */
   public static List<String> of(PlanDraft draft, UnaryOperator<String> clean) {
     List<String> lines = new ArrayList<>(draft.schedules().of(draft));
-    Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.proposal()))
+    Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.prepared()))
         .limit(MOST_WARNINGS)
         .forEach(one -> lines.add("warning: " + clean.apply(one)));
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     if (prepared != null) {
       lines.addAll(reboots(prepared.planned().plan().steps()));
       if (prepared.request() instanceof Request.Maintenance emptied
@@ -62,18 +62,18 @@ public final class PlanNotes {
    * nodes.
    */
   private static List<String> reboots(List<Step> steps) {
-    var kept = new TreeSet<String>();
+    var notRebooted = new TreeSet<String>();
     var rebooted = new TreeSet<String>();
     boolean always = false;
     for (Step step : steps) {
       if (step.operation() instanceof HostOperation.Upgrade) {
-        kept.add(step.node());
+        notRebooted.add(step.node());
       } else if (step.operation() instanceof HostOperation.Reboot reboot) {
         rebooted.add(step.node());
         always |= reboot.always();
       }
     }
-    kept.removeAll(rebooted);
+    notRebooted.removeAll(rebooted);
     List<String> lines = new ArrayList<>();
     if (!rebooted.isEmpty()) {
       lines.add(
@@ -82,9 +82,11 @@ public final class PlanNotes {
               + String.join(", ", rebooted)
               + ".");
     }
-    if (!kept.isEmpty()) {
+    if (!notRebooted.isEmpty()) {
       lines.add(
-          (rebooted.isEmpty() ? "No node reboots" : "No reboot of " + String.join(", ", kept))
+          (rebooted.isEmpty()
+                  ? "No node reboots"
+                  : "No reboot of " + String.join(", ", notRebooted))
               + ", so a new kernel won't take effect until the next reboot.");
     }
     return lines;

@@ -31,9 +31,9 @@ import pivm.proxmox.TimeSource;
  */
 public final class PlanRuns implements AutoCloseable {
   private final TimeSource time;
-  private final Map<String, Running> running = new ConcurrentHashMap<>();
+  private final Map<String, ActiveRun> running = new ConcurrentHashMap<>();
 
-  private record Running(Thread thread, WatchedRun face) {}
+  private record ActiveRun(Thread thread, WatchedRun watchedRun) {}
 
   public PlanRuns(TimeSource time) {
     this.time = time;
@@ -42,65 +42,65 @@ public final class PlanRuns implements AutoCloseable {
   /**
    * Starts a run, unless another caller has started it.
    *
-   * @param kept the record as it was checked
+   * @param planRecord the record as it was checked
    * @param draft closed at the end of the run
    * @return true if it was started
    */
   public boolean begin(
       PlanDraft draft,
-      PlanRecord kept,
+      PlanRecord planRecord,
       PlanRecords records,
       ManagerCaller caller,
       RunObserver observer) {
     int most = AssistantPolicy.of(records.store()).limits().perHour();
-    if (!records.begin(kept, most, time.now())) {
+    if (!records.begin(planRecord, most, time.now())) {
       return false;
     }
-    PreparedPlan prepared = draft.proposal();
-    String agreed = prepared == null ? null : prepared.planned().plan().id();
-    var face =
+    PreparedPlan prepared = draft.prepared();
+    String approvedPlanId = prepared == null ? null : prepared.planned().plan().id();
+    var watchedRun =
         new WatchedRun(
-            agreed, LaterStart.adapts(draft.resolved()), records.store(), time, observer);
+            approvedPlanId, LaterStart.adapts(draft.resolved()), records.store(), time, observer);
     Thread thread =
         Thread.ofPlatform()
-            .name("run " + kept.id())
+            .name("run " + planRecord.id())
             .unstarted(() -> {
               try (draft) {
-                run(draft, kept, records, caller, face);
+                run(draft, planRecord, records, caller, watchedRun);
               } finally {
-                running.remove(kept.id());
+                running.remove(planRecord.id());
               }
             });
-    running.put(kept.id(), new Running(thread, face));
+    running.put(planRecord.id(), new ActiveRun(thread, watchedRun));
     thread.start();
     return true;
   }
 
   private static void run(
       PlanDraft draft,
-      PlanRecord kept,
+      PlanRecord planRecord,
       PlanRecords records,
       ManagerCaller caller,
-      WatchedRun face) {
+      WatchedRun watchedRun) {
     Runnable back = () -> {};
     RunWords words;
     try {
       back = draft.declare();
-      words = carryOut(draft, caller, face);
+      words = carryOut(draft, caller, watchedRun);
     } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
       String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
-      words = RunWords.failed(why, face);
+      words = RunWords.failed(why, watchedRun);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      words = new RunWords(State.FAILED, face.run(), "It was interrupted.", false);
+      words = new RunWords(State.FAILED, watchedRun.run(), "It was interrupted.", false);
     }
     if (words.untouched()) {
       back.run();
     }
-    records.end(kept, words.state(), words.run(), words.told());
+    records.end(planRecord, words.state(), words.run(), words.told());
   }
 
-  private static RunWords carryOut(PlanDraft draft, ManagerCaller caller, WatchedRun face)
+  private static RunWords carryOut(PlanDraft draft, ManagerCaller caller, WatchedRun watchedRun)
       throws IOException, InterruptedException {
     Request request = draft.request();
     if (request == null) {
@@ -108,16 +108,16 @@ public final class PlanRuns implements AutoCloseable {
     }
     try (ClusterManager manager = ClusterManager.open(draft.workspace(), caller)) {
       Instant began = manager.context().time().now();
-      ApplyOutcome outcome = manager.apply(request, List.of(), face);
+      ApplyOutcome outcome = manager.apply(request, List.of(), watchedRun);
       if (LaterStart.adapts(draft.resolved())
           && InterruptedPlans.rebootsThisNode(outcome, manager)) {
         return new RunWords(
             State.RUNNING,
-            face.run(),
+            watchedRun.run(),
             "The update continues after PIVM's node has restarted.",
             false);
       }
-      RunWords words = RunWords.of(outcome, face);
+      RunWords words = RunWords.of(outcome, watchedRun);
       if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
         ManifestTexts.write(
             draft.workspace(), List.of(new ManifestChange.RemoveGuests(act.vmids())));
@@ -150,14 +150,14 @@ public final class PlanRuns implements AutoCloseable {
 
   /** Returns the number of finished steps; null if this process isn't running the plan. */
   public @Nullable Integer done(String id) {
-    Running one = running.get(id);
-    return one == null ? null : one.face().done();
+    ActiveRun one = running.get(id);
+    return one == null ? null : one.watchedRun().done();
   }
 
   /** Returns the number of steps in a plan; 0 if this process hasn't started running the plan. */
   public int total(String id) {
-    Running one = running.get(id);
-    return one == null ? 0 : one.face().total();
+    ActiveRun one = running.get(id);
+    return one == null ? 0 : one.watchedRun().total();
   }
 
   /**
@@ -166,7 +166,7 @@ public final class PlanRuns implements AutoCloseable {
    * @param most the longest time to wait
    */
   public void await(String id, Duration most) throws InterruptedException {
-    Running one = running.get(id);
+    ActiveRun one = running.get(id);
     if (one != null) {
       one.thread().join(most);
     }
@@ -175,7 +175,7 @@ public final class PlanRuns implements AutoCloseable {
   /** Waits for all runs, so that every run that has started can finish. */
   @Override
   public void close() {
-    for (Running one : List.copyOf(running.values())) {
+    for (ActiveRun one : List.copyOf(running.values())) {
       try {
         one.thread().join();
       } catch (InterruptedException interrupted) {

@@ -34,7 +34,7 @@ public final class RequestedChanges {
   private static final String DISK = "(rootfs|(scsi|virtio|sata|ide)\\d+)";
 
   /** Returns the fields that a plan changes even though the request doesn't mention them. */
-  public static List<FieldChange> beside(Json.Obj resolved, Change change) {
+  public static List<FieldChange> unrequested(Json.Obj resolved, Change change) {
     Integer vmid = change.vmid();
     if (vmid == null || resolved.has("task")) {
       return List.of();

@@ -34,44 +34,44 @@ import pivm.engine.store.Store;
 record RunWords(State state, String run, String told, boolean untouched) {
   private static final int MOST_STEPS = 12;
 
-  static RunWords of(ApplyOutcome outcome, WatchedRun face) {
-    if (!face.left().isEmpty()) {
-      return new RunWords(State.STALE, "", "Nothing was done. " + face.left(), true);
+  static RunWords of(ApplyOutcome outcome, WatchedRun watchedRun) {
+    if (!watchedRun.left().isEmpty()) {
+      return new RunWords(State.STALE, "", "Nothing was done. " + watchedRun.left(), true);
     }
     RunResult result = outcome.run();
     if (result == null) {
       return new RunWords(State.DONE, "", "Already in the desired state.", false);
     }
-    List<String> told = new ArrayList<>();
-    told.add(steps("done", result, StepStatus.DONE));
+    List<String> lines = new ArrayList<>();
+    lines.add(steps("done", result, StepStatus.DONE));
     for (StepStatus status : StepStatus.values()) {
       if (status != StepStatus.DONE) {
-        told.add(steps(status.name().toLowerCase(Locale.ROOT), result, status));
+        lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status));
       }
     }
-    told.addAll(working(outcome, result, face));
+    lines.addAll(working(outcome, result, watchedRun));
     if (result.interrupted()) {
-      told.add("A person stopped the run.");
+      lines.add("A person stopped the run.");
     }
     PlanningResult left = outcome.left();
     if (left != null) {
-      told.add(left(left));
+      lines.add(left(left));
     }
-    told.removeIf(String::isEmpty);
+    lines.removeIf(String::isEmpty);
     return new RunWords(
         result.succeeded() ? State.DONE : State.FAILED,
         result.run(),
-        String.join("\n", told),
-        !face.touched());
+        String.join("\n", lines),
+        !watchedRun.touched());
   }
 
   /** Describes a run that ended with an error instead of a result. */
-  static RunWords failed(String why, WatchedRun face) {
+  static RunWords failed(String why, WatchedRun watchedRun) {
     return new RunWords(
         State.FAILED,
-        face.run(),
-        (face.touched() ? "It may be partly done: " : "Not done: ") + why,
-        !face.touched());
+        watchedRun.run(),
+        (watchedRun.touched() ? "It may be partly done: " : "Not done: ") + why,
+        !watchedRun.touched());
   }
 
   /**
@@ -106,7 +106,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
    * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port
    * 80 answers}.
    */
-  private static List<String> working(ApplyOutcome outcome, RunResult result, WatchedRun face) {
+  private static List<String> working(
+      ApplyOutcome outcome, RunResult result, WatchedRun watchedRun) {
     List<String> working = new ArrayList<>();
     for (Step step : outcome.proposal().planned().plan().steps()) {
       boolean done =
@@ -120,13 +121,13 @@ record RunWords(State state, String run, String told, boolean untouched) {
                 + PrintableText.line(backup.storage())
                 + " first. To get that state back: plan_task restore "
                 + backup.vmid()
-                + choice(backup, face.backup(step.id())));
+                + choice(backup, watchedRun.backup(step.id())));
       }
       if (done && step.operation() instanceof FileSystemGrowth grown) {
         working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
       }
-      if (done && step.operation() instanceof HealthOperation look) {
-        working.add(look.vmid() + " works: " + look.health().words() + ".");
+      if (done && step.operation() instanceof HealthOperation healthCheck) {
+        working.add(healthCheck.vmid() + " works: " + healthCheck.health().words() + ".");
       }
     }
     return working;

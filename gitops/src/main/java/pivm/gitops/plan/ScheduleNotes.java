@@ -43,8 +43,8 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
     return lines;
   }
 
-  private String runs(SettingKey unit, String what, String schedule) {
-    return timer(unit) + " updates " + what + " (" + PrintableText.line(schedule) + "). ";
+  private String runs(SettingKey unit, String target, String schedule) {
+    return timer(unit) + " updates " + target + " (" + PrintableText.line(schedule) + "). ";
   }
 
   /** Returns the kinds of object that a request changes. */
@@ -110,7 +110,7 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
    */
   public List<String> toEnable(PlanDraft draft) {
     var timers = new InstalledTimers(workspace);
-    if (draft.proposal() != null || !timersUse(workspace)) {
+    if (draft.prepared() != null || !timersUse(workspace)) {
       return List.of();
     }
     // A change of another field is no reason to enable updates that are off.

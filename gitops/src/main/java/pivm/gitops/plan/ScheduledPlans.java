@@ -97,7 +97,7 @@ public record ScheduledPlans(Store store) {
   /** Gives a caller access to the approvals that are reserved for a plan, if it is scheduled. */
   static ManagerCaller caller(ManagerCaller caller, PlanRecord plan) {
     return LaterStart.isAutomatic(plan.resolved())
-        ? new ManagerCaller(caller.actor(), caller.version(), caller.attendant(), plan.id())
+        ? new ManagerCaller(caller.actor(), caller.version(), caller.confirmation(), plan.id())
         : caller;
   }
 
@@ -230,7 +230,7 @@ public record ScheduledPlans(Store store) {
     tidy();
     PlanRecord ended = Objects.requireNonNullElse(records.findAssistantPlan(plan.id()), plan);
     if (handled && ended.state() != PlanRecord.State.RUNNING) {
-      tell(manager, ended, time.now());
+      sendNotice(manager, ended, time.now());
     }
     return ended;
   }
@@ -253,14 +253,14 @@ public record ScheduledPlans(Store store) {
   public List<PlanRecord> settle(ClusterManager manager, Instant now) throws InterruptedException {
     List<PlanRecord> ended = new InterruptedPlans(manager).end(running(), now);
     for (PlanRecord plan : ended) {
-      tell(manager, plan, now);
+      sendNotice(manager, plan, now);
     }
     return ended;
   }
 
-  private static void tell(ClusterManager manager, PlanRecord ended, Instant now)
+  private static void sendNotice(ClusterManager manager, PlanRecord ended, Instant now)
       throws InterruptedException {
-    NoticeSender.of(manager.workspace(), manager.connection().place()).tell(notice(ended), now);
+    NoticeSender.of(manager.workspace(), manager.connection().place()).sendOnce(notice(ended), now);
   }
 
   /** Describes how a scheduled plan has ended. */

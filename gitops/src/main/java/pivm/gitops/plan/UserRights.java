@@ -34,15 +34,15 @@ public record UserRights(String user, AccessRights rights) {
    * account.
    */
   public static @Nullable String lost(
-      PlanRecord kept, PlanDraft draft, Proxmox proxmox, Instant now) {
-    if (!kept.approver().contains("@")) {
+      PlanRecord planRecord, PlanDraft draft, Proxmox proxmox, Instant now) {
+    if (!planRecord.approver().contains("@")) {
       return null;
     }
-    AccessRights rights = UserPermissions.rights(proxmox, kept.approver(), now);
+    AccessRights rights = UserPermissions.rights(proxmox, planRecord.approver(), now);
     if (rights == null) {
-      return kept.approver() + " approved the plan, but can no longer log in.";
+      return planRecord.approver() + " approved the plan, but can no longer log in.";
     }
-    String against = new UserRights(kept.approver(), rights).against(draft);
+    String against = new UserRights(planRecord.approver(), rights).against(draft);
     return against.isEmpty() ? null : against;
   }
 
@@ -51,7 +51,7 @@ public record UserRights(String user, AccessRights rights) {
    */
   public String against(PlanDraft draft) {
     String declared = declaring(draft.resolved());
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     if (!declared.isEmpty() || prepared == null) {
       return declared;
     }
@@ -87,8 +87,8 @@ public record UserRights(String user, AccessRights rights) {
             }
           };
       if (!may) {
-        String what = (kind + " " + change.text("id", "")).replace('_', ' ').strip();
-        return user + " isn't allowed to change the declaration of " + what + ".";
+        String subject = (kind + " " + change.text("id", "")).replace('_', ' ').strip();
+        return user + " isn't allowed to change the declaration of " + subject + ".";
       }
     }
     return "";

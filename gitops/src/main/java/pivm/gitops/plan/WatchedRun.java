@@ -17,7 +17,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.KeptBackup;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
@@ -27,9 +27,9 @@ import pivm.proxmox.TimeSource;
  * assistants.
  */
 final class WatchedRun implements ApplyClient {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final @Nullable String agreed;
+  private final @Nullable String approvedPlanId;
   private final boolean partly;
   private final Store store;
   private final TimeSource time;
@@ -44,14 +44,18 @@ final class WatchedRun implements ApplyClient {
   private volatile String left = "";
 
   /**
-   * @param agreed the id of the plan that may be run; null if only manifests change
+   * @param approvedPlanId the id of the plan that may be run; null if only manifests change
    * @param partly true to leave out the steps that need a new approval, and run the others
    */
   WatchedRun(
-      @Nullable String agreed, boolean partly, Store store, TimeSource time, RunObserver observer) {
+      @Nullable String approvedPlanId,
+      boolean partly,
+      Store store,
+      TimeSource time,
+      RunObserver observer) {
     this.observer = observer;
     this.partly = partly;
-    this.agreed = agreed;
+    this.approvedPlanId = approvedPlanId;
     this.store = store;
     this.time = time;
   }
@@ -91,7 +95,7 @@ final class WatchedRun implements ApplyClient {
   private void logged(RunEvent.StepLog log) {
     for (Step step : steps) {
       String volume =
-          step.id().equals(log.step()) ? KeptBackup.volume(step.operation(), log.line()) : null;
+          step.id().equals(log.step()) ? CreatedBackup.volume(step.operation(), log.line()) : null;
       if (volume != null) {
         backups.put(step.id(), volume);
       }
@@ -109,7 +113,7 @@ final class WatchedRun implements ApplyClient {
     steps = prepared.planned().plan().steps();
     total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
-    if (!prepared.planned().plan().id().equals(agreed)) {
+    if (!prepared.planned().plan().id().equals(approvedPlanId)) {
       left = "The plan has changed: plan again.";
     } else if (!partly && !reviewed.openConfirmations().isEmpty()) {
       left = "The plan would now destroy more than was approved.";
@@ -127,25 +131,25 @@ final class WatchedRun implements ApplyClient {
                   .orElse("")
               + ".";
     }
-    return left.isEmpty() ? new PlanDecision.Run() : new PlanDecision.Leave();
+    return left.isEmpty() ? new PlanDecision.Run() : new PlanDecision.Cancel();
   }
 
   @Override
-  public Following follow(StopSignal stop) {
+  public ProgressListener follow(StopSignal stop) {
     observer.stop().forwardTo(stop);
     Thread watch =
         Thread.ofVirtual()
             .start(() -> {
               try {
                 while (!AssistantPolicy.of(store).stopped()) {
-                  time.sleep(LOOK);
+                  time.sleep(POLL_INTERVAL);
                 }
                 stop.ask();
               } catch (InterruptedException ended) {
                 Thread.currentThread().interrupt();
               }
             });
-    return new Following() {
+    return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
         if (event instanceof RunEvent.RunStarted start) {

@@ -44,8 +44,8 @@ public final class GitProposals implements Proposals {
 
   /** Uses the repository. */
   @FunctionalInterface
-  private interface Use<T> {
-    T with(MergePreview foresight) throws GitException, InterruptedException;
+  private interface PreviewAction<T> {
+    T with(MergePreview preview) throws GitException, InterruptedException;
   }
 
   /**
@@ -58,13 +58,13 @@ public final class GitProposals implements Proposals {
     this.time = time;
   }
 
-  private <T> T use(Use<T> use) throws InterruptedException {
-    MergePreview foresight = null;
+  private <T> T use(PreviewAction<T> use) throws InterruptedException {
+    MergePreview preview = null;
     try {
-      foresight = MergePreview.of(settings, version);
-      return use.with(foresight);
+      preview = MergePreview.of(settings, version);
+      return use.with(preview);
     } catch (GitException refused) {
-      String name = foresight == null ? "The repository" : foresight.repository().address().name();
+      String name = preview == null ? "The repository" : preview.repository().address().name();
       throw new PivmException(
           switch (refused.kind()) {
             case UNREACHABLE -> ExitCode.UNREACHABLE;
@@ -78,7 +78,7 @@ public final class GitProposals implements Proposals {
 
   /** Returns a workspace with the newest manifests of the watched branch. */
   public Workspace newest() throws InterruptedException {
-    return use(foresight -> foresight.workspace(foresight.newest()));
+    return use(preview -> preview.workspace(preview.newest()));
   }
 
   @Override
@@ -97,9 +97,9 @@ public final class GitProposals implements Proposals {
 
   @Override
   public SortedSet<Integer> guests(List<String> words) throws InterruptedException {
-    return use(foresight -> {
-      Commit head = foresight.newest();
-      try (ClusterManager manager = ClusterManager.open(foresight.workspace(head), caller(head))) {
+    return use(preview -> {
+      Commit head = preview.newest();
+      try (ClusterManager manager = ClusterManager.open(preview.workspace(head), caller(head))) {
         return manager.guests(words);
       }
     });
@@ -108,34 +108,34 @@ public final class GitProposals implements Proposals {
   @Override
   public Draft draft(List<? extends ManifestChange> changes, String title, Actor by)
       throws InterruptedException {
-    return use(foresight -> {
-      Commit head = foresight.newest();
-      SortedMap<String, String> files = files(changes, foresight, head);
+    return use(preview -> {
+      Commit head = preview.newest();
+      SortedMap<String, String> files = files(changes, preview, head);
       if (files.isEmpty()) {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
                 "Branch "
-                    + foresight.repository().branch()
+                    + preview.repository().branch()
                     + " already declares this. Nothing was proposed."),
             null);
       }
-      String who = PrintableText.line(by.label());
-      String message = PrintableText.line(title) + "\n\nRequested-by: " + who + "\n";
-      Commit commit = OutgoingCommits.commit(foresight.mirror(), head, files, message, time.now());
+      String requester = PrintableText.line(by.label());
+      String message = PrintableText.line(title) + "\n\nRequested-by: " + requester + "\n";
+      Commit commit = OutgoingCommits.commit(preview.mirror(), head, files, message, time.now());
       return new Draft(
           head,
           commit,
-          who,
-          foresight.mirror().difference(head, commit),
-          plan(foresight, head, commit));
+          requester,
+          preview.mirror().difference(head, commit),
+          plan(preview, head, commit));
     });
   }
 
-  private static @Nullable PlanningResult plan(MergePreview foresight, Commit head, Commit commit)
+  private static @Nullable PlanningResult plan(MergePreview preview, Commit head, Commit commit)
       throws GitException, InterruptedException {
     try {
-      return foresight.plan(head, commit);
+      return preview.plan(head, commit);
     } catch (PivmException wrong) {
       var lines = new ArrayList<>(wrong.lines());
       lines.add("Nothing was proposed.");
@@ -145,15 +145,15 @@ public final class GitProposals implements Proposals {
 
   /** Returns the edited files by their paths in the repository. */
   private SortedMap<String, String> files(
-      List<? extends ManifestChange> changes, MergePreview foresight, Commit head)
+      List<? extends ManifestChange> changes, MergePreview preview, Commit head)
       throws GitException, InterruptedException {
-    String below = foresight.repository().below();
+    String below = preview.repository().below();
     var files = new TreeMap<String, String>();
-    Workspace workspace = foresight.workspace(head);
+    Workspace workspace = preview.workspace(head);
     boolean asItRuns = changes.stream().anyMatch(ManifestChange.AsItRuns.class::isInstance);
     try (ClusterManager manager = asItRuns ? ClusterManager.open(workspace, caller(head)) : null) {
       if (manager != null) {
-        SortedSet<Integer> waiting = foresight.waiting(manager.context().store(), head);
+        SortedSet<Integer> waiting = preview.waiting(manager.context().store(), head);
         for (ManifestChange change : changes) {
           if (change instanceof ManifestChange.AsItRuns(var guests, _)) {
             refuseOutdated(guests, waiting);
@@ -197,16 +197,16 @@ public final class GitProposals implements Proposals {
   }
 
   @Override
-  public List<Open> open() throws InterruptedException {
+  public List<OpenProposal> open() throws InterruptedException {
     return use(OpenProposals::of);
   }
 
   @Override
-  public Sent send(Draft draft) throws InterruptedException {
-    return use(foresight -> {
-      ProposalDelivery delivery = ProposalDelivery.of(foresight);
+  public SentProposal send(Draft draft) throws InterruptedException {
+    return use(preview -> {
+      ProposalDelivery delivery = ProposalDelivery.of(preview);
       delivery.check(draft.base());
-      foresight.repository().proposed().note(foresight.mirror(), draft.commit(), draft.by());
+      preview.repository().proposed().note(preview.mirror(), draft.commit(), draft.by());
       return delivery.send(
           draft.commit(),
           branch(draft.commit()),
@@ -223,14 +223,14 @@ public final class GitProposals implements Proposals {
    * @param id the ID of the proposal's commit
    */
   public boolean merged(String id) throws InterruptedException {
-    return use(foresight -> holds(foresight.mirror(), foresight.newest(), id));
+    return use(preview -> holds(preview.mirror(), preview.newest(), id));
   }
 
   /** This variant checks an earlier commit on that branch. */
   public boolean merged(String id, String earlier) throws InterruptedException {
-    return use(foresight -> {
-      Commit then = foresight.mirror().find(earlier);
-      return then != null && holds(foresight.mirror(), then, id);
+    return use(preview -> {
+      Commit then = preview.mirror().find(earlier);
+      return then != null && holds(preview.mirror(), then, id);
     });
   }
 

@@ -29,7 +29,10 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
       // the earlier one.
       Hold before = manager.answers().holds().get(entry.vmid());
       boolean holdsMore =
-          before != null && before.isByHand() && !before.keepsPower() && before.stands(entry, now);
+          before != null
+              && before.isManualChange()
+              && !before.keepsPower()
+              && before.isActive(entry, now);
       if (!holdsMore) {
         manager
             .answers()

@@ -17,7 +17,7 @@ import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.cluster.ManagedCluster;
-import pivm.gitops.forge.Forge.Pull;
+import pivm.gitops.forge.Forge.PullRequest;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.OutgoingCommits;
@@ -46,9 +46,9 @@ record MergeEffects(
    * The comment for a pull request.
    *
    * @param good true if it may be merged
-   * @param whole true if every affected cluster could be reached
+   * @param complete true if every affected cluster could be reached
    */
-  record Summary(boolean good, boolean whole, String status, String text) {
+  record Summary(boolean good, boolean complete, String status, String text) {
     static Summary failed(String status, String text) {
       return new Summary(false, true, status, text);
     }
@@ -59,7 +59,7 @@ record MergeEffects(
   }
 
   /** Returns null if there is nothing to comment on yet. */
-  @Nullable Summary plan(Pull pull) throws GitException, InterruptedException {
+  @Nullable Summary plan(PullRequest pull) throws GitException, InterruptedException {
     try {
       Commit head = first.mirror().fetchOther(pull.ref());
       if (!head.id().equals(pull.head())) {
@@ -75,7 +75,8 @@ record MergeEffects(
       Summary answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
           ? answer
-          : new Summary(answer.good(), answer.whole(), answer.status(), answer.text() + of(head));
+          : new Summary(
+              answer.good(), answer.complete(), answer.status(), answer.text() + of(head));
     } catch (GitException unusable) {
       return unusable(unusable);
     }
@@ -96,11 +97,11 @@ record MergeEffects(
   }
 
   /** Plans the merge for one cluster; returns null if the cluster can't be reached now. */
-  private @Nullable Summary one(MergePreview cluster, Pull pull, Commit merged)
+  private @Nullable Summary one(MergePreview cluster, PullRequest pull, Commit merged)
       throws GitException, InterruptedException {
     try {
       PlanningResult planned =
-          pull.own() ? cluster.plan(base, merged) : cluster.planOfStranger(base, merged);
+          pull.own() ? cluster.plan(base, merged) : cluster.planUntrusted(base, merged);
       return tries && pull.own() && planned != null
           ? tried(cluster, merged, planned)
           : planned(planned);
@@ -156,13 +157,13 @@ record MergeEffects(
   }
 
   /** Adds a section for each affected cluster. */
-  private Summary all(Pull pull, Commit merged) throws GitException, InterruptedException {
+  private Summary all(PullRequest pull, Commit merged) throws GitException, InterruptedException {
     List<String> files = first.mirror().touched(base, merged);
     List<String> statuses = new ArrayList<>();
     List<String> more = new ArrayList<>();
     var text = new StringBuilder();
     boolean good = true;
-    boolean whole = true;
+    boolean complete = true;
     for (ManagedCluster cluster : clusters) {
       Summary answer;
       try {
@@ -175,17 +176,17 @@ record MergeEffects(
         // An error in one cluster's settings must not hide the plans of the others.
         answer = null;
       }
-      String said =
+      String section =
           answer == null
               ? "This cluster can't be reached right now; its plan will be added later.\n"
               : answer.text();
       good &= answer == null || answer.good();
-      whole &= answer != null;
+      complete &= answer != null;
       statuses.add(cluster.name() + ": " + (answer == null ? "not known" : answer.status()));
-      if (text.length() + said.length() > LONGEST) {
+      if (text.length() + section.length() > LONGEST) {
         more.add(cluster.name());
       } else {
-        text.append("### ").append(cluster.name()).append("\n\n").append(said).append('\n');
+        text.append("### ").append(cluster.name()).append("\n\n").append(section).append('\n');
       }
     }
     if (!more.isEmpty()) {
@@ -196,7 +197,7 @@ record MergeEffects(
     return statuses.isEmpty()
         ? new Summary(true, true, "Nothing changes.", "**The clusters won't change.**\n")
         : new Summary(
-            good, whole, String.join("; ", statuses), text.toString().stripTrailing() + "\n");
+            good, complete, String.join("; ", statuses), text.toString().stripTrailing() + "\n");
   }
 
   private Summary planned(@Nullable PlanningResult planned) {

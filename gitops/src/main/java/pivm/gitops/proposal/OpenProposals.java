@@ -9,13 +9,13 @@ import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.forge.Forge;
 import pivm.gitops.forge.Forge.Comment;
-import pivm.gitops.forge.Forge.Pull;
+import pivm.gitops.forge.Forge.PullRequest;
 import pivm.gitops.forge.ForgeDetector;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.ProposedCommits;
 import pivm.gitops.git.SentBranch;
-import pivm.gitops.proposal.Proposals.Open;
+import pivm.gitops.proposal.Proposals.OpenProposal;
 
 /** Lists the proposals that are waiting to be merged. */
 final class OpenProposals {
@@ -28,23 +28,23 @@ final class OpenProposals {
    * Reads the forge's pull requests if PIVM can log in to the forge; otherwise reads PIVM's own
    * branches.
    */
-  static List<Open> of(MergePreview foresight) throws GitException, InterruptedException {
-    Commit newest = foresight.newest();
-    List<SentBranch> sent = SentBranch.open(foresight.mirror(), newest, MOST);
-    RepositorySettings repository = foresight.repository();
+  static List<OpenProposal> of(MergePreview preview) throws GitException, InterruptedException {
+    Commit newest = preview.newest();
+    List<SentBranch> sent = SentBranch.open(preview.mirror(), newest, MOST);
+    RepositorySettings repository = preview.repository();
     ProposedCommits asked = repository.proposed();
-    String token = RepositorySettings.secret(foresight.settings(), GitKeys.FORGE_TOKEN);
+    String token = RepositorySettings.secret(preview.settings(), GitKeys.FORGE_TOKEN);
     Forge forge =
         token == null
             ? null
             : ForgeDetector.find(
-                repository.address(), foresight.settings().settings().text(GitKeys.FORGE), token);
-    List<Open> open = new ArrayList<>();
+                repository.address(), preview.settings().settings().text(GitKeys.FORGE), token);
+    List<OpenProposal> open = new ArrayList<>();
     if (forge == null) {
       for (SentBranch one : sent) {
         String merging = ProposalDelivery.merging(repository.address(), one.name());
         open.add(
-            new Open(
+            new OpenProposal(
                 one.commit().subject(),
                 asked.by(one.commit()),
                 one.commit().at(),
@@ -56,14 +56,14 @@ final class OpenProposals {
       return open;
     }
     String login = forge.login();
-    for (Pull pull : forge.pulls(repository.branch()).stream().limit(MOST).toList()) {
+    for (PullRequest pull : forge.pulls(repository.branch()).stream().limit(MOST).toList()) {
       SentBranch own =
           sent.stream()
               .filter(one -> one.commit().id().equals(pull.head()))
               .findFirst()
               .orElse(null);
       open.add(
-          new Open(
+          new OpenProposal(
               pull.title(),
               own == null ? "" : asked.by(own.commit()),
               own == null ? null : own.commit().at(),

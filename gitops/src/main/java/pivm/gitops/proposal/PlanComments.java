@@ -27,7 +27,7 @@ import pivm.gitops.agent.WakeUpSignal;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.forge.Forge;
 import pivm.gitops.forge.Forge.Comment;
-import pivm.gitops.forge.Forge.Pull;
+import pivm.gitops.forge.Forge.PullRequest;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.proposal.MergeEffects.Summary;
@@ -67,7 +67,7 @@ public final class PlanComments {
   private final Supplier<List<ManagedCluster>> clusters;
   private final String version;
   private final TimeSource time;
-  private final Map<String, Integer> said = new HashMap<>();
+  private final Map<String, Integer> writeCounts = new HashMap<>();
 
   /**
    * The retry times for pull requests that couldn't be fully planned because a cluster was
@@ -79,7 +79,7 @@ public final class PlanComments {
    * The open pull requests that need no comment. They are remembered to avoid querying the forge
    * about them on every pass.
    */
-  private final Map<String, Settled> settled = new HashMap<>();
+  private final Map<String, CheckedState> settled = new HashMap<>();
 
   private final ReentrantLock turn = new ReentrantLock();
   private Instant looked = Instant.EPOCH;
@@ -87,7 +87,7 @@ public final class PlanComments {
   /**
    * @param state the state of the request and of the watched branch
    */
-  private record Settled(String state, Instant at) {}
+  private record CheckedState(String state, Instant at) {}
 
   /**
    * @param clusters supplies the git-following clusters that this machine manages; called again on
@@ -106,7 +106,7 @@ public final class PlanComments {
    *
    * @throws GitException if the forge can't be reached
    */
-  public void look() throws GitException, InterruptedException {
+  public void checkPullRequests() throws GitException, InterruptedException {
     if (!turn.tryLock()) {
       return;
     }
@@ -119,7 +119,7 @@ public final class PlanComments {
       GitException refused = null;
       for (List<ManagedCluster> same : byRepository(all)) {
         try {
-          look(same);
+          checkPullRequests(same);
         } catch (GitException one) {
           refused = one;
         }
@@ -150,20 +150,23 @@ public final class PlanComments {
     return same.values();
   }
 
-  private void look(List<ManagedCluster> same) throws GitException, InterruptedException {
+  private void checkPullRequests(List<ManagedCluster> same)
+      throws GitException, InterruptedException {
     for (ManagedCluster one : same) {
       String token = RepositorySettings.secret(one.settings(), GitKeys.FORGE_TOKEN);
       if (token != null) {
-        MergePreview foresight = MergePreview.of(one.settings(), version);
-        Forge forge = ProposalDelivery.of(foresight).forge();
-        List<Pull> pulls = forge == null ? List.of() : forge.pulls(foresight.repository().branch());
+        MergePreview preview = MergePreview.of(one.settings(), version);
+        Forge forge = ProposalDelivery.of(preview).forge();
+        List<PullRequest> pulls =
+            forge == null ? List.of() : forge.pulls(preview.repository().branch());
         if (forge != null && !pulls.isEmpty()) {
-          Commit base = foresight.newest();
-          String place = foresight.repository().address().text() + " ";
-          List<Pull> open = pulls.stream().filter(pull -> !isSettled(place, pull, base)).toList();
+          Commit base = preview.newest();
+          String place = preview.repository().address().text() + " ";
+          List<PullRequest> open =
+              pulls.stream().filter(pull -> !isSettled(place, pull, base)).toList();
           if (!open.isEmpty()) {
-            var merges = new MergeEffects(foresight, same, base, forge.open(), time, false);
-            new Look(merges, forge, token, forge.login(), place).at(open);
+            var merges = new MergeEffects(preview, same, base, forge.open(), time, false);
+            new Pass(merges, forge, token, forge.login(), place).at(open);
           }
         }
         return;
@@ -176,26 +179,26 @@ public final class PlanComments {
    * its target branch has changed since. The cached result expires, because some forges don't count
    * an edited comment as a change.
    */
-  private boolean isSettled(String place, Pull pull, Commit base) {
-    Settled known = settled.get(place + pull.number());
+  private boolean isSettled(String place, PullRequest pull, Commit base) {
+    CheckedState known = settled.get(place + pull.number());
     return known != null
         && known.state().equals(state(pull, base))
         && known.at().plus(AWAY).isAfter(time.now());
   }
 
-  private static String state(Pull pull, Commit base) {
+  private static String state(PullRequest pull, Commit base) {
     return pull.changed() + " " + pull.head() + " " + base.id();
   }
 
   /** One pass over all requests. */
-  private final class Look {
+  private final class Pass {
     private final MergeEffects merges;
     private final Forge forge;
     private final String token;
     private final String login;
     private final String place;
 
-    Look(MergeEffects merges, Forge forge, String token, String login, String place) {
+    Pass(MergeEffects merges, Forge forge, String token, String login, String place) {
       this.merges = merges;
       this.forge = forge;
       this.token = token;
@@ -203,10 +206,10 @@ public final class PlanComments {
       this.place = place;
     }
 
-    void at(List<Pull> pulls) throws GitException, InterruptedException {
+    void at(List<PullRequest> pulls) throws GitException, InterruptedException {
       int plans = 0;
       GitException refused = null;
-      for (Pull pull : pulls) {
+      for (PullRequest pull : pulls) {
         try {
           if (plans < MOST_PLANS && at(pull)) {
             plans++;
@@ -222,11 +225,11 @@ public final class PlanComments {
     }
 
     /** Returns true if there was something to comment on. */
-    private boolean at(Pull pull) throws GitException, InterruptedException {
+    private boolean at(PullRequest pull) throws GitException, InterruptedException {
       List<Comment> comments = forge.comments(pull.number());
       boolean wanted = pull.own() || asked(comments, pull, "plan");
       boolean tries = pull.own() && asked(comments, pull, "try");
-      String about =
+      String revisionKey =
           pull.head()
               + ":"
               + merges.base().id()
@@ -237,12 +240,12 @@ public final class PlanComments {
               .filter(one -> one.author().equals(login) && one.text().startsWith("<!-- pivm "))
               .findFirst()
               .orElse(null);
-      if (own != null && says(own, about)) {
+      if (own != null && isUpToDate(own, revisionKey)) {
         settle(pull);
         return false;
       }
-      String turn = pull.number() + " " + about;
-      if (said.getOrDefault(turn, 0) > MOST_REPAIRS
+      String turn = pull.number() + " " + revisionKey;
+      if (writeCounts.getOrDefault(turn, 0) > MOST_REPAIRS
           || again.getOrDefault(turn, Instant.EPOCH).isAfter(time.now())) {
         return false;
       }
@@ -250,15 +253,16 @@ public final class PlanComments {
       if (answer == null) {
         return false;
       }
-      if (said.size() > MOST_KNOWN || again.size() > MOST_KNOWN) {
-        said.clear();
+      if (writeCounts.size() > MOST_KNOWN || again.size() > MOST_KNOWN) {
+        writeCounts.clear();
         again.clear();
       }
-      if (!answer.whole()) {
+      if (!answer.complete()) {
         again.put(turn, time.now().plus(AWAY));
       }
-      say(pull, own, answer, answer.whole() ? about : about + ":in-part", turn);
-      if (wanted && answer.whole()) {
+      writeComment(
+          pull, own, answer, answer.complete() ? revisionKey : revisionKey + ":in-part", turn);
+      if (wanted && answer.complete()) {
         String status = answer.status();
         forge.mark(
             pull.head(),
@@ -268,43 +272,50 @@ public final class PlanComments {
       return true;
     }
 
-    private void settle(Pull pull) {
+    private void settle(PullRequest pull) {
       if (settled.size() > MOST_KNOWN) {
         settled.clear();
       }
       if (!pull.changed().isEmpty()) {
-        settled.put(place + pull.number(), new Settled(state(pull, merges.base()), time.now()));
+        settled.put(
+            place + pull.number(), new CheckedState(state(pull, merges.base()), time.now()));
       }
     }
 
-    private void say(Pull pull, @Nullable Comment own, Summary answer, String about, String turn)
+    private void writeComment(
+        PullRequest pull, @Nullable Comment own, Summary answer, String revisionKey, String turn)
         throws GitException, InterruptedException {
       String text =
-          "<!-- pivm " + about + " " + seal(about, answer.text()) + " -->\n" + answer.text();
+          "<!-- pivm "
+              + revisionKey
+              + " "
+              + seal(revisionKey, answer.text())
+              + " -->\n"
+              + answer.text();
       if (own == null || !own.text().replace("\r\n", "\n").strip().equals(text.strip())) {
-        said.merge(turn, 1, Integer::sum);
-        forge.say(pull.number(), own == null ? null : own.id(), text);
+        writeCounts.merge(turn, 1, Integer::sum);
+        forge.postComment(pull.number(), own == null ? null : own.id(), text);
       }
     }
 
     /** Returns true if the comment is about the same commits and was not edited by another user. */
-    private boolean says(Comment own, String about) {
+    private boolean isUpToDate(Comment own, String revisionKey) {
       Matcher seal = SEAL.matcher(own.text().replace("\r\n", "\n"));
       return seal.lookingAt()
-          && seal.group(1).equals(about)
+          && seal.group(1).equals(revisionKey)
           && seal.group(2)
-              .equals(seal(about, own.text().replace("\r\n", "\n").substring(seal.end())));
+              .equals(seal(revisionKey, own.text().replace("\r\n", "\n").substring(seal.end())));
     }
 
     /**
      * Anyone with write access can edit a comment in PIVM's name, but only PIVM has the token that
      * is needed to sign the comment.
      */
-    private String seal(String about, String text) {
+    private String seal(String revisionKey, String text) {
       try {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(token.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
-        byte[] all = (about + "\n" + text.strip()).getBytes(StandardCharsets.UTF_8);
+        byte[] all = (revisionKey + "\n" + text.strip()).getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().formatHex(mac.doFinal(all));
       } catch (GeneralSecurityException missing) {
         throw new IllegalStateException("every Java has HmacSHA256", missing);
@@ -315,7 +326,7 @@ public final class PlanComments {
      * A comment that asks for a plan has to name the commit, since the pull request's author can
      * replace the commit at any time.
      */
-    private boolean asked(List<Comment> comments, Pull pull, String verb)
+    private boolean asked(List<Comment> comments, PullRequest pull, String verb)
         throws GitException, InterruptedException {
       for (Comment comment : comments) {
         Matcher asked = ASKED.matcher(comment.text());
@@ -329,7 +340,7 @@ public final class PlanComments {
       return false;
     }
 
-    private Summary unasked(Pull pull) {
+    private Summary unasked(PullRequest pull) {
       return Summary.failed(
           "",
           "This pull request comes from an outside contributor. To see its plan, someone"

@@ -30,10 +30,10 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
   /**
    * @throws PivmException if the settings contain no login with write access
    */
-  public static ProposalDelivery of(MergePreview foresight)
+  public static ProposalDelivery of(MergePreview preview)
       throws GitException, InterruptedException {
-    Workspace settings = foresight.settings();
-    RepositorySettings repository = foresight.repository();
+    Workspace settings = preview.settings();
+    RepositorySettings repository = preview.repository();
     RepositoryAddress address = repository.address();
     String token = RepositorySettings.secret(settings, GitKeys.FORGE_TOKEN);
     Forge forge =
@@ -55,7 +55,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
     }
     var access = new GitAccess(key, repository.access().knownHosts(), token);
     return new ProposalDelivery(
-        new OutgoingCommits(foresight.mirror(), forge == null ? address : forge.address(), access),
+        new OutgoingCommits(preview.mirror(), forge == null ? address : forge.address(), access),
         repository.branch(),
         forge);
   }
@@ -97,10 +97,10 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
   }
 
   /** Sends a commit as a separate branch, and opens a pull request. */
-  Proposals.Sent send(Commit commit, String branch, String text)
+  Proposals.SentProposal send(Commit commit, String branch, String text)
       throws GitException, InterruptedException {
     String opens = outgoing.send(commit, branch);
-    return new Proposals.Sent(
+    return new Proposals.SentProposal(
         branch,
         into,
         forge == null ? null : forge.open(branch, into, commit.subject(), text).page(),

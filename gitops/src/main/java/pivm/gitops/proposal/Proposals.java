@@ -41,7 +41,7 @@ public interface Proposals {
    * @param page the web page of the pull request; null if PIVM could not open one
    * @param merging how to merge it: a page on which a pull request can be opened, or a command
    */
-  record Sent(String branch, String into, @Nullable String page, String merging) {}
+  record SentProposal(String branch, String into, @Nullable String page, String merging) {}
 
   /**
    * An open proposal, whether it was created by PIVM or by someone else.
@@ -51,10 +51,10 @@ public interface Proposals {
    * @param at null if unknown
    * @param plan the effect of a merge in one sentence; empty if it wasn't planned yet
    * @param page the web page of the pull request; null if unknown
-   * @param merging the same as {@link Sent#merging}
+   * @param merging the same as {@link SentProposal#merging}
    * @param branch the branch that {@code merging} names; empty for a pull request
    */
-  record Open(
+  record OpenProposal(
       String title,
       String by,
       @Nullable Instant at,
@@ -92,7 +92,7 @@ public interface Proposals {
   String commitPage(String id);
 
   /** Returns the proposals that are waiting to be merged, the newest first. */
-  List<Open> open() throws InterruptedException;
+  List<OpenProposal> open() throws InterruptedException;
 
   /**
    * Sends a draft as a branch or pull request.
@@ -100,5 +100,5 @@ public interface Proposals {
    * @throws PivmException if PIVM has no login for sending proposals, or if that login has too many
    *     rights
    */
-  Sent send(Draft draft) throws InterruptedException;
+  SentProposal send(Draft draft) throws InterruptedException;
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.activity.OwnChange;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.json.Json;
 
 /**
@@ -41,7 +41,7 @@ public record GuestReasons(
       @Nullable PendingValue pending,
       @Nullable Declared declared,
       @Nullable SetByRun run,
-      @Nullable Manual manual) {}
+      @Nullable ManualEdit manual) {}
 
   /**
    * A value that only takes effect when the guest restarts.
@@ -114,7 +114,7 @@ public record GuestReasons(
    * @param at null if not recorded
    * @param by several users if Proxmox's records fit more than one; empty if not recorded
    */
-  public record Manual(@Nullable Instant at, List<String> by) {}
+  public record ManualEdit(@Nullable Instant at, List<String> by) {}
 
   /** The reasons as data. */
   public Json.Obj json() {
@@ -122,8 +122,8 @@ public record GuestReasons(
     RecordCodec.COMMON
         .withNames(Map.of("mergedBy", "merged_by", "approvedBy", "approved_by"))
         .with(
-            Spelling.word(InGit.class, InGit::word),
-            Spelling.word(OwnChange.Action.class, OwnChange.Action::word))
+            Adapter.word(InGit.class, InGit::word),
+            Adapter.word(OwnChange.Action.class, OwnChange.Action::word))
         .write(this)
         .members()
         .forEach((name, value) -> {

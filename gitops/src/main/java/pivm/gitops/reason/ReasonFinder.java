@@ -34,7 +34,7 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.reason.GuestReasons.Declared;
-import pivm.gitops.reason.GuestReasons.Manual;
+import pivm.gitops.reason.GuestReasons.ManualEdit;
 import pivm.gitops.reason.GuestReasons.PendingValue;
 import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
@@ -126,13 +126,13 @@ public final class ReasonFinder {
             since, manager.connection().proxmox(), manager.context().shell(), seen);
     var reasons = new ArrayList<Reason>();
     var manifest = new DeclaredReason(manager.workspace(), guest.vmid(), guest.type(), unknown);
-    for (String one : fields.isEmpty() ? latest(activity.deeds()) : fields) {
+    for (String one : fields.isEmpty() ? latest(activity.entries()) : fields) {
       Declared declared = manifest.of(one);
       String obstacle = obstacle(one);
       LastChange last =
           obstacle == null
-              ? LastChange.of(guest, one, value(one), own, activity.deeds())
-              : LastChange.recorded(guest, one, own, activity.deeds());
+              ? LastChange.of(guest, one, value(one), own, activity.entries())
+              : LastChange.recorded(guest, one, own, activity.entries());
       boolean recorded = last.run() != null && last.run().of(one) != null;
       if (typed && !named.isEmpty() && declared == null && !recorded && value(one) == null) {
         requireField(one, named.getFirst());
@@ -213,10 +213,10 @@ public final class ReasonFinder {
    * Returns the most recently changed fields; if no change is known, the list contains just an
    * empty string.
    */
-  private List<String> latest(List<ActivityEntry> deeds) {
+  private List<String> latest(List<ActivityEntry> entries) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();
-    for (ActivityEntry activityEntry : deeds) {
+    for (ActivityEntry activityEntry : entries) {
       if (activityEntry.vmid() == guest.vmid() && !activityEntry.failed()) {
         activityEntry.keys().forEach(key -> all.add(new Named(activityEntry.at(), key)));
       }
@@ -268,7 +268,7 @@ public final class ReasonFinder {
             : null,
         declared,
         last.run() == null ? null : run(last.run(), field),
-        manual == null ? null : new Manual(manual.at(), manual.by()));
+        manual == null ? null : new ManualEdit(manual.at(), manual.by()));
   }
 
   private static @Nullable String redacted(String field, @Nullable String value) {

@@ -9,7 +9,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.DateText;
 import pivm.engine.run.history.Run;
 import pivm.gitops.reason.GuestReasons.Declared;
-import pivm.gitops.reason.GuestReasons.Manual;
+import pivm.gitops.reason.GuestReasons.ManualEdit;
 import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.gitops.reason.GuestReasons.PendingValue;
 import pivm.gitops.reason.GuestReasons.Reason;
@@ -62,7 +62,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
 
   private List<String> changed(Reason one) {
     List<String> lines = new ArrayList<>();
-    Manual manual = one.manual();
+    ManualEdit manual = one.manual();
     SetByRun run = one.run();
     if (manual != null) {
       lines.add(
@@ -89,13 +89,13 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   }
 
   private String run(SetByRun run, String field) {
-    String did =
+    String verb =
         switch (run.did()) {
           case CREATED -> "Created";
           case ROLLED_BACK -> "Rolled back to a snapshot";
           case SET -> run.to() == null ? "Removed" : "Set to " + counted(field, run.to());
         };
-    return did
+    return verb
         + " by run "
         + Run.shortId(run.run())
         + " ("

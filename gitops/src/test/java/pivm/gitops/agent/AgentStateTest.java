@@ -13,8 +13,8 @@ import pivm.engine.store.FileStore;
 
 class AgentStateTest {
   private static final Instant NOW = Instant.parse("2026-12-01T09:00:00Z");
-  private static final AgentState.Left LEFT =
-      new AgentState.Left(new TreeSet<>(List.of(210)), new TreeSet<>(List.of("images")));
+  private static final AgentState.Remaining LEFT =
+      new AgentState.Remaining(new TreeSet<>(List.of(210)), new TreeSet<>(List.of("images")));
 
   @TempDir Path folder;
 

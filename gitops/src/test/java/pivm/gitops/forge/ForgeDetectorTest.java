@@ -93,8 +93,8 @@ class ForgeDetectorTest {
         .with(list + "&page=2", request.formatted(2, 9));
     assertThat(lab.pulls("main"))
         .containsExactly(
-            new Forge.Pull(1, "u", "T", "abc", "refs/merge-requests/1/head", true),
-            new Forge.Pull(2, "u", "T", "abc", "refs/merge-requests/2/head", false));
+            new Forge.PullRequest(1, "u", "T", "abc", "refs/merge-requests/1/head", true),
+            new Forge.PullRequest(2, "u", "T", "abc", "refs/merge-requests/2/head", false));
 
     String notes = LAB + "/merge_requests/1/notes";
     server
@@ -105,7 +105,7 @@ class ForgeDetectorTest {
         .with("PUT " + notes + "/5", "{}")
         .with("POST " + LAB + "/statuses/abc", "{}");
     assertThat(lab.comments(1)).containsExactly(new Forge.Comment(5, "anna", "Hi"));
-    lab.say(1, 5L, "Plan");
+    lab.postComment(1, 5L, "Plan");
     lab.mark("abc", false, "wrong");
     assertThat(server.calls)
         .endsWith(

@@ -77,7 +77,7 @@ class AssistantDocumentsTest {
     put("assistant-passes", token);
     var tokens = new ClientTokens(store);
     assertThat(tokens.all())
-        .containsExactly(new ClientTokens.Pass("ab12", "gemini", "ops@pve", "human:root", AT));
+        .containsExactly(new ClientTokens.Token("ab12", "gemini", "ops@pve", "human:root", AT));
     tokens.end("claude");
     assertThat(text("assistant-passes")).isEqualTo(token);
 

@@ -101,7 +101,7 @@ class PlanRecordsTest {
   void onlyWhatNeedsAPersonWaitsForOne() {
     PlanRecord kept = changed("a1b2c3d4e5f1", "assistant:gemini", "memory=512");
     assertThat(now(kept).waitsForPerson()).isTrue();
-    records.judged(kept.id(), PlanRecord.Needs.RETRY);
+    records.recordNeeds(kept.id(), PlanRecord.Needs.RETRY);
     assertThat(now(kept).waitsForPerson()).isFalse();
   }
 

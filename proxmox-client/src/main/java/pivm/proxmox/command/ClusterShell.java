@@ -31,7 +31,7 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
   public Result run(String node, Task task, Consumer<String> lines)
       throws IOException, InterruptedException {
     List<String> command =
-        node.equals(local) ? here(task.command()) : here(there(node, task.command()));
+        node.equals(local) ? here(task.command()) : here(sshCommand(node, task.command()));
     return RunningCommand.run(command, task, lines, MAX_OUTPUT);
   }
 
@@ -44,7 +44,7 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
     return line;
   }
 
-  private List<String> there(String node, List<String> command) throws IOException {
+  private List<String> sshCommand(String node, List<String> command) throws IOException {
     String address = address(node);
     if (address == null) {
       throw new Missing("no shell on " + node + ": its address is unknown");

@@ -85,7 +85,7 @@ public final class CommandProxmox implements Proxmox {
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     return answer(call, _ -> {});
   }
 
@@ -94,7 +94,7 @@ public final class CommandProxmox implements Proxmox {
    * src/PVE/RESTEnvironment.pm).
    */
   @Override
-  public Answer answer(ApiCall call, Consumer<String> lines) {
+  public Response answer(ApiCall call, Consumer<String> lines) {
     NodeCommand command = command(call);
     if (command.exposesSecret(call)) {
       throw ProxmoxErrors.of(
@@ -112,7 +112,7 @@ public final class CommandProxmox implements Proxmox {
         pvesh
             ? Json.object().put("data", unwrapped(call, lastValue(result.output())))
             : Json.object().put("data", Json.Null.NULL).put("log", lines(result.output()));
-    return new Answer(answer.build());
+    return new Response(answer.build());
   }
 
   private static Json lines(String output) {
@@ -135,9 +135,9 @@ public final class CommandProxmox implements Proxmox {
       if (node.equals(localNode) || command.input() == null) {
         return runner.run(words, command.input(), lines);
       }
-      NodeShell.Result there =
+      NodeShell.Result remote =
           others.run(node, new NodeShell.Task(words, command.input(), null), lines);
-      return new CommandRunner.Result(there.exitCode(), there.output(), there.errors());
+      return new CommandRunner.Result(remote.exitCode(), remote.output(), remote.errors());
     } catch (IOException missing) {
       throw new ProxmoxException.Unreachable(
           call,

@@ -88,7 +88,7 @@ final class RunningCommand {
   }
 
   private String read(InputStream stream) throws IOException {
-    var kept = new StringBuilder();
+    var captured = new StringBuilder();
     var line = new StringBuilder();
     char[] buffer = new char[1 << 13];
     char before = '\n';
@@ -97,7 +97,7 @@ final class RunningCommand {
         for (int i = 0; i < count; i++) {
           char one = buffer[i];
           if (one != '\n' || before != '\r') {
-            take(one == '\r' ? '\n' : one, kept, line);
+            take(one == '\r' ? '\n' : one, captured, line);
           }
           before = one;
         }
@@ -108,14 +108,14 @@ final class RunningCommand {
       }
     }
     if (before != '\n' && before != '\r') {
-      take('\n', kept, line);
+      take('\n', captured, line);
     }
-    return kept.toString();
+    return captured.toString();
   }
 
-  private void take(char one, StringBuilder kept, StringBuilder line) {
-    if (kept.length() < most) {
-      kept.append(one);
+  private void take(char one, StringBuilder captured, StringBuilder line) {
+    if (captured.length() < most) {
+      captured.append(one);
     }
     if (one == '\n') {
       synchronized (lines) {

@@ -21,11 +21,11 @@ final class ConfigFileReader {
   private static final Pattern RAW = Pattern.compile("(lxc\\.[a-z0-9_.-]+)(?::|\\s*=) ?(.*)");
 
   private final GuestType type;
-  private final Building current = new Building();
-  private @Nullable Building pending;
-  private final TreeMap<String, Building> special = new TreeMap<>();
-  private final TreeMap<String, Building> snapshots = new TreeMap<>();
-  private @Nullable Building now = current;
+  private final SectionBuilder current = new SectionBuilder();
+  private @Nullable SectionBuilder pending;
+  private final TreeMap<String, SectionBuilder> special = new TreeMap<>();
+  private final TreeMap<String, SectionBuilder> snapshots = new TreeMap<>();
+  private @Nullable SectionBuilder now = current;
 
   ConfigFileReader(GuestType type) {
     this.type = type;
@@ -49,18 +49,18 @@ final class ConfigFileReader {
    * Returns the section that a header starts; null if the header is unknown, since Proxmox skips
    * such sections.
    */
-  private @Nullable Building section(String name) {
+  private @Nullable SectionBuilder section(String name) {
     if (name.equalsIgnoreCase(type == GuestType.QEMU ? "PENDING" : "pve:pending")) {
-      var waiting = new Building();
+      var waiting = new SectionBuilder();
       pending = waiting;
       return waiting;
     }
     Matcher note = SPECIAL.matcher(name);
     if (type == GuestType.QEMU && note.matches()) {
-      return special.computeIfAbsent(note.group(1), _ -> new Building());
+      return special.computeIfAbsent(note.group(1), _ -> new SectionBuilder());
     }
     return SNAPSHOT.matcher(name).matches()
-        ? snapshots.computeIfAbsent(name, _ -> new Building())
+        ? snapshots.computeIfAbsent(name, _ -> new SectionBuilder())
         : null;
   }
 
@@ -74,13 +74,13 @@ final class ConfigFileReader {
         digest);
   }
 
-  private static SortedMap<String, ConfigSection> sections(Map<String, Building> built) {
+  private static SortedMap<String, ConfigSection> sections(Map<String, SectionBuilder> built) {
     var sections = new TreeMap<String, ConfigSection>();
     built.forEach((name, building) -> sections.put(name, building.section()));
     return sections;
   }
 
-  private static final class Building {
+  private static final class SectionBuilder {
     private final TreeMap<String, String> values = new TreeMap<>();
     private final List<String> description = new ArrayList<>();
     private final List<String> environment = new ArrayList<>();

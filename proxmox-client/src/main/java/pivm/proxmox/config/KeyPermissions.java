@@ -171,8 +171,9 @@ public final class KeyPermissions {
     }
     VolumeRef volume = DiskValue.parse(key, to).volume();
     String storage = volume.storage();
-    boolean made = volume instanceof VolumeRef.Allocation || volume instanceof VolumeRef.CloudInit;
-    return made && storage != null
+    boolean allocates =
+        volume instanceof VolumeRef.Allocation || volume instanceof VolumeRef.CloudInit;
+    return allocates && storage != null
         ? List.of(Need.of("/storage/" + storage, "Datastore.AllocateSpace"))
         : List.of();
   }

@@ -204,12 +204,12 @@ public record PropertyString(
     }
 
     private void put(SubKey part, String value) {
-      String kept = value;
+      String normalized = value;
       if (part.constraint().kind() == ValueKind.BOOLEAN) {
         Boolean flag = BooleanText.parse(value);
-        kept = flag == null ? value : flag ? "1" : "0";
+        normalized = flag == null ? value : flag ? "1" : "0";
       }
-      if (values.put(part.name(), kept) != null) {
+      if (values.put(part.name(), normalized) != null) {
         refuse("part '" + part.name() + "' appears twice");
       }
     }

@@ -58,10 +58,10 @@ public record Subnet(String address, int prefix) {
       return false;
     }
     byte[] here = InetAddress.ofLiteral(address).getAddress();
-    byte[] there = InetAddress.ofLiteral(normal).getAddress();
+    byte[] candidate = InetAddress.ofLiteral(normal).getAddress();
     for (int bit = 0; bit < prefix; bit++) {
       int mask = 0x80 >> (bit % 8);
-      if ((here[bit / 8] & mask) != (there[bit / 8] & mask)) {
+      if ((here[bit / 8] & mask) != (candidate[bit / 8] & mask)) {
         return false;
       }
     }
@@ -90,7 +90,7 @@ public record Subnet(String address, int prefix) {
       bits = bits << 8 | Integer.parseInt(part);
     }
     int prefix = Long.bitCount(bits);
-    boolean whole = bits == (0xFFFF_FFFFL << (32 - prefix) & 0xFFFF_FFFFL);
-    return whole ? text.substring(0, slash + 1) + prefix : text;
+    boolean contiguous = bits == (0xFFFF_FFFFL << (32 - prefix) & 0xFFFF_FFFFL);
+    return contiguous ? text.substring(0, slash + 1) + prefix : text;
   }
 }

@@ -87,13 +87,13 @@ public final class StatusFile {
     return fields == null
         ? null
         : new NodeStatus(
-            whole(fields, 0),
+            integer(fields, 0),
             decimal(fields, 3),
-            whole(fields, 4),
+            integer(fields, 4),
             decimal(fields, 5),
-            whole(fields, 7),
-            whole(fields, 8),
-            whole(fields, 16));
+            integer(fields, 7),
+            integer(fields, 8),
+            integer(fields, 16));
   }
 
   /** Returns the status of a guest; null if unknown. */
@@ -102,22 +102,22 @@ public final class StatusFile {
     return fields == null
         ? null
         : new GuestStatus(
-            whole(fields, 0),
+            integer(fields, 0),
             text(fields, 1),
             text(fields, 2),
             "1".equals(text(fields, 3)),
             decimal(fields, 5),
             decimal(fields, 6),
-            whole(fields, 7),
-            whole(fields, 8),
-            whole(fields, 9),
-            whole(fields, 10));
+            integer(fields, 7),
+            integer(fields, 8),
+            integer(fields, 9),
+            integer(fields, 10));
   }
 
   /** Returns the status of a storage on a node; null if unknown. */
   public @Nullable StorageStatus storage(String node, String id) {
     String[] fields = lines.get("storage/" + node + "/" + id);
-    return fields == null ? null : new StorageStatus(whole(fields, 1), whole(fields, 2));
+    return fields == null ? null : new StorageStatus(integer(fields, 1), integer(fields, 2));
   }
 
   private static @Nullable String text(String[] fields, int place) {
@@ -125,7 +125,7 @@ public final class StatusFile {
     return known ? fields[place] : null;
   }
 
-  private static @Nullable Long whole(String[] fields, int place) {
+  private static @Nullable Long integer(String[] fields, int place) {
     Double value = decimal(fields, place);
     return value == null ? null : (Long) value.longValue();
   }

@@ -50,20 +50,20 @@ sealed interface ApiSession {
    */
   final class Ticket implements ApiSession {
     private static final Duration RENEW_AFTER = Duration.ofHours(1);
-    private static final Duration LASTS = Duration.ofMinutes(115);
+    private static final Duration LIFETIME = Duration.ofMinutes(115);
     private static final String PATH = "/access/ticket";
 
     /** Calls that Proxmox answers without a login. */
-    private static final Set<String> FOR_ANYBODY =
+    private static final Set<String> PUBLIC_PATHS =
         Set.of(PATH, "/access/domains", "/access/openid/auth-url", "/access/openid/login");
 
-    private record Held(String ticket, String csrf, Instant since) {}
+    private record CachedTicket(String ticket, String csrf, Instant since) {}
 
     private final Credentials.Login login;
     private final TimeSource time;
     private final Function<ApiCall, Json> caller;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable Held held;
+    private @Nullable CachedTicket held;
 
     Ticket(Credentials.Login login, TimeSource time, Function<ApiCall, Json> caller) {
       this.login = login;
@@ -73,23 +73,23 @@ sealed interface ApiSession {
 
     @Override
     public void sign(HttpRequest request, ApiCall call) {
-      if (FOR_ANYBODY.contains(call.path())) {
+      if (PUBLIC_PATHS.contains(call.path())) {
         return;
       }
-      Held current = current();
+      CachedTicket current = current();
       request.addHeader("Cookie", "PVEAuthCookie=" + UrlEncoding.encode(current.ticket(), "-_.~"));
       if (!call.isRead()) {
         request.addHeader("CSRFPreventionToken", current.csrf());
       }
     }
 
-    private Held current() {
+    private CachedTicket current() {
       lock.lock();
       try {
-        Held known = held;
-        Duration age = known == null ? LASTS : Duration.between(known.since(), time.now());
+        CachedTicket known = held;
+        Duration age = known == null ? LIFETIME : Duration.between(known.since(), time.now());
         if (known == null || age.compareTo(RENEW_AFTER) >= 0) {
-          boolean alive = known != null && age.compareTo(LASTS) < 0;
+          boolean alive = known != null && age.compareTo(LIFETIME) < 0;
           known = logIn(known != null && alive ? known.ticket() : login.password());
           held = known;
         }
@@ -99,10 +99,10 @@ sealed interface ApiSession {
       }
     }
 
-    private Held logIn(String password) {
+    private CachedTicket logIn(String password) {
       ApiCall call = ApiCall.post(PATH).with("username", login.user()).with("password", password);
       Json.Obj answer = caller.apply(call).asObject();
-      return new Held(
+      return new CachedTicket(
           answer.text("ticket", ""), answer.text("CSRFPreventionToken", ""), time.now());
     }
 

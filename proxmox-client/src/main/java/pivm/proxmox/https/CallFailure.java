@@ -25,8 +25,8 @@ final class CallFailure extends Exception {
   /**
    * Variant for uploads. The server acts on an upload only after it has received the whole file.
    */
-  CallFailure ofUpload(boolean whole) {
-    return new CallFailure(why, whole);
+  CallFailure ofUpload(boolean bodySent) {
+    return new CallFailure(why, bodySent);
   }
 
   /** Returns true if the server's certificate isn't trusted. */

@@ -62,7 +62,7 @@ final class ConnectionPool implements AutoCloseable {
      * Returns true if the connection has been used before, which means that the server may be
      * closing it.
      */
-    boolean kept() {
+    boolean isReused() {
       return requests > 0;
     }
 
@@ -103,19 +103,19 @@ final class ConnectionPool implements AutoCloseable {
    * none.
    */
   Connection forRead() throws IOException {
-    for (Connection kept = poll(); kept != null; kept = poll()) {
-      if (kept.isFresh()) {
-        return kept;
+    for (Connection pooled = poll(); pooled != null; pooled = poll()) {
+      if (pooled.isFresh()) {
+        return pooled;
       }
-      kept.close();
+      pooled.close();
     }
     FutureTask<Connection> begun = ahead.getAndSet(null);
     if (begun != null) {
-      Connection made = made(begun);
-      if (made.isFresh()) {
-        return made;
+      Connection opened = awaitConnection(begun);
+      if (opened.isFresh()) {
+        return opened;
       }
-      made.close();
+      opened.close();
     }
     return open();
   }
@@ -131,7 +131,7 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  private static Connection made(FutureTask<Connection> begun) throws IOException {
+  private static Connection awaitConnection(FutureTask<Connection> begun) throws IOException {
     try {
       return begun.get();
     } catch (ExecutionException failed) {
@@ -235,8 +235,8 @@ final class ConnectionPool implements AutoCloseable {
     if (begun != null) {
       discard(begun);
     }
-    for (Connection kept = poll(); kept != null; kept = poll()) {
-      kept.close();
+    for (Connection pooled = poll(); pooled != null; pooled = poll()) {
+      pooled.close();
     }
   }
 
@@ -246,7 +246,7 @@ final class ConnectionPool implements AutoCloseable {
   private static void discard(FutureTask<Connection> begun) {
     Thread.startVirtualThread(() -> {
       try {
-        made(begun).close();
+        awaitConnection(begun).close();
       } catch (IOException | RuntimeException failed) {
         // The connection failed, so there is nothing to close.
       }

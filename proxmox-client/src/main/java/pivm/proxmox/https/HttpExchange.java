@@ -16,7 +16,7 @@ import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.Proxmox.Answer;
+import pivm.proxmox.Proxmox.Response;
 import pivm.proxmox.ProxmoxErrors;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -60,7 +60,7 @@ final class HttpExchange {
    *
    * @throws ProxmoxException if the answer is an error
    */
-  static Answer of(
+  static Response of(
       ConnectionPool endpoint,
       ConnectionPool.Connection connection,
       ClassicHttpRequest request,
@@ -77,10 +77,10 @@ final class HttpExchange {
       throw new ProxmoxException.NotProxmox(
           call, endpoint.endpoint() + " responds, but is not a Proxmox VE API");
     }
-    Json.Obj whole = success ? JsonText.read(content).asObject() : Json.object().build();
+    Json.Obj json = success ? JsonText.read(content).asObject() : Json.object().build();
     finish(endpoint, connection, response);
     if (success) {
-      return new Answer(whole);
+      return new Response(json);
     }
     throw refusal(endpoint.endpoint(), call, response, content);
   }

@@ -60,7 +60,7 @@ public final class HttpsProxmox implements Proxmox {
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     try {
       permits.acquire();
     } catch (InterruptedException interrupted) {
@@ -79,7 +79,7 @@ public final class HttpsProxmox implements Proxmox {
    * The ticket may have expired, so it is worth retrying once with a new ticket. Status 401 means
    * that nothing was changed.
    */
-  private Answer withSession(ApiCall call) {
+  private Response withSession(ApiCall call) {
     try {
       return attempts(call);
     } catch (ProxmoxException.Unauthenticated refused) {
@@ -104,11 +104,11 @@ public final class HttpsProxmox implements Proxmox {
             + refused.getMessage());
   }
 
-  private Answer attempts(ApiCall call) {
-    var tries = new Tries(call);
+  private Response attempts(ApiCall call) {
+    var tries = new Attempts(call);
     while (true) {
       try {
-        Answer answer = exchange(tries.node, call, tries.deadline);
+        Response answer = exchange(tries.node, call, tries.deadline);
         answers = true;
         return answer;
       } catch (CallFailure failed) {
@@ -122,14 +122,14 @@ public final class HttpsProxmox implements Proxmox {
   }
 
   /** Tracks the attempts made for a call, and the node to try next. */
-  private final class Tries {
+  private final class Attempts {
     private final ApiCall call;
     private final Deadline deadline = Deadline.in(settings.callTimeout());
     private ConnectionPool node = route.first();
     private @Nullable ProxmoxException first;
-    private int made = 1;
+    private int attempts = 1;
 
-    Tries(ApiCall call) {
+    Attempts(ApiCall call) {
       this.call = call;
     }
 
@@ -152,11 +152,11 @@ public final class HttpsProxmox implements Proxmox {
       ProxmoxException known = first == null ? failure : first;
       first = known;
       int most = Math.max(ATTEMPTS, route.size());
-      Duration pause = BACKOFF.get(Math.min(made, BACKOFF.size()) - 1);
-      if (!worthIt || made == most || !deadline.leaves(pause)) {
+      Duration pause = BACKOFF.get(Math.min(attempts, BACKOFF.size()) - 1);
+      if (!worthIt || attempts == most || !deadline.leaves(pause)) {
         throw known;
       }
-      made++;
+      attempts++;
       pause(call, pause);
     }
   }
@@ -171,15 +171,16 @@ public final class HttpsProxmox implements Proxmox {
     }
   }
 
-  private Answer exchange(ConnectionPool node, ApiCall call, Deadline deadline) throws CallFailure {
+  private Response exchange(ConnectionPool node, ApiCall call, Deadline deadline)
+      throws CallFailure {
     ClassicHttpRequest request = HttpExchange.request(node.endpoint(), call);
     session.sign(request, call);
     ConnectionPool.Connection connection = connect(node, call);
-    boolean kept = connection.kept();
+    boolean reused = connection.isReused();
     try {
       return exchange(node, connection, request, call, deadline);
     } catch (CallFailure failed) {
-      if (kept && call.isRead() && !(failed.getCause() instanceof SocketTimeoutException)) {
+      if (reused && call.isRead() && !(failed.getCause() instanceof SocketTimeoutException)) {
         // The server closed a reused connection just as the request was sent. This is normal, so
         // the call is retried immediately.
         return exchange(node, open(node), request, call, deadline);
@@ -188,7 +189,7 @@ public final class HttpsProxmox implements Proxmox {
     }
   }
 
-  private static Answer exchange(
+  private static Response exchange(
       ConnectionPool node,
       ConnectionPool.Connection connection,
       ClassicHttpRequest request,
@@ -225,8 +226,8 @@ public final class HttpsProxmox implements Proxmox {
   }
 
   @Override
-  public Answer upload(ApiCall call, FileUpload file) {
-    var tries = new Tries(call);
+  public Response upload(ApiCall call, FileUpload file) {
+    var tries = new Attempts(call);
     boolean renewed = false;
     while (true) {
       try {
@@ -246,7 +247,7 @@ public final class HttpsProxmox implements Proxmox {
    * Proxmox only acts on an upload once the file is complete, so an interrupted upload has no
    * effect.
    */
-  private Answer upload(ConnectionPool node, ApiCall call, MultipartEntity body)
+  private Response upload(ConnectionPool node, ApiCall call, MultipartEntity body)
       throws CallFailure {
     ClassicHttpRequest request = HttpExchange.request(node.endpoint(), call, body);
     session.sign(request, call);
@@ -254,7 +255,7 @@ public final class HttpsProxmox implements Proxmox {
     try (var _ = UploadStallTimer.watch(body, connection)) {
       return exchange(node, connection, request, call, null);
     } catch (CallFailure broken) {
-      throw broken.ofUpload(body.whole());
+      throw broken.ofUpload(body.isFullyWritten());
     }
   }
 

@@ -28,7 +28,7 @@ final class MultipartEntity extends AbstractHttpEntity {
   private final byte[] head;
   private final byte[] tail;
   private final long length;
-  private volatile boolean whole;
+  private volatile boolean fullyWritten;
   private volatile long moved = System.nanoTime();
 
   private MultipartEntity(String boundary, String head, FileUpload upload, long length) {
@@ -67,8 +67,8 @@ final class MultipartEntity extends AbstractHttpEntity {
   }
 
   /** Returns true if the whole body has been written to the connection. */
-  boolean whole() {
-    return whole;
+  boolean isFullyWritten() {
+    return fullyWritten;
   }
 
   /** The time since data was last written to the connection. */
@@ -99,7 +99,7 @@ final class MultipartEntity extends AbstractHttpEntity {
     }
     out.write(tail);
     out.flush();
-    whole = true;
+    fullyWritten = true;
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class TlsConnector {
 
   private final Set<CertificateFingerprint> pinned;
   private final ReentrantLock lock = new ReentrantLock();
-  private @Nullable SSLSocketFactory made;
+  private @Nullable SSLSocketFactory cachedFactory;
 
   /**
    * The constructor is cheap: Java's TLS classes aren't loaded until the first connection is
@@ -85,10 +85,10 @@ public final class TlsConnector {
   private SSLSocketFactory factory() {
     lock.lock();
     try {
-      SSLSocketFactory factory = made;
+      SSLSocketFactory factory = cachedFactory;
       if (factory == null) {
         factory = context(pinned).getSocketFactory();
-        made = factory;
+        cachedFactory = factory;
       }
       return factory;
     } finally {
@@ -160,17 +160,17 @@ public final class TlsConnector {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-      CertificateFingerprint got = CertificateFingerprint.of(chain[0]);
-      if (!expected.contains(got)) {
+      CertificateFingerprint actual = CertificateFingerprint.of(chain[0]);
+      if (!expected.contains(actual)) {
         List<String> trusted =
             expected.stream().map(CertificateFingerprint::text).sorted().toList();
         throw new NotTrusted(
             "the certificate has the fingerprint "
-                + got
+                + actual
                 + ", not the pinned "
                 + String.join(" or ", trusted)
                 + ". If the node's certificate was renewed, verify the new fingerprint with 'pvenode cert info' on the node and pin it. If it wasn't renewed, another machine may be impersonating the node",
-            new ProxmoxException.Certificate(got.text(), trusted),
+            new ProxmoxException.Certificate(actual.text(), trusted),
             null);
       }
     }

@@ -7,8 +7,8 @@ import java.time.Duration;
  * timeout.
  */
 final class UploadStallTimer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(50);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final Thread watch;
 
@@ -20,13 +20,13 @@ final class UploadStallTimer implements AutoCloseable {
     return new UploadStallTimer(
         Thread.startVirtualThread(() -> {
           try {
-            while (!body.whole() && body.idle().compareTo(PATIENCE) < 0) {
-              Thread.sleep(LOOK);
+            while (!body.isFullyWritten() && body.idle().compareTo(STALL_TIMEOUT) < 0) {
+              Thread.sleep(CHECK_INTERVAL);
             }
           } catch (InterruptedException ended) {
             return;
           }
-          if (!body.whole()) {
+          if (!body.isFullyWritten()) {
             connection.close();
           }
         }));

@@ -32,9 +32,9 @@ public sealed interface Json {
 
     /** Returns a copy with only the given members. */
     public Obj only(Collection<String> names) {
-      Builder kept = Json.object();
-      names.stream().filter(this::has).forEach(name -> kept.put(name, get(name)));
-      return kept.build();
+      Builder selected = Json.object();
+      names.stream().filter(this::has).forEach(name -> selected.put(name, get(name)));
+      return selected.build();
     }
 
     /**
@@ -75,7 +75,7 @@ public sealed interface Json {
       }
       try {
         return Long.parseLong(text);
-      } catch (NumberFormatException notWhole) {
+      } catch (NumberFormatException notInteger) {
         try {
           return (long) Double.parseDouble(text);
         } catch (NumberFormatException notANumber) {

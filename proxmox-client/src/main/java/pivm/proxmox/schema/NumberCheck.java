@@ -17,12 +17,12 @@ public final class NumberCheck {
    * @return null if it is valid, or if the kind is not numeric
    */
   public static @Nullable String problem(ValueConstraint constraint, String value) {
-    boolean whole = constraint.kind() == ValueKind.INTEGER;
-    if (!whole && constraint.kind() != ValueKind.NUMBER) {
+    boolean integer = constraint.kind() == ValueKind.INTEGER;
+    if (!integer && constraint.kind() != ValueKind.NUMBER) {
       return null;
     }
-    if (!(whole ? INTEGER : NUMBER).matcher(value).matches()) {
-      return "'" + value + "' is not a " + (whole ? "whole number" : "number");
+    if (!(integer ? INTEGER : NUMBER).matcher(value).matches()) {
+      return "'" + value + "' is not a " + (integer ? "whole number" : "number");
     }
     var number = new BigDecimal(value);
     String minimum = constraint.minimum();

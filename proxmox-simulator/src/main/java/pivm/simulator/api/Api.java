@@ -103,21 +103,21 @@ public final class Api {
     var match = ROUTES.find(request.method(), request.path());
     var method = match == null ? null : method(request.method(), match.template());
     boolean forAll = method != null && method.permissions().equals("world");
-    String who = Authentication.of(cluster, request, forAll);
+    String authId = Authentication.of(cluster, request, forAll);
     if (match == null || method == null) {
       String path = request.path().replaceAll("/+", "/").replaceAll("(.)/$", "$1");
       throw ApiError.of(501, "Method '" + request.method() + " " + path + "' not implemented");
     }
     var parameters = merge(match.parameters(), request.parameters());
     Checker.normalize(method, parameters);
-    if (who.indexOf('!') > 0 && method.needsTicket()) {
+    if (authId.indexOf('!') > 0 && method.needsTicket()) {
       throw ApiError.denied(
           "URI '" + request.path() + "' not available with API token, need proper ticket.\n");
     }
     if (method.isMissingHere()) {
-      match.handler().handle(new Call(cluster, entryNode(request), who, parameters));
+      match.handler().handle(new Call(cluster, entryNode(request), authId, parameters));
     }
-    new Permissions(cluster, who).checkCall(method, parameters);
+    new Permissions(cluster, authId).checkCall(method, parameters);
     String entry = entryNode(request);
     if (method.runsOnNode()) {
       pass(entry, String.valueOf(parameters.get("node")));
@@ -135,9 +135,9 @@ public final class Api {
     if (content != null) {
       parameters.put("data", content);
     }
-    var call = new Call(cluster, entry, who, parameters);
+    var call = new Call(cluster, entry, authId, parameters);
     @Nullable Object data = match.handler().handle(call);
-    return SimResponse.ok(data, call.beside());
+    return SimResponse.ok(data, call.extraFields());
   }
 
   private Method method(String verb, String template) {

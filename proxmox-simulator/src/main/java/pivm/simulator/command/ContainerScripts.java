@@ -71,7 +71,7 @@ final class ContainerScripts {
     }
     List<String> command = words.subList(end + 1, words.size());
     awaitEnd(vmid, command);
-    var inside = new Inside(terminal);
+    var inside = new GuestTerminal(terminal);
     int code =
         caller.with(cluster -> {
           Guest guest = Objects.requireNonNull(cluster.findGuest(Integer.parseInt(vmid)));
@@ -89,12 +89,12 @@ final class ContainerScripts {
   }
 
   /** The standard input and output of a command in a VM. */
-  private static final class Inside implements Terminal {
+  private static final class GuestTerminal implements Terminal {
     private final Terminal outside;
     private final StringBuilder output = new StringBuilder();
     private final StringBuilder errors = new StringBuilder();
 
-    Inside(Terminal outside) {
+    GuestTerminal(Terminal outside) {
       this.outside = outside;
     }
 

@@ -18,7 +18,7 @@ import pivm.simulator.state.Volume;
  */
 final class DiskImport {
   private static final int FAILED = 255;
-  private static final int ERRNO_NOT_THERE = 2;
+  private static final int ERRNO_NOT_FOUND = 2;
 
   private final Caller caller;
 
@@ -39,7 +39,7 @@ final class DiskImport {
       return caller.with(cluster -> imported(cluster, words, terminal));
     } catch (ApiError refused) {
       terminal.err(refused.text() + "\n");
-      return refused.text().endsWith(".conf' does not exist") ? ERRNO_NOT_THERE : FAILED;
+      return refused.text().endsWith(".conf' does not exist") ? ERRNO_NOT_FOUND : FAILED;
     }
   }
 
@@ -52,27 +52,28 @@ final class DiskImport {
     Volume image = at(cluster, node, source);
     if (image == null) {
       terminal.err(source + ": non-existent or non-regular file\n");
-      return ERRNO_NOT_THERE;
+      return ERRNO_NOT_FOUND;
     }
     Storage storage = cluster.storages().enabled(words.plain().getLast(), node);
     terminal.out("importing disk '" + source + "' to VM " + vmid + " ...\n");
     String format = words.options().get("format");
-    Volume made = cluster.storages().allocate(storage, node, Kind.QEMU, vmid, format, image.size());
+    Volume created =
+        cluster.storages().allocate(storage, node, Kind.QEMU, vmid, format, image.size());
     String key = words.options().get("target-disk");
     if (key == null || key.startsWith("unused")) {
-      Volumes.retire(cluster, guest, Drive.parse(made.id()));
-      key = keyOf(guest, made);
+      Volumes.retire(cluster, guest, Drive.parse(created.id()));
+      key = keyOf(guest, created);
     } else {
-      guest.config().put(key, made.id() + ",size=" + Sizes.format(made.size()));
+      guest.config().put(key, created.id() + ",size=" + Sizes.format(created.size()));
     }
     cluster.changed();
-    terminal.out(key + ": successfully imported disk '" + made.id() + "'\n");
+    terminal.out(key + ": successfully imported disk '" + created.id() + "'\n");
     return 0;
   }
 
-  private static String keyOf(Guest guest, Volume made) {
+  private static String keyOf(Guest guest, Volume created) {
     return guest.config().values().entrySet().stream()
-        .filter(entry -> entry.getValue().equals(made.id()))
+        .filter(entry -> entry.getValue().equals(created.id()))
         .map(Map.Entry::getKey)
         .findFirst()
         .orElseThrow();

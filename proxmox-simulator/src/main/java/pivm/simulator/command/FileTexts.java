@@ -139,8 +139,8 @@ final class FileTexts {
         });
     out.append('\n');
     for (var entry : access.entries()) {
-      String who = entry.type().equals("group") ? "@" + entry.who() : entry.who();
-      line(out, "acl", entry.propagate() ? "1" : "0", entry.path(), who, entry.role());
+      String subject = entry.type().equals("group") ? "@" + entry.who() : entry.who();
+      line(out, "acl", entry.propagate() ? "1" : "0", entry.path(), subject, entry.role());
     }
     return out.toString();
   }
@@ -300,15 +300,16 @@ final class FileTexts {
     for (var guest : cluster.guests()) {
       var report = cluster.statistics().of(guest.vmid());
       if (report != null) {
-        var doc = Figures.told(cluster, guest, report).put("time", report.atMillis() / 1000);
+        var doc =
+            Figures.reportedStatus(cluster, guest, report).put("time", report.atMillis() / 1000);
         doc.put("netin", 0).put("netout", 0).put("diskread", 0).put("diskwrite", 0);
         if (guest.kind() == Kind.LXC) {
           doc.put("memhost", 0);
         }
         out.append("pve-vm-9.0/").append(guest.vmid());
         for (String field : RUNNING_FIELDS) {
-          boolean told = report.isRunning() || STOPPED_FIELDS.contains(field);
-          out.append(':').append(told && doc.get(field) != null ? doc.get(field) : "U");
+          boolean reported = report.isRunning() || STOPPED_FIELDS.contains(field);
+          out.append(':').append(reported && doc.get(field) != null ? doc.get(field) : "U");
         }
         out.append('\n');
       }

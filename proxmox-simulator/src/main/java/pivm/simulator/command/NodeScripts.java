@@ -9,7 +9,7 @@ import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ContainerSystem;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.NodeNetwork;
 import pivm.simulator.state.Storage;
@@ -39,7 +39,7 @@ final class NodeScripts {
     }
     List<String> verb = words.subList(given ? 2 : 3, words.size());
     if (!given && words.get(2).equals("pivm-reach")) {
-      return new Reach(caller).run(verb, terminal);
+      return new GuestConnection(caller).run(verb, terminal);
     }
     return caller.with(cluster -> {
       Node node = cluster.node(caller.node());
@@ -131,7 +131,7 @@ final class NodeScripts {
 
   private static int network(Cluster cluster, Node node, List<String> words, Terminal terminal) {
     NodeNetwork network = node.network();
-    NetworkBack back = network.back();
+    NetworkRollbackTimer back = network.back();
     try {
       switch (words.getFirst()) {
         case "arm" -> back.arm(cluster.time(), node, Integer.parseInt(words.get(1)), words.get(2));

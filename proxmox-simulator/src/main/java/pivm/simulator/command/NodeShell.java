@@ -22,7 +22,7 @@ import pivm.simulator.schema.ApiTable;
  */
 public final class NodeShell {
   private static final int FAILED = 255;
-  private static final int NOT_THERE = 2;
+  private static final int NOT_FOUND = 2;
 
   private final Caller caller;
   private final Lists lists;
@@ -263,6 +263,6 @@ public final class NodeShell {
     }
     String code = answer.status() == 403 ? "403 " : "";
     terminal.err(code + answer.reason() + "\n");
-    return answer.reason().endsWith("does not exist") ? NOT_THERE : FAILED;
+    return answer.reason().endsWith("does not exist") ? NOT_FOUND : FAILED;
   }
 }

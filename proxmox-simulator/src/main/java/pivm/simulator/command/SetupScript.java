@@ -94,13 +94,13 @@ final class SetupScript {
     }
     Matcher failure = FAILURE.matcher(setup.script());
     if (failure.find()) {
-      String said = failure.group(1);
+      String reason = failure.group(1);
       return "state ended\n| + the script\n| "
-          + said
+          + reason
           + "\n= outcome failed\n= message its script ended with "
           + failure.group(2)
           + ": "
-          + said
+          + reason
           + "\n";
     }
     for (String one : setup.packages()) {

@@ -16,17 +16,17 @@ public interface Terminal {
   @Nullable String line();
 
   /** Stores the output in memory. */
-  final class Kept implements Terminal {
+  final class Buffered implements Terminal {
     private final Iterator<String> input;
     private final StringBuilder output = new StringBuilder();
     private final StringBuilder errors = new StringBuilder();
 
-    public Kept() {
+    public Buffered() {
       this("");
     }
 
     /** Creates a terminal with the given input. */
-    public Kept(String input) {
+    public Buffered(String input) {
       this.input = input.lines().iterator();
     }
 

@@ -17,7 +17,7 @@ public sealed interface Fault {
    * the node), 596 (connection to the node broke), 599 (too many redirects, or a timeout), 502,
    * 503.
    */
-  record Answer(int status, String reason) implements Fault {}
+  record ErrorResponse(int status, String reason) implements Fault {}
 
   /** The request is processed, but a gateway times out: 596 or 599. */
   record AnswerAfterEffect(int status, String reason) implements Fault {}
@@ -29,5 +29,5 @@ public sealed interface Fault {
   record FailTask(String exitStatus) implements Fault {}
 
   /** Another user or an event changes the cluster just before the request is processed. */
-  record Change(String what, Consumer<Cluster> change) implements Fault {}
+  record ConcurrentChange(String what, Consumer<Cluster> change) implements Fault {}
 }

@@ -77,7 +77,7 @@ public record FaultClient(URI endpoint, String token, String fingerprint) {
   private SSLContext context() throws IOException {
     try {
       var context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new Known(fingerprint)}, null);
+      context.init(null, new TrustManager[] {new PinnedTrustManager(fingerprint)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("this Java runtime can't make TLS connections", e);
@@ -90,7 +90,7 @@ public record FaultClient(URI endpoint, String token, String fingerprint) {
   }
 
   /** Trusts a single certificate. */
-  private record Known(String fingerprint) implements X509TrustManager {
+  private record PinnedTrustManager(String fingerprint) implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import pivm.simulator.api.guest.PowerLoss;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
-import pivm.simulator.state.Strain;
 
 /** The faults that can be injected into a running cluster. */
 public enum FaultKind {
@@ -63,19 +63,19 @@ public enum FaultKind {
   BUSY_DISK("busy-disk", "VMID", "the guest waits for its disk, for 40 minutes already") {
     @Override
     Runnable begin(Cluster cluster, String on) {
-      return strain(cluster, on, Strain.Resource.DISK);
+      return addLoad(cluster, on, ExtraLoad.Resource.DISK);
     }
   },
   BUSY_CPU("busy-cpu", "VMID", "the guest uses all of its cores, for 40 minutes already") {
     @Override
     Runnable begin(Cluster cluster, String on) {
-      return strain(cluster, on, Strain.Resource.CPU);
+      return addLoad(cluster, on, ExtraLoad.Resource.CPU);
     }
   },
   BUSY_MEMORY("busy-memory", "VMID", "the guest lacks memory, for 40 minutes already") {
     @Override
     Runnable begin(Cluster cluster, String on) {
-      return strain(cluster, on, Strain.Resource.MEMORY);
+      return addLoad(cluster, on, ExtraLoad.Resource.MEMORY);
     }
   },
   FULL_DISK("full-disk", "VMID", "the guest's root file system is full") {
@@ -153,10 +153,10 @@ public enum FaultKind {
     return guest;
   }
 
-  private static Runnable strain(Cluster cluster, String on, Strain.Resource resource) {
+  private static Runnable addLoad(Cluster cluster, String on, ExtraLoad.Resource resource) {
     var guest = guest(cluster, on);
-    guest.strain(new Strain(resource, cluster.time().millis() - STRAINED.toMillis()));
-    return () -> guest.strain(null);
+    guest.extraLoad(new ExtraLoad(resource, cluster.time().millis() - STRAINED.toMillis()));
+    return () -> guest.extraLoad(null);
   }
 
   private static long number(String text, long most) {

@@ -114,11 +114,12 @@ public final class Faults {
       switch (fault) {
         case Fault.LoseAnswer lose -> loseAnswer = true;
         case Fault.LoseRequest lose -> instead = SimResponse.lost(false);
-        case Fault.Answer other -> instead = SimResponse.empty(other.status(), other.reason());
+        case Fault.ErrorResponse other ->
+            instead = SimResponse.empty(other.status(), other.reason());
         case Fault.AnswerAfterEffect after -> late = after;
         case Fault.SlowTask task -> slow.add(task.factor());
         case Fault.FailTask task -> failures.add(task.exitStatus());
-        case Fault.Change change -> simulated.change(change.change());
+        case Fault.ConcurrentChange change -> simulated.change(change.change());
       }
     }
     if (instead != null) {
@@ -132,7 +133,7 @@ public final class Faults {
   }
 
   private static String name(Fault fault) {
-    return fault instanceof Fault.Change change ? change.what() : fault.toString();
+    return fault instanceof Fault.ConcurrentChange change ? change.what() : fault.toString();
   }
 
   private List<Fault> due(Cluster cluster, SimRequest request) {
@@ -141,9 +142,9 @@ public final class Faults {
       due.addAll(atWrite.getOrDefault(writes, List.of()));
     }
     once.removeIf(conditional -> conditional.when.test(request) && due.add(conditional.fault));
-    var dice = random;
-    if (dice != null && history.size() < most && dice.nextDouble() < rate) {
-      due.add(Mischief.random(dice, cluster, request));
+    var generator = random;
+    if (generator != null && history.size() < most && generator.nextDouble() < rate) {
+      due.add(Disruptions.random(generator, cluster, request));
     }
     return due;
   }

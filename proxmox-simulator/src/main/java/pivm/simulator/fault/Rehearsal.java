@@ -22,15 +22,15 @@ public final class Rehearsal {
   public static final String PATH = "/sim/faults";
 
   private final SimulatedCluster simulated;
-  private final Map<Integer, Standing> standing = new TreeMap<>();
+  private final Map<Integer, ActiveFault> activeFaults = new TreeMap<>();
   private final Random random;
   private int last;
 
   /** True if there are no faults; calls then run without synchronisation. */
-  private volatile boolean calm = true;
+  private volatile boolean faultFree = true;
 
   /** An active fault, and the action that ends it. */
-  private record Standing(FaultKind kind, String on, long until, Runnable end) {
+  private record ActiveFault(FaultKind kind, String on, long until, Runnable end) {
     Doc shown(int id) {
       var doc = new Doc().put("id", id).put("fault", kind.word());
       doc.putIfPresent("on", on.isEmpty() ? null : on);
@@ -45,7 +45,7 @@ public final class Rehearsal {
 
   /** Applies connection faults to a request. */
   public SimResponse answer(SimRequest request, Function<SimRequest, SimResponse> cluster) {
-    if (calm) {
+    if (faultFree) {
       return cluster.apply(request);
     }
     long delay;
@@ -64,14 +64,14 @@ public final class Rehearsal {
    */
   private boolean isEntryOff() {
     String entry = simulated.with(cluster -> cluster.nodes().iterator().next().name());
-    return standing.values().stream()
+    return activeFaults.values().stream()
         .anyMatch(one ->
             (one.kind() == FaultKind.NODE_OFF || one.kind() == FaultKind.NODE_CRASH)
                 && one.on().equals(entry));
   }
 
   private long strongest(FaultKind kind) {
-    return standing.values().stream()
+    return activeFaults.values().stream()
         .filter(one -> one.kind() == kind)
         .mapToLong(one -> Long.parseLong(one.on()))
         .max()
@@ -103,11 +103,12 @@ public final class Rehearsal {
   private @Nullable Object handle(SimRequest request) {
     String below = request.path().substring(PATH.length()).replace("/", "");
     return switch (request.method()) {
-      case "GET" -> standing.entrySet().stream().map(e -> e.getValue().shown(e.getKey())).toList();
+      case "GET" ->
+          activeFaults.entrySet().stream().map(e -> e.getValue().shown(e.getKey())).toList();
       case "POST" -> order(text(request, "fault"), text(request, "on"), text(request, "seconds"));
       case "DELETE" -> {
         if (below.isEmpty()) {
-          java.util.List.copyOf(standing.keySet()).forEach(this::end);
+          java.util.List.copyOf(activeFaults.keySet()).forEach(this::end);
         } else if (!below.matches("\\d{1,6}") || !end(Integer.parseInt(below))) {
           throw ApiError.parameter("id", "no fault " + below + " is in effect");
         }
@@ -133,10 +134,10 @@ public final class Rehearsal {
           Runnable end = kind.begin(cluster, on);
           cluster.changed();
           long until = length == 0 ? 0 : cluster.time().seconds() + length;
-          return new Standing(kind, on, until, end);
+          return new ActiveFault(kind, on, until, end);
         });
-    standing.put(id, fault);
-    calm = false;
+    activeFaults.put(id, fault);
+    faultFree = false;
     if (length > 0) {
       // Uses another thread, because the clock's thread holds the cluster's lock and would wait
       // for this object's lock.
@@ -149,8 +150,8 @@ public final class Rehearsal {
   }
 
   private synchronized boolean end(int id) {
-    var fault = standing.remove(id);
-    calm = standing.isEmpty();
+    var fault = activeFaults.remove(id);
+    faultFree = activeFaults.isEmpty();
     if (fault != null) {
       simulated.change(cluster -> {
         fault.end().run();

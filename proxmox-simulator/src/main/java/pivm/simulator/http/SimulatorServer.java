@@ -63,12 +63,12 @@ public final class SimulatorServer implements AutoCloseable {
    *
    * @param api processes API calls
    * @param files static files by path, available without a login
-   * @param beside handlers for other requests, by path prefix
+   * @param extraHandlers handlers for other requests, by path prefix
    */
   public record Site(
       Function<SimRequest, SimResponse> api,
       Map<String, Supplier<String>> files,
-      Map<String, Function<SimRequest, SimResponse>> beside) {}
+      Map<String, Function<SimRequest, SimResponse>> extraHandlers) {}
 
   private SimulatorServer(HttpServer server, boolean tls, String host, String fingerprint) {
     this.server = server;
@@ -144,7 +144,8 @@ public final class SimulatorServer implements AutoCloseable {
                 .setBacklogSize(BACKLOG)
                 .build())
         .setCanonicalHostName("localhost")
-        .setRequestRouter((request, httpContext) -> new Front(site, options.refusalDelay()))
+        .setRequestRouter(
+            (request, httpContext) -> new HttpApiHandler(site, options.refusalDelay()))
         .create();
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Mirror implements AutoCloseable {
 
   /** The web server whose folder listings are imitated. */
-  public enum Look {
+  public enum ListingStyle {
     APACHE,
     NGINX
   }
@@ -36,10 +36,10 @@ public final class Mirror implements AutoCloseable {
   static final class File {
     private final byte[] content;
     private final String type;
-    private final Behaviour behaviour;
+    private final MirrorBehaviour behaviour;
     private final String tag;
 
-    File(byte[] content, String type, Behaviour behaviour, String tag) {
+    File(byte[] content, String type, MirrorBehaviour behaviour, String tag) {
       this.content = content;
       this.type = type;
       this.behaviour = behaviour;
@@ -54,7 +54,7 @@ public final class Mirror implements AutoCloseable {
       return type;
     }
 
-    Behaviour behaviour() {
+    MirrorBehaviour behaviour() {
       return behaviour;
     }
 
@@ -62,27 +62,27 @@ public final class Mirror implements AutoCloseable {
       return tag;
     }
 
-    File withBehaviour(Behaviour other) {
+    File withBehaviour(MirrorBehaviour other) {
       return new File(content, type, other, tag);
     }
   }
 
   private final ServerSocket server;
-  private final Look look;
+  private final ListingStyle style;
   private final Map<String, File> files = new ConcurrentSkipListMap<>();
   private final Map<String, Integer> failures = new ConcurrentHashMap<>();
   private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-  private Mirror(ServerSocket server, Look look) {
+  private Mirror(ServerSocket server, ListingStyle style) {
     this.server = server;
-    this.look = look;
+    this.style = style;
   }
 
   /** Starts a mirror on a free port. */
-  public static Mirror start(Look look) {
+  public static Mirror start(ListingStyle style) {
     try {
-      var mirror = new Mirror(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), look);
+      var mirror = new Mirror(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), style);
       Thread.ofVirtual().name("mirror").start(mirror::accept);
       return mirror;
     } catch (IOException noPort) {
@@ -91,10 +91,10 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Starts a TLS mirror that presents the certificate from the given socket factory. */
-  public static Mirror startEncrypted(Look look, ServerSocketFactory sockets) {
+  public static Mirror startEncrypted(ListingStyle style, ServerSocketFactory sockets) {
     try {
       ServerSocket server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
-      var mirror = new Mirror(server, look);
+      var mirror = new Mirror(server, style);
       Thread.ofVirtual().name("mirror").start(mirror::accept);
       return mirror;
     } catch (IOException noPort) {
@@ -112,10 +112,10 @@ public final class Mirror implements AutoCloseable {
 
   /** Adds or replaces a file. */
   public Mirror put(String path, byte[] content) {
-    return put(path, content, new Behaviour.Honest());
+    return put(path, content, new MirrorBehaviour.Honest());
   }
 
-  public Mirror put(String path, byte[] content, Behaviour behaviour) {
+  public Mirror put(String path, byte[] content, MirrorBehaviour behaviour) {
     String type =
         path.endsWith("/") || path.endsWith(".html")
             ? "text/html; charset=utf-8"
@@ -130,7 +130,7 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Changes how the mirror responds to requests for a file. */
-  public Mirror behave(String path, Behaviour behaviour) {
+  public Mirror behave(String path, MirrorBehaviour behaviour) {
     failures.remove(path);
     files.computeIfPresent(path, (_, file) -> file.withBehaviour(behaviour));
     if (!files.containsKey(path)) {
@@ -188,9 +188,11 @@ public final class Mirror implements AutoCloseable {
     if (names.isEmpty()) {
       return null;
     }
-    String page = look == Look.APACHE ? Pages.apache(path, names) : Pages.nginx(path, names);
+    String page =
+        style == ListingStyle.APACHE ? Pages.apache(path, names) : Pages.nginx(path, names);
     byte[] content = page.getBytes(StandardCharsets.UTF_8);
-    return new File(content, "text/html;charset=UTF-8", new Behaviour.Honest(), "\"listing\"");
+    return new File(
+        content, "text/html;charset=UTF-8", new MirrorBehaviour.Honest(), "\"listing\"");
   }
 
   /** Returns the SHA-256 digest in hexadecimal. */
@@ -216,7 +218,7 @@ public final class Mirror implements AutoCloseable {
 
   private void serve(Socket socket) {
     try (socket) {
-      new Visit(this, socket).serve();
+      new MirrorConnection(this, socket).serve();
     } catch (IOException gone) {
       // The client disconnected; continue with other connections.
     } finally {

@@ -51,12 +51,12 @@ public final class Method {
   }
 
   /** Returns true if the answer is a list. */
-  public boolean givesList() {
+  public boolean returnsList() {
     return flags.indexOf('l') >= 0;
   }
 
   /** Returns true if the answer is an object. */
-  public boolean givesObject() {
+  public boolean returnsObject() {
     return flags.indexOf('o') >= 0;
   }
 

@@ -32,11 +32,11 @@ public final class Pending {
   }
 
   /** Returns the active rows of a table such as {@code zones}. */
-  public static Map<String, Doc> running(Settings settings, String what) {
-    return settings.rows(RUNNING + SDN + "/" + what);
+  public static Map<String, Doc> running(Settings settings, String section) {
+    return settings.rows(RUNNING + SDN + "/" + section);
   }
 
-  static Map<String, Doc> view(Table.Asked asked, String table) {
+  static Map<String, Doc> view(Table.TableRequest asked, String table) {
     var set = asked.settings().rows(table);
     if (asked.wants(SET)) {
       return together(asked.settings().rows(RUNNING + table), set);

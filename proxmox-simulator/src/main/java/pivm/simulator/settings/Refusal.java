@@ -18,11 +18,11 @@ record Refusal(int status, String text) {
   }
 
   ApiError with(Map<String, ?> values) {
-    String said = fill(text, values);
-    int colon = said.indexOf(": ");
+    String message = fill(text, values);
+    int colon = message.indexOf(": ");
     return status == 400 && colon > 0
-        ? ApiError.parameter(said.substring(0, colon), said.substring(colon + 2))
-        : ApiError.of(status, said);
+        ? ApiError.parameter(message.substring(0, colon), message.substring(colon + 2))
+        : ApiError.of(status, message);
   }
 
   /** Replaces names in braces with their values. */

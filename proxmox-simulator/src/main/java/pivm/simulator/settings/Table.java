@@ -21,7 +21,7 @@ import pivm.simulator.state.Settings;
 /** The definition of a table's rows, read from {@code tables.txt}. */
 public final class Table {
   /** Parameters that only control how the call behaves, and aren't stored. */
-  private static final Set<String> MANNER =
+  private static final Set<String> CONTROL_PARAMETERS =
       Set.of(
           "digest",
           "delete",
@@ -73,7 +73,7 @@ public final class Table {
    * @param method the API call
    * @param values the call's parameters, including those in the path
    */
-  public record Asked(Settings settings, Method method, Map<String, Object> values) {
+  public record TableRequest(Settings settings, Method method, Map<String, Object> values) {
     String text(String name) {
       var value = values.get(name);
       return value == null ? "" : Checker.text(value);
@@ -99,7 +99,7 @@ public final class Table {
     }
   }
 
-  private String rows(Asked asked) {
+  private String rows(TableRequest asked) {
     var own = rules.get("table");
     var list = listPath();
     return Refusal.fill(own != null ? own : list != null ? list : path, asked.values());
@@ -118,7 +118,7 @@ public final class Table {
   }
 
   /** Returns all rows in the list format. */
-  public List<Doc> list(Asked asked) {
+  public List<Doc> list(TableRequest asked) {
     needParent(asked);
     var rows = Pending.view(asked, rows(asked));
     // Pending changes have no digest, because they are not in the file.
@@ -134,7 +134,7 @@ public final class Table {
   }
 
   /** Returns a row. */
-  public Doc read(Asked asked) {
+  public Doc read(TableRequest asked) {
     needParent(asked);
     var rows = Pending.view(asked, rows(asked));
     String id = id(asked);
@@ -153,7 +153,7 @@ public final class Table {
   }
 
   /** Adds a row, or renames an existing one if the call requests it. */
-  public void create(Asked asked) {
+  public void create(TableRequest asked) {
     needParent(asked);
     var rows = asked.settings().table(rows(asked));
     String id = id(asked);
@@ -172,11 +172,11 @@ public final class Table {
       asked.settings().copy(table + "/" + renamed, table + "/" + id);
     }
     pairs("set").forEach((name, value) -> row.put(name, number(value)));
-    row.putAll(kept(asked));
+    row.putAll(valuesToStore(asked));
     insert(asked, rows, id, row);
   }
 
-  private void insert(Asked asked, Map<String, Doc> rows, String id, Doc row) {
+  private void insert(TableRequest asked, Map<String, Doc> rows, String id, Doc row) {
     boolean first = "first".equals(rules.get("order"));
     Map<String, Doc> ordered = first ? new LinkedHashMap<>() : new TreeMap<>(rows);
     ordered.put(id, row);
@@ -188,7 +188,7 @@ public final class Table {
   }
 
   /** Changes a row. */
-  public void change(Asked asked) {
+  public void change(TableRequest asked) {
     needParent(asked);
     var rows = asked.settings().table(rows(asked));
     String id = id(asked);
@@ -197,9 +197,9 @@ public final class Table {
     if (row == null) {
       throw refusal("unchanged", asked);
     }
-    var kept = kept(asked);
+    var stored = valuesToStore(asked);
     for (String name : asked.names("delete")) {
-      if (kept.has(name)) {
+      if (stored.has(name)) {
         throw ApiError.die("cannot set and delete property '" + name + "' at the same time!");
       }
       row.remove(name);
@@ -207,7 +207,7 @@ public final class Table {
     if ("whole".equals(rules.get("change"))) {
       List.copyOf(row.names()).forEach(row::remove);
     }
-    row.putAll(kept);
+    row.putAll(stored);
     String renamed = asked.text("rename");
     if (!renamed.isEmpty() && key != null && !renamed.equals(id)) {
       rows.remove(id);
@@ -216,7 +216,7 @@ public final class Table {
   }
 
   /** Deletes a row and its children. */
-  public void delete(Asked asked) {
+  public void delete(TableRequest asked) {
     needParent(asked);
     String table = rows(asked);
     var rows = asked.settings().table(table);
@@ -240,19 +240,19 @@ public final class Table {
    *
    * @throws ApiError the same error as when reading that row
    */
-  public void need(Asked asked) {
+  public void need(TableRequest asked) {
     if (!asked.settings().rows(rows(asked)).containsKey(id(asked))) {
       throw refusal("unread", asked);
     }
   }
 
-  private void needParent(Asked asked) {
+  private void needParent(TableRequest asked) {
     if (parent != null) {
       parent.need(asked);
     }
   }
 
-  private String id(Asked asked) {
+  private String id(TableRequest asked) {
     return key == null ? "" : asked.text(key);
   }
 
@@ -261,20 +261,20 @@ public final class Table {
     return name != null ? name : String.valueOf(key);
   }
 
-  private ApiError refusal(String rule, Asked asked) {
+  private ApiError refusal(String rule, TableRequest asked) {
     var text = rules.get(rule);
     return Refusal.read(text != null ? text : "500 no such entry '" + id(asked) + "'")
         .with(asked.values());
   }
 
   /** Returns the parameters to store, omitting path parameters, empty values and secrets. */
-  private Doc kept(Asked asked) {
+  private Doc valuesToStore(TableRequest asked) {
     var row = new Doc();
     asked
         .values()
         .forEach((name, value) -> {
           boolean keyInRow = name.equals(rules.get("key")) || name.equals(rules.get("within"));
-          if (!MANNER.contains(name)
+          if (!CONTROL_PARAMETERS.contains(name)
               && !name.equals(rules.get("secret"))
               && (keyInRow || !path.contains("{" + name + "}"))
               && !Checker.text(value).isEmpty()) {
@@ -343,7 +343,7 @@ public final class Table {
     return Digests.sha1(rows.isEmpty() ? "" : rows.toString());
   }
 
-  private static void checkDigest(Asked asked, Map<String, Doc> rows) {
+  private static void checkDigest(TableRequest asked, Map<String, Doc> rows) {
     if (asked.has("digest") && !asked.text("digest").equals(digest(rows))) {
       throw ApiError.die(
           "detected modified configuration - file changed by other user? Try again.");

@@ -85,12 +85,12 @@ public final class Access {
   }
 
   /** Removes all entries for a user, group or token. */
-  public void forget(String type, String who) {
+  public void forget(String type, String subject) {
     acl.values()
         .forEach(list ->
             list.removeIf(e ->
-                (e.type.equals(type) && e.who.equals(who))
-                    || (type.equals("user") && e.who.startsWith(who + "!"))));
+                (e.type.equals(type) && e.who.equals(subject))
+                    || (type.equals("user") && e.who.startsWith(subject + "!"))));
     acl.values().removeIf(List::isEmpty);
   }
 
@@ -124,13 +124,13 @@ public final class Access {
    * @return null if the secret is wrong, or the user or token is unknown, disabled or expired
    */
   public @Nullable String tokenUser(String text) {
-    int bang = text.indexOf('!');
-    int equals = text.indexOf('=', Math.max(0, bang));
-    if (bang < 1 || equals < 0) {
+    int separator = text.indexOf('!');
+    int equals = text.indexOf('=', Math.max(0, separator));
+    if (separator < 1 || equals < 0) {
       return null;
     }
-    var user = users.get(text.substring(0, bang));
-    String name = text.substring(bang + 1, equals);
+    var user = users.get(text.substring(0, separator));
+    String name = text.substring(separator + 1, equals);
     var token = user == null ? null : user.tokens().get(name);
     long now = cluster.time().seconds();
     return user != null
@@ -223,23 +223,23 @@ public final class Access {
   }
 
   /** Returns the privileges on a path, each mapped to true if it propagates. */
-  public Map<String, Boolean> permissions(String who, String path) {
-    if (who.equals("root@pam")) {
+  public Map<String, Boolean> permissions(String authId, String path) {
+    if (authId.equals("root@pam")) {
       return EVERYTHING;
     }
-    int bang = who.indexOf('!');
-    if (bang < 0) {
-      return ofUser(who, path);
+    int separator = authId.indexOf('!');
+    if (separator < 0) {
+      return ofUser(authId, path);
     }
-    String user = who.substring(0, bang);
+    String user = authId.substring(0, separator);
     var owner = users.get(user);
-    var token = owner == null ? null : owner.tokens().get(who.substring(bang + 1));
+    var token = owner == null ? null : owner.tokens().get(authId.substring(separator + 1));
     if (token == null) {
       return Map.of();
     }
     var all = permissions(user, path);
     if (token.separated()) {
-      var own = fromRoles(who, Set.of(), path);
+      var own = fromRoles(authId, Set.of(), path);
       var both = new TreeMap<String, Boolean>();
       own.forEach((privilege, propagate) -> {
         var users = all.get(privilege);
@@ -252,17 +252,17 @@ public final class Access {
     return all;
   }
 
-  private Map<String, Boolean> ofUser(String who, String path) {
-    var user = users.get(who);
-    return user == null ? Map.of() : fromRoles(who, user.groups(), path);
+  private Map<String, Boolean> ofUser(String authId, String path) {
+    var user = users.get(authId);
+    return user == null ? Map.of() : fromRoles(authId, user.groups(), path);
   }
 
-  private Map<String, Boolean> fromRoles(String who, Set<String> groupsOf, String path) {
-    var granted = rolesOn(who, groupsOf, path);
+  private Map<String, Boolean> fromRoles(String authId, Set<String> groupsOf, String path) {
+    var granted = rolesOn(authId, groupsOf, path);
     if (path.startsWith("/vms/") || path.startsWith("/storage/")) {
       var pool = cluster.poolOf(path);
       if (pool != null && !granted.containsKey("NoAccess")) {
-        rolesOn(who, groupsOf, "/pool/" + pool)
+        rolesOn(authId, groupsOf, "/pool/" + pool)
             .forEach((role, propagate) -> granted.merge(role, propagate, Boolean::logicalOr));
       }
     }
@@ -277,12 +277,12 @@ public final class Access {
     return privileges;
   }
 
-  private Map<String, Boolean> rolesOn(String who, Set<String> groupsOf, String path) {
+  private Map<String, Boolean> rolesOn(String authId, Set<String> groupsOf, String path) {
     Map<String, Boolean> granted = new TreeMap<>();
     for (String step : steps(path)) {
       boolean last = step.equals(path);
-      String type = who.indexOf('!') >= 0 ? "token" : "user";
-      var own = matching(step, type, Set.of(who), last);
+      String type = authId.indexOf('!') >= 0 ? "token" : "user";
+      var own = matching(step, type, Set.of(authId), last);
       var found = own.isEmpty() ? matching(step, "group", groupsOf, last) : own;
       if (!found.isEmpty()) {
         granted = found;
@@ -330,7 +330,7 @@ public final class Access {
     return paths;
   }
 
-  public boolean has(String who, String path, String privilege) {
-    return permissions(who, path).containsKey(privilege);
+  public boolean has(String authId, String path, String privilege) {
+    return permissions(authId, path).containsKey(privilege);
   }
 }

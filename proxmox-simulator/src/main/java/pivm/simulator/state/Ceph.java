@@ -100,15 +100,15 @@ public final class Ceph {
 
   /** The number of placement groups that are still catching up on writes after a node's restart. */
   private int recovering(Cluster cluster) {
-    long whole = recovery == null ? 0 : recovery.toSeconds();
+    long totalSeconds = recovery == null ? 0 : recovery.toSeconds();
     long now = cluster.time().millis();
     long left =
         cluster.nodes().stream()
             .filter(node -> node.boots() > 1)
-            .mapToLong(node -> whole - node.uptime(now))
+            .mapToLong(node -> totalSeconds - node.uptime(now))
             .max()
             .orElse(0);
-    return left <= 0 ? 0 : (int) Math.ceilDiv(GROUPS * left, whole);
+    return left <= 0 ? 0 : (int) Math.ceilDiv(GROUPS * left, totalSeconds);
   }
 
   /** Returns the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm). */

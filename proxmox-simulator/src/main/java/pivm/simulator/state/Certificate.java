@@ -85,10 +85,10 @@ public final class Certificate {
     signature.initSign(keys.getPrivate());
     signature.update(body);
     byte[] signed = concat(new byte[] {0}, signature.sign());
-    byte[] whole = sequence(body, RSA_WITH_SHA256, tagged(0x03, signed));
+    byte[] encoded = sequence(body, RSA_WITH_SHA256, tagged(0x03, signed));
     var factory = CertificateFactory.getInstance("X.509");
     return new Certificate(
-        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(whole)), keys);
+        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded)), keys);
   }
 
   /** Generating a key is the slowest part of start-up, so it happens only once per process. */

@@ -24,9 +24,9 @@ public final class Cluster {
 
   private final String name;
   private final CertificateAuthority authority;
-  private final long madeSeconds;
+  private final long createdSeconds;
   private final SimulatedTime time;
-  private final Dice random;
+  private final SeededRandom random;
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final TreeMap<Integer, Guest> guests = new TreeMap<>();
   private final Storages storages;
@@ -52,10 +52,10 @@ public final class Cluster {
   public Cluster(String name, SimulatedTime time, long seed) {
     this.name = name;
     this.time = time;
-    String made = name + seed + " " + time.millis();
-    this.authority = new CertificateAuthority("authority of " + made);
-    this.madeSeconds = time.seconds();
-    this.random = new Dice(seed);
+    String identity = name + seed + " " + time.millis();
+    this.authority = new CertificateAuthority("authority of " + identity);
+    this.createdSeconds = time.seconds();
+    this.random = new SeededRandom(seed);
     this.storages = new Storages(time);
     this.tasks = new Tasks(this);
     this.statistics = new Statistics(this);
@@ -63,8 +63,8 @@ public final class Cluster {
   }
 
   /** The creation time in seconds since 1970. */
-  public long madeSeconds() {
-    return madeSeconds;
+  public long createdSeconds() {
+    return createdSeconds;
   }
 
   /** The downloads that are available by name. */
@@ -103,7 +103,7 @@ public final class Cluster {
     return List.copyOf(notes);
   }
 
-  public Dice random() {
+  public SeededRandom random() {
     return random;
   }
 

@@ -18,7 +18,7 @@ public final class Guest {
   private boolean full;
   private long filled;
   private long unusedDisk;
-  private @Nullable Strain strain;
+  private @Nullable ExtraLoad extraLoad;
   private @Nullable String fileLock;
   private @Nullable ContainerSystem system;
   private @Nullable CloudInit cloudInit;
@@ -192,12 +192,12 @@ public final class Guest {
   }
 
   /** Additional load; null if there is none. */
-  public @Nullable Strain strain() {
-    return strain;
+  public @Nullable ExtraLoad extraLoad() {
+    return extraLoad;
   }
 
-  public void strain(@Nullable Strain load) {
-    strain = load;
+  public void extraLoad(@Nullable ExtraLoad load) {
+    extraLoad = load;
   }
 
   /** Returns true if a task holds the lock file. */
@@ -241,9 +241,9 @@ public final class Guest {
    *
    * @throws ApiError that starts with the given text
    */
-  public void checkProtection(String what) {
+  public void checkProtection(String errorPrefix) {
     if (config.flag("protection")) {
-      throw ApiError.die(what + " - protection mode enabled");
+      throw ApiError.die(errorPrefix + " - protection mode enabled");
     }
   }
 

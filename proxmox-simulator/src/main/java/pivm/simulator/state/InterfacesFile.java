@@ -76,18 +76,18 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
    * @param cards the node's network cards, including those that are not in the file
    */
   public static InterfacesFile read(String text, Set<String> cards) {
-    return new Reading(text, cards).read();
+    return new Parser(text, cards).read();
   }
 
-  private static final class Reading {
+  private static final class Parser {
     private final List<String> text;
     private final Set<String> cards;
     private final Map<String, Doc> found = new TreeMap<>();
-    private final List<Line> kept = new ArrayList<>();
+    private final List<Line> otherLines = new ArrayList<>();
     private int at;
     private int priority = 2;
 
-    Reading(String text, Set<String> cards) {
+    Parser(String text, Set<String> cards) {
       this.text = text.lines().toList();
       this.cards = cards;
     }
@@ -107,13 +107,13 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
         } else if (iface.matches()) {
           section(iface.group(1), iface.group(2), iface.group(3));
         } else if (line.matches(".*\\w.*")) {
-          kept.add(new Line(priority++, line));
+          otherLines.add(new Line(priority++, line));
         }
       }
       cards.forEach(card -> named(card).put("exists", 1));
       found.forEach(this::finish);
       found.remove("lo");
-      return new InterfacesFile(found, kept.stream().flatMap(this::notOfBridge).toList());
+      return new InterfacesFile(found, otherLines.stream().flatMap(this::notOfBridge).toList());
     }
 
     /**
@@ -173,7 +173,7 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
       iface.put(member, all);
     }
 
-    private static void option(Doc iface, String suffix, String id, String value, String whole) {
+    private static void option(Doc iface, String suffix, String id, String value, String line) {
       String name = SPELLINGS.getOrDefault(id, id.replace("bridge-", "bridge_"));
       if (List.of("address", "netmask", "broadcast", "gateway").contains(name)) {
         iface.put(name + suffix, value);
@@ -190,7 +190,7 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
       } else if (SIMPLE.contains(name)) {
         iface.put(name, value);
       } else {
-        add(iface, "options" + suffix, whole);
+        add(iface, "options" + suffix, line);
       }
     }
 

@@ -350,7 +350,7 @@ public final class InterfacesText {
     }
     for (String key : new TreeSet<>(iface.names())) {
       String value = iface.text(key);
-      boolean byName = key.startsWith("vlan-") && saidByName(iface, key);
+      boolean byName = key.startsWith("vlan-") && isImpliedByName(iface, key);
       if (!NOT_PRINTED.contains(key)
           && !key.equals("mtu")
           && !byName
@@ -362,7 +362,7 @@ public final class InterfacesText {
     }
   }
 
-  private static boolean saidByName(Doc iface, String key) {
+  private static boolean isImpliedByName(Doc iface, String key) {
     String name = String.valueOf(iface.get("iface"));
     return VLAN.matcher(name).matches() || (key.equals("vlan-id") && name.matches("vlan\\d+"));
   }

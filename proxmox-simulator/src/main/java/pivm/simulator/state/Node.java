@@ -232,11 +232,11 @@ public final class Node {
     try {
       network.reload();
     } finally {
-      boolean there = network.answersAt(address);
-      if (placed && there == lost) {
-        lost = !there;
-        unreachable = there ? null : "No route to host";
-        online(there);
+      boolean reachable = network.answersAt(address);
+      if (placed && reachable == lost) {
+        lost = !reachable;
+        unreachable = reachable ? null : "No route to host";
+        online(reachable);
       }
     }
   }

@@ -25,7 +25,7 @@ public final class NodeNetwork {
   private String running;
   private String hosts;
   private @Nullable String reloadError;
-  private final NetworkBack back = new NetworkBack();
+  private final NetworkRollbackTimer back = new NetworkRollbackTimer();
 
   NodeNetwork(String node, String address) {
     int dot = address.lastIndexOf('.');
@@ -95,7 +95,7 @@ public final class NodeNetwork {
   }
 
   /** The automatic rollback of changes. */
-  public NetworkBack back() {
+  public NetworkRollbackTimer back() {
     return back;
   }
 

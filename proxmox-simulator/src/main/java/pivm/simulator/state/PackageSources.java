@@ -30,7 +30,8 @@ public final class PackageSources {
   }
 
   /** A standard repository, which can be added by its handle. */
-  record Standard(String handle, String name, String about, String file, String uri, String part) {
+  record Standard(
+      String handle, String name, String description, String file, String uri, String part) {
     static final List<Standard> ALL = all();
 
     static Standard of(String handle) {
@@ -158,7 +159,7 @@ public final class PackageSources {
         .put("handle", one.handle())
         .putIfPresent("status", found == null ? null : found.get("Enabled"))
         .put("name", one.name())
-        .put("description", one.about());
+        .put("description", one.description());
   }
 
   private @Nullable Doc configured(Standard one) {

@@ -14,7 +14,7 @@ import pivm.simulator.config.Kind;
  */
 public final class Statistics {
   private static final Duration EVERY = Duration.ofSeconds(10);
-  private static final long KEPT_MILLIS = 300_000;
+  private static final long RETENTION_MILLIS = 300_000;
 
   private final Cluster cluster;
   private final Map<Integer, Report> reports = new HashMap<>();
@@ -52,7 +52,7 @@ public final class Statistics {
 
   Statistics(Cluster cluster) {
     this.cluster = cluster;
-    cluster.time().every(EVERY, this::tell);
+    cluster.time().every(EVERY, this::update);
   }
 
   /**
@@ -64,9 +64,9 @@ public final class Statistics {
   }
 
   /** Updates the statistics of all online nodes. */
-  public void tell() {
+  public void update() {
     long now = cluster.time().millis();
-    reports.values().removeIf(report -> now - report.atMillis() >= KEPT_MILLIS);
+    reports.values().removeIf(report -> now - report.atMillis() >= RETENTION_MILLIS);
     for (Guest guest : cluster.guests()) {
       Node node = cluster.findNode(guest.node());
       if (node != null && node.isOnline()) {

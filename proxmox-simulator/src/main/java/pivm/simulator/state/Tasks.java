@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The running tasks of all nodes, and the latest finished ones. */
 public final class Tasks {
-  private static final int KEPT = 20_000;
+  private static final int MAX_FINISHED = 20_000;
 
   private final Cluster cluster;
   private final Map<String, Task> byUpid = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ public final class Tasks {
   void ended(Task task) {
     ended.addLast(task);
     cluster.changed();
-    while (ended.size() > KEPT) {
+    while (ended.size() > MAX_FINISHED) {
       byUpid.remove(Objects.requireNonNull(ended.pollFirst()).upid());
     }
   }

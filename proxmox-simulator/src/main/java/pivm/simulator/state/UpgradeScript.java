@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedMillis the time at which the system was started
  */
 public record UpgradeScript(Cluster cluster, ContainerSystem system, long startedMillis) {
-  private static final long LATELY_MILLIS = 3 * 3600 * 1000L;
+  private static final long RECENT_MILLIS = 3 * 3600 * 1000L;
 
   /** Runs a subcommand, and returns its exit code. */
   public int run(List<String> words, Consumer<String> out) {
@@ -28,7 +28,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
                   + "\nmanager "
                   + system.manager()
                   + "\n"
-                  + lately()
+                  + recentUpgradeLine()
                   + (system.restart() == null ? "" : "restart " + system.restart() + "\n")
                   + (words.contains("pending") ? "pending " + system.newer().size() + "\n" : ""));
       case "begin" -> begin(words.get(1), out);
@@ -46,15 +46,15 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     return 0;
   }
 
-  private String lately() {
+  private String recentUpgradeLine() {
     var upgrade = system.upgrade();
-    boolean lately =
+    boolean recent =
         upgrade != null
             && !running()
             && !died()
             && failure() == null
-            && cluster.time().millis() - upgrade.beganMillis() < LATELY_MILLIS;
-    return lately && upgrade != null ? "lately " + upgrade.name() + "\n" : "";
+            && cluster.time().millis() - upgrade.beganMillis() < RECENT_MILLIS;
+    return recent && upgrade != null ? "lately " + upgrade.name() + "\n" : "";
   }
 
   private void begin(String id, Consumer<String> out) {

@@ -15,7 +15,7 @@ public final class User {
   private boolean enabled = true;
   private long expire;
   private @Nullable String password;
-  private final Factors factors = new Factors();
+  private final SecondFactors factors = new SecondFactors();
 
   User(String id) {
     this.id = id;
@@ -72,7 +72,7 @@ public final class User {
     return password != null && password.equals(text);
   }
 
-  public Factors factors() {
+  public SecondFactors factors() {
     return factors;
   }
 

@@ -15,10 +15,10 @@ import pivm.simulator.testing.Lab;
 class NodeShellTest {
   private final SimulatedCluster cluster = Lab.three().cluster();
   private final NodeShell shell = cluster.shell("pve-1");
-  private Terminal.Kept terminal = new Terminal.Kept();
+  private Terminal.Buffered terminal = new Terminal.Buffered();
 
   private int run(String... words) {
-    terminal = new Terminal.Kept();
+    terminal = new Terminal.Buffered();
     return shell.run(List.of(words), terminal);
   }
 

@@ -53,7 +53,7 @@ class FaultsTest {
   @Test
   void aBackupLocksTheGuestForAWhile() {
     lab.run("POST", "/nodes/pve-1/qemu", VM);
-    faults.atWrite(2, Mischief.backupLocks(100));
+    faults.atWrite(2, Disruptions.backupLocks(100));
     assertThat(lab.ask("PUT", "/nodes/pve-1/qemu/100/config", Map.of("cores", 2)).reason())
         .isEqualTo("VM is locked (backup)");
     lab.cluster().advance(Duration.ofMinutes(1));
@@ -63,13 +63,13 @@ class FaultsTest {
 
   @Test
   void aFullStorageRefusesNewVolumes() {
-    faults.atWrite(1, Mischief.storageFull("ceph", "pve-1", Duration.ofMinutes(1)));
+    faults.atWrite(1, Disruptions.storageFull("ceph", "pve-1", Duration.ofMinutes(1)));
     assertThat(lab.run("POST", "/nodes/pve-1/qemu", VM)).contains("No space left on device");
   }
 
   @Test
   void aLostNodeAnswers595AndReadsOfOthersGoOn() {
-    faults.atCall(1, Mischief.nodeFails("pve-3", Duration.ofMinutes(1)));
+    faults.atCall(1, Disruptions.nodeFails("pve-3", Duration.ofMinutes(1)));
     assertThat(lab.ask("GET", "/nodes/pve-3/status").status()).isEqualTo(595);
     assertThat(lab.ask("GET", "/nodes/pve-2/status").status()).isEqualTo(200);
   }
@@ -77,7 +77,7 @@ class FaultsTest {
   @Test
   void withoutQuorumNothingIsWritten() {
     lab.run("POST", "/nodes/pve-1/qemu", VM);
-    faults.atWrite(2, Mischief.quorumLost(Duration.ofMinutes(1)));
+    faults.atWrite(2, Disruptions.quorumLost(Duration.ofMinutes(1)));
     assertThat(lab.ask("PUT", "/nodes/pve-1/qemu/100/config", Map.of("cores", 2)).reason())
         .startsWith("unable to open file '/etc/pve/nodes/pve-1/qemu-server/100.conf.tmp.");
     assertThat(lab.ask("POST", "/nodes/pve-1/qemu", Map.of("vmid", 101)).reason())

@@ -63,9 +63,9 @@ class ReadsTest {
 
   private static boolean isOfItsKind(
       Method method, @org.jspecify.annotations.Nullable Object data) {
-    return method.givesList()
+    return method.returnsList()
         ? data instanceof List<?>
-        : !method.givesObject() || data instanceof Doc || data == null;
+        : !method.returnsObject() || data instanceof Doc || data == null;
   }
 
   private static String path(Method method) {

@@ -19,12 +19,12 @@ import pivm.server.service.AssistantService;
  * its token determines the cluster.
  */
 public final class AssistantApi implements AutoCloseable {
-  private final @Nullable AssistantProvider face =
+  private final @Nullable AssistantProvider provider =
       ServiceLoader.load(AssistantProvider.class).findFirst().orElse(null);
 
   private final String version;
   private volatile Map<String, Tools> clusters = Map.of();
-  private final List<Thread> ending = new ArrayList<>();
+  private final List<Thread> closingThreads = new ArrayList<>();
 
   /**
    * The tools that assistants use on one cluster.
@@ -46,7 +46,7 @@ public final class AssistantApi implements AutoCloseable {
    * @param sites the clusters by name; the name is empty if there is only one
    */
   public void keep(Map<String, Site> sites) {
-    AssistantProvider found = face;
+    AssistantProvider found = provider;
     if (found == null) {
       return;
     }
@@ -65,8 +65,8 @@ public final class AssistantApi implements AutoCloseable {
     left.removeAll(now.values());
     // The old tools are closed in the background, because their running plans may take hours to
     // finish.
-    ending.removeIf(one -> !one.isAlive());
-    left.forEach(one -> ending.add(Thread.startVirtualThread(one.open()::close)));
+    closingThreads.removeIf(one -> !one.isAlive());
+    left.forEach(one -> closingThreads.add(Thread.startVirtualThread(one.open()::close)));
   }
 
   /**
@@ -76,12 +76,12 @@ public final class AssistantApi implements AutoCloseable {
   public Map<String, AssistantService> services() {
     Map<String, Tools> all = clusters;
     Map<String, AssistantService> services = new HashMap<>(all);
-    services.putIfAbsent("", new Several(List.copyOf(all.values())));
+    services.putIfAbsent("", new MultiClusterTools(List.copyOf(all.values())));
     return services;
   }
 
   /** The tools of one cluster. */
-  private record Tools(String basis, String name, AssistantProvider.Open open)
+  private record Tools(String basis, String name, AssistantProvider.Session open)
       implements AssistantService {
 
     @Override
@@ -90,7 +90,7 @@ public final class AssistantApi implements AutoCloseable {
     }
 
     @Override
-    public Said call(String token, String tool, String arguments, String server) {
+    public ToolResult call(String token, String tool, String arguments, String server) {
       String pages = name.isEmpty() ? server : server + "/clusters/" + name;
       return open.call(token, tool, arguments, pages);
     }
@@ -101,7 +101,7 @@ public final class AssistantApi implements AutoCloseable {
     }
   }
 
-  private record Several(List<Tools> all) implements AssistantService {
+  private record MultiClusterTools(List<Tools> all) implements AssistantService {
 
     /** An unreachable cluster must not block the clients of other clusters. */
     private Tools of(String token) {
@@ -125,7 +125,7 @@ public final class AssistantApi implements AutoCloseable {
     }
 
     @Override
-    public Said call(String token, String tool, String arguments, String server) {
+    public ToolResult call(String token, String tool, String arguments, String server) {
       return of(token).call(token, tool, arguments, server);
     }
 
@@ -140,7 +140,7 @@ public final class AssistantApi implements AutoCloseable {
   public void close() {
     keep(Map.of());
     try {
-      for (Thread one : ending) {
+      for (Thread one : closingThreads) {
         one.join();
       }
     } catch (InterruptedException interrupted) {

@@ -58,23 +58,24 @@ record AssistantPlans(ManagerFactory managers, String version) {
     }
   }
 
-  private interface Use<T> {
-    T of(ClusterManager manager, PlanRecords records, PlanRecord kept) throws InterruptedException;
+  private interface PlanAction<T> {
+    T of(ClusterManager manager, PlanRecords records, PlanRecord stored)
+        throws InterruptedException;
   }
 
-  private <T> T use(Person person, String id, Use<T> use) {
+  private <T> T use(Person person, String id, PlanAction<T> use) {
     try (ClusterManager manager = managers.open(person.actor())) {
       var records = new PlanRecords(manager.context().store());
-      PlanRecord kept = records.findAssistantPlan(id);
-      if (kept == null || !sees(person.rights(), kept)) {
+      PlanRecord stored = records.findAssistantPlan(id);
+      if (stored == null || !sees(person.rights(), stored)) {
         throw new AccessRefused(
             false,
             "This plan no longer exists, or you don't have permission to see everything it"
                 + " affects. Plans are kept for 7 days.");
       }
-      return use.of(manager, records, kept);
-    } catch (PivmException told) {
-      throw new AccessRefused(false, String.join(" ", told.lines()));
+      return use.of(manager, records, stored);
+    } catch (PivmException failure) {
+      throw new AccessRefused(false, String.join(" ", failure.lines()));
     } catch (ProxmoxException away) {
       throw new AccessRefused(false, "Proxmox can't be reached: " + away.getMessage());
     } catch (InterruptedException interrupted) {
@@ -87,30 +88,30 @@ record AssistantPlans(ManagerFactory managers, String version) {
    * True if a person may see a plan. This requires permission to see every guest that the plan
    * affects, or all guests if it affects none.
    */
-  static boolean sees(AccessRights rights, PlanRecord kept) {
+  static boolean sees(AccessRights rights, PlanRecord stored) {
     if (rights.hasBelow("/vms", "VM.Audit")) {
       return true;
     }
     List<String> guests = new ArrayList<>();
-    for (Json.Obj change : kept.resolved().get("changes").objects()) {
+    for (Json.Obj change : stored.resolved().get("changes").objects()) {
       guests.addAll(
           change.text("kind", "").equals("guest")
               ? List.of(change.text("id", "").split(","))
               : List.of(""));
     }
-    kept.resolved().list("targets").forEach(one -> guests.add(String.valueOf(one.asText())));
+    stored.resolved().list("targets").forEach(one -> guests.add(String.valueOf(one.asText())));
     return !guests.isEmpty()
         && guests.stream()
             .allMatch(one ->
                 one.matches("[1-9]\\d{2,8}") && GuestOverview.sees(rights, Integer.parseInt(one)));
   }
 
-  private PlanDraft draft(ClusterManager manager, PlanRecord kept) throws InterruptedException {
-    return PlanDraft.toApprove(workspace(manager, kept), kept, version);
+  private PlanDraft draft(ClusterManager manager, PlanRecord stored) throws InterruptedException {
+    return PlanDraft.toApprove(workspace(manager, stored), stored, version);
   }
 
-  private static Workspace workspace(ClusterManager manager, PlanRecord kept) {
-    return manager.workspace().at(kept.directory(), kept.options());
+  private static Workspace workspace(ClusterManager manager, PlanRecord stored) {
+    return manager.workspace().at(stored.directory(), stored.options());
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -118,63 +119,65 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return use(
         person,
         id,
-        (manager, records, kept) -> {
-          if (kept.state() != State.OPEN || kept.approved()) {
-            boolean ended = kept.state() == State.RUNNING && manager.changing() == null;
-            return view(kept, ended ? CUT_OFF : state(kept), null);
+        (manager, records, stored) -> {
+          if (stored.state() != State.OPEN || stored.approved()) {
+            boolean ended = stored.state() == State.RUNNING && manager.changing() == null;
+            return view(stored, ended ? CUT_OFF : state(stored), null);
           }
-          try (PlanDraft draft = draft(manager, kept)) {
-            if (!draft.isStill(kept)) {
-              String why = draft.whyChanged(kept);
-              boolean waited = records.expire(kept.id(), why);
+          try (PlanDraft draft = draft(manager, stored)) {
+            if (!draft.isStill(stored)) {
+              String why = draft.whyChanged(stored);
+              boolean waited = records.expire(stored.id(), why);
               PlanRecord now =
-                  Objects.requireNonNullElse(records.findAssistantPlan(kept.id()), kept);
+                  Objects.requireNonNullElse(records.findAssistantPlan(stored.id()), stored);
               return view(
                   now, waited ? why + " Ask the assistant to plan again." : state(now), null);
             }
-            return view(kept, "", effect(manager, draft, kept, person));
+            return view(stored, "", effect(manager, draft, stored, person));
           }
         });
   }
 
-  private static AssistantPlan view(PlanRecord kept, String state, @Nullable Effect effect) {
+  private static AssistantPlan view(PlanRecord stored, String state, @Nullable Effect effect) {
     return new AssistantPlan(
-        kept.id(),
-        by(kept),
-        PlanTopic.words(kept),
-        kept.at(),
+        stored.id(),
+        by(stored),
+        PlanTopic.words(stored),
+        stored.at(),
         state,
-        kept.run(),
-        ScheduledPlans.includes(kept),
+        stored.run(),
+        ScheduledPlans.includes(stored),
         effect);
   }
 
-  static String by(PlanRecord kept) {
-    return Actor.parse(kept.by()) instanceof Actor.Assistant(String client) ? client : kept.by();
+  static String by(PlanRecord stored) {
+    return Actor.parse(stored.by()) instanceof Actor.Assistant(String client)
+        ? client
+        : stored.by();
   }
 
-  private static String state(PlanRecord kept) {
-    return switch (kept.state()) {
+  private static String state(PlanRecord stored) {
+    return switch (stored.state()) {
       case OPEN ->
-          kept.approver()
+          stored.approver()
               + " has approved it. "
-              + (LaterStart.of(kept.resolved()) == null
+              + (LaterStart.of(stored.resolved()) == null
                   ? "The assistant can now apply the plan, but only once."
-                  : LaterStart.isAutomatic(kept.resolved())
+                  : LaterStart.isAutomatic(stored.resolved())
                       ? "The plan starts automatically at that time."
                       : ScheduledPlans.NOT_AUTOMATIC);
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED -> "Only part of the plan could be applied.";
-      case STALE -> kept.resultText();
-      case PROPOSED -> "It is waiting to be merged: " + kept.resultText();
-      case DECLINED -> kept.resultText() + " Nothing was done.";
+      case STALE -> stored.resultText();
+      case PROPOSED -> "It is waiting to be merged: " + stored.resultText();
+      case DECLINED -> stored.resultText() + " Nothing was done.";
     };
   }
 
   private static Effect effect(
-      ClusterManager manager, PlanDraft draft, PlanRecord kept, Person person) {
-    PreparedPlan prepared = draft.proposal();
+      ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person) {
+    PreparedPlan prepared = draft.prepared();
     List<PlanGroup> groups = List.of();
     List<String> questions = new ArrayList<>();
     List<String> notes = new ArrayList<>(PlanNotes.of(draft));
@@ -182,22 +185,22 @@ record AssistantPlans(ManagerFactory managers, String version) {
       PlanningResult planned = prepared.planned();
       var dates = new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
       // The requested change may require moving other guests.
-      var sight = new PlanFilter(planned, person.rights());
-      groups = sight.of(PlanGroup.of(report(planned), dates));
-      PlanApprovals.questions(planned).forEach(one -> questions.add(sight.text(one.question())));
+      var filter = new PlanFilter(planned, person.rights());
+      groups = filter.of(PlanGroup.of(report(planned), dates));
+      PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
       notes.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
-      notes.replaceAll(sight::text);
+      notes.replaceAll(filter::text);
     }
     return new Effect(
         groups,
         draft.lines(),
-        ApprovalNeed.consents(kept.resolved()),
+        ApprovalNeed.permissions(stored.resolved()),
         notes,
-        PlanNotes.onceApproved(workspace(manager, kept), kept),
+        PlanNotes.onceApproved(workspace(manager, stored), stored),
         questions,
         lost(prepared),
         backup(prepared),
-        seen(draft, kept),
+        seen(draft, stored),
         against(draft, person));
   }
 
@@ -208,7 +211,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static String against(PlanDraft draft, Person person) {
     String against = new UserRights(person.visitor().user(), person.rights()).against(draft);
-    PreparedPlan prepared = draft.proposal();
+    PreparedPlan prepared = draft.prepared();
     return prepared == null
         ? against
         : new PlanFilter(prepared.planned(), person.rights()).text(against);
@@ -218,13 +221,16 @@ record AssistantPlans(ManagerFactory managers, String version) {
    * Returns a fingerprint of the displayed plan, based only on its changes and the data that it
    * destroys.
    */
-  private static String seen(PlanDraft draft, PlanRecord kept) {
-    PreparedPlan prepared = draft.proposal();
+  private static String seen(PlanDraft draft, PlanRecord stored) {
+    PreparedPlan prepared = draft.prepared();
     List<Question> questions =
         prepared == null ? List.of() : PlanApprovals.questions(prepared.planned());
     List<String> keys = questions.stream().map(Question::key).sorted().toList();
     return TextDigest.of(
-        draft.id(kept.by(), kept.user()) + JsonText.write(kept.resolved()) + keys + draft.lines(),
+        draft.id(stored.by(), stored.user())
+            + JsonText.write(stored.resolved())
+            + keys
+            + draft.lines(),
         DIGITS);
   }
 
@@ -302,12 +308,12 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return use(
         person,
         id,
-        (manager, records, kept) -> {
-          if (kept.state() != State.OPEN || kept.approved()) {
-            return new RequestResult(false, "It can no longer be approved. " + state(kept));
+        (manager, records, stored) -> {
+          if (stored.state() != State.OPEN || stored.approved()) {
+            return new RequestResult(false, "It can no longer be approved. " + state(stored));
           }
-          try (PlanDraft draft = draft(manager, kept)) {
-            if (!seen(draft, kept).equals(seen)) {
+          try (PlanDraft draft = draft(manager, stored)) {
+            if (!seen(draft, stored).equals(seen)) {
               return new RequestResult(
                   false,
                   "The plan has changed since it was shown. Nothing was approved; review"
@@ -317,7 +323,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (!against.isEmpty()) {
               return new RequestResult(false, against + " Nothing was approved.");
             }
-            PreparedPlan prepared = draft.proposal();
+            PreparedPlan prepared = draft.prepared();
             List<Answer> answers = answers(prepared, typed, backup);
             Question missing =
                 prepared == null ? null : PlanApprovals.unanswered(prepared, answers);
@@ -328,8 +334,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
                       + missing.name()
                       + " to approve the loss of its data. Nothing was approved.");
             }
-            return draft.approve(records, kept, person.actor(), answers)
-                ? new RequestResult(true, PlanNotes.onceApproved(workspace(manager, kept), kept))
+            return draft.approve(records, stored, person.actor(), answers)
+                ? new RequestResult(
+                    true, PlanNotes.onceApproved(workspace(manager, stored), stored))
                 : new RequestResult(
                     false,
                     "The plan has just been withdrawn, replaced or started. Nothing was approved.");
@@ -347,22 +354,22 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return use(
         person,
         id,
-        (manager, records, kept) -> {
+        (manager, records, stored) -> {
           // A user with all permissions can also cancel a plan that can no longer be computed.
-          if (ScheduledPlans.includes(kept) && !rights.everything()) {
-            try (PlanDraft draft = draft(manager, kept)) {
+          if (ScheduledPlans.includes(stored) && !rights.everything()) {
+            try (PlanDraft draft = draft(manager, stored)) {
               String against = against(draft, person);
               if (!against.isEmpty()) {
                 return new RequestResult(false, against + " Nothing was cancelled.");
               }
             }
           }
-          return switch (AssistantPlanDecline.decline(records.store(), kept, person.actor())) {
+          return switch (AssistantPlanDecline.decline(records.store(), stored, person.actor())) {
             case DECLINED -> new RequestResult(true, "Declined.");
             case CANCELLED -> new RequestResult(true, "Cancelled.");
             case TOO_LATE -> {
               PlanRecord now =
-                  Objects.requireNonNullElse(records.findAssistantPlan(kept.id()), kept);
+                  Objects.requireNonNullElse(records.findAssistantPlan(stored.id()), stored);
               yield new RequestResult(false, "It can no longer be declined. " + state(now));
             }
           };

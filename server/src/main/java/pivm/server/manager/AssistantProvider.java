@@ -14,10 +14,10 @@ public interface AssistantProvider {
    *
    * @param version the PIVM version to record
    */
-  Open open(Workspace workspace, String version);
+  Session open(Workspace workspace, String version);
 
   /** Runs until the server stops. */
-  interface Open extends AssistantService, AutoCloseable {
+  interface Session extends AssistantService, AutoCloseable {
     @Override
     void close();
   }

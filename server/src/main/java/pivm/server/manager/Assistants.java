@@ -11,7 +11,7 @@ import pivm.gitops.plan.PlanTopic;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview;
-import pivm.server.service.Overview.Asked;
+import pivm.server.service.Overview.PendingPlan;
 import pivm.server.service.RequestResult;
 
 /** Manages the policy and the emergency stop for AI assistants. */
@@ -32,12 +32,12 @@ final class Assistants {
           case PROPOSE -> "Assistants may create plans, but a person must approve each one.";
           case OPERATE -> "Assistants may apply changes that need no approval.";
         };
-    List<Asked> asked =
+    List<PendingPlan> asked =
         plans.stream()
             .filter(one -> one.waitsForPerson() && AssistantPlans.sees(rights, one))
             .map(Assistants::line)
             .toList();
-    List<Asked> scheduled =
+    List<PendingPlan> scheduled =
         plans.stream()
             .filter(one -> ScheduledPlans.includes(one) && AssistantPlans.sees(rights, one))
             .map(Assistants::line)
@@ -46,8 +46,8 @@ final class Assistants {
         policy.stopped() ? "All are stopped." : may, policy.stopped(), asked, scheduled);
   }
 
-  private static Asked line(PlanRecord plan) {
-    return new Asked(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan));
+  private static PendingPlan line(PlanRecord plan) {
+    return new PendingPlan(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan));
   }
 
   /**

@@ -38,7 +38,7 @@ record BackupsApi(ClusterCache cache) {
 
   /** Returns the last reading without waiting, or null if there is none yet. */
   static @Nullable BackupStatus known(ClusterCache cache, ClusterCache.View view) {
-    return cache.meanwhile(
+    return cache.getAndRefresh(
         KEY,
         ClusterCache.SLOWLY,
         manager -> BackupCoverage.read(manager, view.planned().inventory()));
@@ -75,7 +75,7 @@ record BackupsApi(ClusterCache cache) {
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
     return cache
-        .look(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
+        .get(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
         .seenBy(rights, view.dates().now(), view.dates().zone());
   }
 
@@ -106,9 +106,7 @@ record BackupsApi(ClusterCache cache) {
         result,
         last != null && last.volume().equals(result.backup()) ? last.at() : null,
         (int)
-            status.rehearsals().stream()
-                .filter(one -> one.cameBack() && one.vmid() != vmid)
-                .count(),
+            status.rehearsals().stream().filter(one -> one.passed() && one.vmid() != vmid).count(),
         copy == null
             ? List.of()
             : copy.lacking().stream().map(key -> lacking(key, guest.guest(), edits)).toList(),
@@ -166,7 +164,7 @@ record BackupsApi(ClusterCache cache) {
     List<BackupsView.Bar> bars = new ArrayList<>();
     for (GuestBackup one : status.guests().values()) {
       RehearsalResult last = one.rehearsal();
-      if (last != null && last.cameBack()) {
+      if (last != null && last.passed()) {
         bars.add(new BackupsView.Bar(BackupText.name(one), last.restoring(), last.starting()));
       }
     }

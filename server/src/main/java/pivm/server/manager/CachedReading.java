@@ -70,15 +70,15 @@ final class CachedReading<T> {
   }
 
   /**
-   * @param patience time limit for the reading
+   * @param timeout time limit for the reading
    */
-  T now(Duration fresh, Duration patience, Source<T> source) {
+  T now(Duration fresh, Duration timeout, Source<T> source) {
     T known = isFresh(fresh) ? value() : null;
     if (known != null) {
       return known;
     }
     try {
-      return await(renew(source), patience);
+      return await(renew(source), timeout);
     } catch (TimeoutException slow) {
       throw new ServiceUnavailable("Proxmox hasn't responded yet. Try again in a minute.", slow);
     }
@@ -87,16 +87,16 @@ final class CachedReading<T> {
   /**
    * Reads the value now, or returns the previous value if reading takes too long.
    *
-   * @param patience time limit for the reading
+   * @param timeout time limit for the reading
    * @throws ServiceUnavailable if there is no last value and reading takes too long
    */
-  T soon(Duration patience, Source<T> source) {
+  T soon(Duration timeout, Source<T> source) {
     T known = value();
     if (known == null) {
       return now(Duration.ZERO, source);
     }
     try {
-      return await(renew(source), patience);
+      return await(renew(source), timeout);
     } catch (TimeoutException slow) {
       return known;
     } catch (ProxmoxException away) {
@@ -111,13 +111,13 @@ final class CachedReading<T> {
    * Waits for the reading in progress; returns null if there is still no value after the given
    * time.
    */
-  @Nullable T awaited(Duration patience) {
+  @Nullable T awaited(Duration timeout) {
     Reading<T> now;
     synchronized (this) {
       now = reading;
     }
     try {
-      return now == null ? value() : await(now, patience);
+      return now == null ? value() : await(now, timeout);
     } catch (TimeoutException slow) {
       return value();
     }
@@ -129,7 +129,8 @@ final class CachedReading<T> {
       return now.end().get(Math.max(0, left.toMillis()), TimeUnit.MILLISECONDS);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
-        case PivmException told -> throw new AccessRefused(false, String.join(" ", told.lines()));
+        case PivmException failure ->
+            throw new AccessRefused(false, String.join(" ", failure.lines()));
         case RuntimeException known -> throw known;
         case Error error -> throw error;
         case null, default -> throw new IllegalStateException(failed);

@@ -18,13 +18,13 @@ import pivm.server.service.BackupsView;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
-import pivm.server.service.ClusterWelcome;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.GuestService;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.LoginOptions;
 import pivm.server.service.LoginResult;
 import pivm.server.service.MaintenanceService;
 import pivm.server.service.NetworksView;
@@ -53,7 +53,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final OtherClusters neighbours;
   private final UserLookup visitors;
   private final ClusterCache cache;
-  private final RunBoard board;
+  private final RunTracker board;
   private final ClusterIndex index;
   private final RunStarter starter;
   private final MaintenanceTimer timer;
@@ -68,7 +68,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final UpdateApi updates;
   private final HistoryApi history;
   private final AssistantPlans assistants;
-  private volatile Runnable look = () -> {};
+  private volatile Runnable repositoryCheck = () -> {};
 
   /**
    * @param nodes the nodes that handle logins
@@ -89,10 +89,10 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
       OtherClusters neighbours) {
     this.version = version;
     this.neighbours = neighbours;
-    this.board = new RunBoard(changes, time);
+    this.board = new RunTracker(changes, time);
     this.cache = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, cache);
-    this.index = new ClusterIndex(cache, new SideReadings(cache, time, changes), board);
+    this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), board);
     this.proposals = new ProposalApi(visitors, cache, index);
     this.starter = new RunStarter(managers, cache, board, proposals);
     this.timer = new MaintenanceTimer(cache, starter, board, time, version);
@@ -108,8 +108,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   @Override
-  public ClusterWelcome welcome() {
-    return new ClusterWelcome(name(), version, cache.lasting("realms", UserLookup::realms));
+  public LoginOptions loginOptions() {
+    return new LoginOptions(name(), version, cache.lasting("realms", UserLookup::realms));
   }
 
   /**
@@ -132,10 +132,10 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   /**
-   * @param look makes the agent check the repository
+   * @param repositoryCheck makes the agent check the repository
    */
-  public void onPush(Runnable look) {
-    this.look = look;
+  public void onPush(Runnable repositoryCheck) {
+    this.repositoryCheck = repositoryCheck;
   }
 
   /**
@@ -158,7 +158,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public void pushed() {
-    look.run();
+    repositoryCheck.run();
   }
 
   /** Starts reading the cluster, so that the first user doesn't have to wait. */
@@ -203,8 +203,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   @Override
-  public ClusterSummary standing(LoggedInUser visitor) {
-    return new ClusterStatusApi(cache).standing(visitors.rights(visitor));
+  public ClusterSummary summary(LoggedInUser visitor) {
+    return new ClusterStatusApi(cache).summary(visitors.rights(visitor));
   }
 
   @Override
@@ -231,8 +231,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     AccessRights rights = visitors.rights(visitor);
     // This is read in the background, so that the page never waits for it, even if the cluster is
     // unreachable.
-    List<String> untold =
-        cache.meanwhile(
+    List<String> unsentNotices =
+        cache.getAndRefresh(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.workspace()));
     GuestOverview fleet = index.guests();
     RunIndex runIndex = index.runs();
@@ -246,7 +246,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
                 .facts(fleet.view(), rights, last, index.side()));
     return new OverviewBuilder(fleet, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(
-            untold == null ? List.of() : untold,
+            unsentNotices == null ? List.of() : unsentNotices,
             proposals.open(rights),
             index.commits(),
             facts,

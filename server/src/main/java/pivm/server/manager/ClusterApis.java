@@ -16,8 +16,8 @@ import pivm.server.service.ClusterService;
 public final class ClusterApis implements AutoCloseable {
   private final String version;
   private final TimeSource time;
-  private final Map<String, ClusterApi> desks = new TreeMap<>();
-  private Map<String, Place> places = Map.of();
+  private final Map<String, ClusterApi> apis = new TreeMap<>();
+  private Map<String, Components> places = Map.of();
 
   /**
    * The components of a cluster's API.
@@ -28,7 +28,7 @@ public final class ClusterApis implements AutoCloseable {
    * @param look makes the cluster's agent check the repository
    * @param proposals handles proposals; null if the cluster doesn't follow git
    */
-  public record Place(
+  public record Components(
       String basis,
       ManagerFactory managers,
       List<Endpoint> nodes,
@@ -45,45 +45,45 @@ public final class ClusterApis implements AutoCloseable {
    * Replaces the list of clusters. Clusters that were already listed keep their APIs and cached
    * data.
    */
-  public void keep(Map<String, Place> clusters) {
+  public void keep(Map<String, Components> clusters) {
     List<ClusterApi> left = new ArrayList<>();
     synchronized (this) {
       boolean named = clusters.size() > 1;
-      for (String name : List.copyOf(desks.keySet())) {
-        Place now = clusters.get(name);
-        Place before = places.get(name);
+      for (String name : List.copyOf(apis.keySet())) {
+        Components now = clusters.get(name);
+        Components before = places.get(name);
         boolean same = now != null && before != null && now.basis().equals(before.basis());
         if (!same || named != places.size() > 1) {
-          left.add(desks.remove(name));
+          left.add(apis.remove(name));
         }
       }
       places = Map.copyOf(clusters);
       clusters.forEach(
-          (name, place) -> desks.computeIfAbsent(name, _ -> begin(named ? name : "", place)));
+          (name, place) -> apis.computeIfAbsent(name, _ -> begin(named ? name : "", place)));
     }
     left.forEach(ClusterApi::close);
   }
 
-  private ClusterApi begin(String name, Place place) {
-    var around = new OtherClusters(name, place.realms(), this::desk);
-    var desk = new ClusterApi(place.managers(), place.nodes(), version, time, around);
-    desk.onPush(place.look());
+  private ClusterApi begin(String name, Components place) {
+    var around = new OtherClusters(name, place.realms(), this::api);
+    var api = new ClusterApi(place.managers(), place.nodes(), version, time, around);
+    api.onPush(place.look());
     if (place.proposals() != null) {
-      desk.proposeBy(place.proposals());
+      api.proposeBy(place.proposals());
     }
-    desk.begin();
-    return desk;
+    api.begin();
+    return api;
   }
 
   /** Finds a cluster's API by its name; null if there is none. */
-  public synchronized @Nullable ClusterApi desk(String name) {
-    return desks.get(name);
+  public synchronized @Nullable ClusterApi api(String name) {
+    return apis.get(name);
   }
 
   /** Returns the page services by cluster name; the name is empty if there is only one cluster. */
   public synchronized Map<String, ClusterService> services() {
     Map<String, ClusterService> services = new LinkedHashMap<>();
-    desks.forEach((name, desk) -> services.put(desks.size() == 1 ? "" : name, desk));
+    apis.forEach((name, api) -> services.put(apis.size() == 1 ? "" : name, api));
     return services;
   }
 

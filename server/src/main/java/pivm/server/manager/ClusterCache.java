@@ -52,7 +52,7 @@ final class ClusterCache {
   private static final Duration USABLE = Duration.ofMinutes(5);
 
   /** How long a page waits for a new reading before it shows the previous one. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * How long a page waits for data from a large cluster. The limit leaves enough time to build the
@@ -81,7 +81,7 @@ final class ClusterCache {
   private final TimeSource time;
   private final ChangeCounter changes;
   private final ClusterProbe pulse;
-  private final Map<Object, CachedReading<?>> looks = new ConcurrentHashMap<>();
+  private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
 
   /** The manifests used for the last plan. They are only reread if they have changed. */
   private volatile @Nullable DeclaredResources declared;
@@ -95,22 +95,22 @@ final class ClusterCache {
    * @param commit the commit whose manifests were used; empty if the cluster follows no repository
    * @param place the cluster's address
    * @param next the changes to be made next
-   * @param whole the last observation that read every guest; later observations only read what has
-   *     changed since then
+   * @param fullObservation the last observation that read every guest; later observations only read
+   *     what has changed since then
    */
   record View(
-      PreparedPlan proposal,
+      PreparedPlan prepared,
       PlanReport report,
       Store store,
       DateText dates,
       String commit,
       String place,
       NextChanges next,
-      WholeObservation whole,
+      FullObservation fullObservation,
       HealthLimits limits,
       boolean growsFileSystems) {
     PlanningResult planned() {
-      return proposal.planned();
+      return prepared.planned();
     }
   }
 
@@ -132,39 +132,40 @@ final class ClusterCache {
    */
   View view() {
     pulse.feel();
-    CachedReading<View> look = all();
-    View seen = look.value();
+    CachedReading<View> cached = all();
+    View seen = cached.value();
     if (seen == null) {
-      return look.soon(PATIENCE, this::lookAtAll);
+      return cached.soon(REFRESH_TIMEOUT, this::readAll);
     }
-    if (isCurrent(look, seen, rest(seen))) {
+    if (isCurrent(cached, seen, rest(seen))) {
       return seen;
     }
-    if (pulse.away() != null || isCurrent(look, seen, USABLE)) {
-      look.renew(this::lookAtAll);
+    if (pulse.away() != null || isCurrent(cached, seen, USABLE)) {
+      cached.renew(this::readAll);
       return seen;
     }
     // For a large cluster, the page waits only briefly and then shows the last result with its age.
     boolean slow =
         seen.planned().inventory().guests().size() >= MANY
-            || seen.whole().took().compareTo(PATIENCE) > 0;
-    Duration most = earlier(look, seen) != null ? SOON : Duration.ZERO;
-    return look.soon(slow ? most : PATIENCE, this::lookAtAll);
+            || seen.fullObservation().took().compareTo(REFRESH_TIMEOUT) > 0;
+    Duration most = earlier(cached, seen) != null ? SOON : Duration.ZERO;
+    return cached.soon(slow ? most : REFRESH_TIMEOUT, this::readAll);
   }
 
   private static Duration rest(View seen) {
-    return seen.whole().rest(FRESH_VIEW, USABLE);
+    return seen.fullObservation().rest(FRESH_VIEW, USABLE);
   }
 
   /** True if all guests were read within the given time and PIVM knows of no changes since then. */
-  private boolean isCurrent(CachedReading<View> look, View seen, Duration fresh) {
-    return look.isFresh(fresh)
+  private boolean isCurrent(CachedReading<View> cached, View seen, Duration fresh) {
+    return cached.isFresh(fresh)
         && isWithin(seen, fresh)
         && seen.commit().equals(commit(seen.store()));
   }
 
   private boolean isWithin(View seen, Duration fresh) {
-    return time.now().isBefore(seen.whole().began().plus(seen.whole().took()).plus(fresh));
+    return time.now()
+        .isBefore(seen.fullObservation().began().plus(seen.fullObservation().took()).plus(fresh));
   }
 
   /** True if the cluster is known to be unreachable. */
@@ -175,13 +176,13 @@ final class ClusterCache {
 
   /** Returns when the data in {@link #view} was read, or null if the data is up to date. */
   @Nullable PastMoment asOf() {
-    CachedReading<View> look = all();
-    View seen = look.value();
-    ClusterProbe.Away away = pulse.away();
+    CachedReading<View> cached = all();
+    View seen = cached.value();
+    ClusterProbe.ClusterOutage away = pulse.away();
     if (seen == null) {
       return null;
     }
-    if (away == null && isCurrent(look, seen, USABLE)) {
+    if (away == null && isCurrent(cached, seen, USABLE)) {
       return null;
     }
     Instant at = seen.dates().now();
@@ -192,7 +193,7 @@ final class ClusterCache {
 
   /** Returns an observation that may be some minutes old, for clients that poll. */
   View calmly() {
-    return all().now(SLOWLY, this::lookAtAll);
+    return all().now(SLOWLY, this::readAll);
   }
 
   View plan(Request request) {
@@ -205,10 +206,10 @@ final class ClusterCache {
    * @param key identifies the reading
    * @throws Unavailable if the cluster can't be reached
    */
-  <T> T look(Object key, Duration fresh, Reading<T> reading) {
+  <T> T get(Object key, Duration fresh, Reading<T> reading) {
     pulse.feel();
-    ClusterProbe.Away away = pulse.away();
-    if (away != null && !look(key).isFresh(fresh)) {
+    ClusterProbe.ClusterOutage away = pulse.away();
+    if (away != null && !get(key).isFresh(fresh)) {
       throw away.unavailable();
     }
     return keep(key, fresh, () -> read(reading));
@@ -223,55 +224,55 @@ final class ClusterCache {
 
   /** Caches a value that can be read without a new observation of the cluster. */
   <T> T keep(Object key, Duration fresh, CachedReading.Source<T> source) {
-    if (looks.size() > MOST) {
-      looks.keySet().removeIf(one -> !one.equals(ALL));
+    if (readings.size() > MOST) {
+      readings.keySet().removeIf(one -> !one.equals(ALL));
     }
-    if (looks.keySet().stream().filter(Request.class::isInstance).count() > MOST_PLANS) {
-      looks.keySet().removeIf(one -> one instanceof Request && !one.equals(ALL));
+    if (readings.keySet().stream().filter(Request.class::isInstance).count() > MOST_PLANS) {
+      readings.keySet().removeIf(one -> one instanceof Request && !one.equals(ALL));
     }
-    CachedReading<T> look = look(key);
-    return look.now(fresh, source);
+    CachedReading<T> cached = get(key);
+    return cached.now(fresh, source);
   }
 
   /**
    * Returns the current value; null if there is none yet. An outdated value is refreshed in the
    * background, after which open pages are updated.
    */
-  <T> @Nullable T meanwhile(Object key, Duration fresh, Reading<T> reading) {
-    CachedReading<T> look = look(key);
-    if (!look.isFresh(fresh)) {
-      var _ = look.renew(() -> read(reading)).end().thenRun(changes::note);
+  <T> @Nullable T getAndRefresh(Object key, Duration fresh, Reading<T> reading) {
+    CachedReading<T> cached = get(key);
+    if (!cached.isFresh(fresh)) {
+      var _ = cached.renew(() -> read(reading)).end().thenRun(changes::note);
     }
-    return look.value();
+    return cached.value();
   }
 
-  /** Like {@link #meanwhile}, but waits briefly if there is no value yet. */
+  /** Like {@link #getAndRefresh}, but waits briefly if there is no value yet. */
   <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
-    T known = meanwhile(key, fresh, reading);
-    return known != null ? known : this.<T>look(key).awaited(AT_ONCE);
+    T known = getAndRefresh(key, fresh, reading);
+    return known != null ? known : this.<T>get(key).awaited(AT_ONCE);
   }
 
   /** Returns a cached value that rarely changes; only the first caller has to wait. */
   <T> T lasting(Object key, Reading<T> reading) {
-    T known = meanwhile(key, SLOWLY, reading);
-    return known != null ? known : look(key, SLOWLY, reading);
+    T known = getAndRefresh(key, SLOWLY, reading);
+    return known != null ? known : get(key, SLOWLY, reading);
   }
 
   @SuppressWarnings("unchecked") // each key always has the same type of reading
-  private <T> CachedReading<T> look(Object key) {
-    return (CachedReading<T>) looks.computeIfAbsent(key, _ -> new CachedReading<T>(time));
+  private <T> CachedReading<T> get(Object key) {
+    return (CachedReading<T>) readings.computeIfAbsent(key, _ -> new CachedReading<T>(time));
   }
 
   private CachedReading<View> all() {
-    return look(ALL);
+    return get(ALL);
   }
 
   /** Reads and plans all declarations, and updates open pages if the result has changed. */
-  private View lookAtAll() throws InterruptedException {
-    CachedReading<View> look = all();
-    View before = look.value();
-    boolean old = !look.isFresh(USABLE);
-    View view = planned(ALL, before, before == null ? null : earlier(look, before));
+  private View readAll() throws InterruptedException {
+    CachedReading<View> cached = all();
+    View before = cached.value();
+    boolean old = !cached.isFresh(USABLE);
+    View view = planned(ALL, before, before == null ? null : earlier(cached, before));
     if (before != null && (old || !before.report().id().equals(view.report().id()))) {
       changes.note();
     }
@@ -282,9 +283,9 @@ final class ClusterCache {
    * Returns the last observation if it can be updated incrementally, or null if all guests must be
    * read again.
    */
-  private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
+  private @Nullable EarlierObservation earlier(CachedReading<View> cached, View before) {
     Inventory inventory = before.planned().inventory();
-    boolean changed = !isCurrent(look, before, USABLE);
+    boolean changed = !isCurrent(cached, before, USABLE);
     if (inventory.guests().size() < MANY || !isWithin(before, changed ? USABLE : rest(before))) {
       return null;
     }
@@ -311,8 +312,8 @@ final class ClusterCache {
       }
       Store store = manager.context().store();
       String commit = commit(store);
-      PreparedPlan proposal = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
-      PlanningResult planned = proposal.planned();
+      PreparedPlan prepared = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
+      PlanningResult planned = prepared.planned();
       declared = manager.declared();
       NextChanges next =
           request.equals(ALL)
@@ -320,7 +321,7 @@ final class ClusterCache {
               : new NextChanges(planned, NextChanges.report(planned), new TreeSet<>(), List.of());
       var dates = new DateText(ZoneId.systemDefault(), now, false);
       return new View(
-          proposal,
+          prepared,
           NextChanges.report(planned),
           store,
           dates,
@@ -328,8 +329,8 @@ final class ClusterCache {
           manager.connection().place(),
           next,
           earlier == null || before == null
-              ? new WholeObservation(now, Duration.between(now, time.now()))
-              : before.whole(),
+              ? new FullObservation(now, Duration.between(now, time.now()))
+              : before.fullObservation(),
           manager.workspace().settings().healthLimits(),
           manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS));
     }
@@ -345,31 +346,31 @@ final class ClusterCache {
    */
   @Nullable View last() {
     pulse.feel();
-    CachedReading<View> look = all();
-    if (!look.isFresh(FRESH_VIEW)) {
-      look.renew(this::lookAtAll);
+    CachedReading<View> cached = all();
+    if (!cached.isFresh(FRESH_VIEW)) {
+      cached.renew(this::readAll);
     }
-    return look.value();
+    return cached.value();
   }
 
   /** Refreshes the observation if it is old, so that open pages show manual changes. */
   void keepUp() {
     pulse.feel();
-    CachedReading<View> look = all();
-    View seen = look.value();
-    if (seen != null && !isCurrent(look, seen, USABLE)) {
-      look.renew(this::lookAtAll);
+    CachedReading<View> cached = all();
+    View seen = cached.value();
+    if (seen != null && !isCurrent(cached, seen, USABLE)) {
+      cached.renew(this::readAll);
     }
   }
 
   /** Starts the first observation. Callers block until it has finished. */
   void begin() {
-    all().renew(this::lookAtAll);
+    all().renew(this::readAll);
   }
 
   /** Discards one reading. */
   void drop(Object key) {
-    looks.remove(key);
+    readings.remove(key);
   }
 
   /** Discards all readings after a run. */
@@ -383,14 +384,14 @@ final class ClusterCache {
   /** Discards all readings after a change. */
   void forget() {
     CachedReading<View> old = all();
-    looks.clear();
-    looks.put(ALL, old.outdated());
+    readings.clear();
+    readings.put(ALL, old.outdated());
     changes.note();
   }
 
   /** Marks the data as outdated, because the cluster or one of its nodes went down or came back. */
   private void outdate() {
-    looks.computeIfPresent(ALL, (_, old) -> old.outdated());
+    readings.computeIfPresent(ALL, (_, old) -> old.outdated());
     changes.note();
   }
 }

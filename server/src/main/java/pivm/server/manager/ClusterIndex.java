@@ -12,27 +12,27 @@ final class ClusterIndex {
   private static final Duration RECORDING = Duration.ofSeconds(30);
 
   private final ClusterCache cache;
-  private final RunBoard board;
+  private final RunTracker board;
   private final Map<Integer, String> names = new ConcurrentHashMap<>();
-  private final SideReadings side;
+  private final BackgroundReadings side;
   private final CommitIndex commits;
   private volatile @Nullable GuestOverview guests;
   private volatile RunIndex runs = RunIndex.NONE;
 
-  ClusterIndex(ClusterCache cache, SideReadings side, RunBoard board) {
+  ClusterIndex(ClusterCache cache, BackgroundReadings side, RunTracker board) {
     this.cache = cache;
     this.board = board;
     this.side = side;
     this.commits = new CommitIndex(side);
   }
 
-  SideReadings side() {
+  BackgroundReadings side() {
     return side;
   }
 
   GuestOverview guests() {
     GuestOverview known = compared();
-    return isAhead(known.view()) ? known.changing(board.started(), board.isGoing()) : known;
+    return isAhead(known.view()) ? known.changing(board.started(), board.isRunning()) : known;
   }
 
   /**

@@ -37,14 +37,14 @@ final class ClusterProbe {
   private final AtomicBoolean asking = new AtomicBoolean();
   private volatile Instant asked = Instant.MIN;
   private volatile @Nullable SortedSet<String> online;
-  private volatile @Nullable Away away;
+  private volatile @Nullable ClusterOutage away;
 
   /**
    * An outage of the whole cluster.
    *
    * @param since the time of the first unanswered request
    */
-  record Away(Instant since, String why) {
+  record ClusterOutage(Instant since, String why) {
     /**
      * Returns the exception that operations throw when they need the cluster and it is unreachable.
      */
@@ -68,7 +68,7 @@ final class ClusterProbe {
   }
 
   /** Returns the current outage; null if the cluster responds, as far as PIVM knows. */
-  @Nullable Away away() {
+  @Nullable ClusterOutage away() {
     return away;
   }
 
@@ -141,8 +141,8 @@ final class ClusterProbe {
   }
 
   private void gone(Instant now, String why) {
-    Away before = away;
-    away = new Away(before == null ? now : before.since(), why);
+    ClusterOutage before = away;
+    away = new ClusterOutage(before == null ? now : before.since(), why);
     if (before == null) {
       changed.run();
     }

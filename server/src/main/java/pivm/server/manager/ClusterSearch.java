@@ -19,8 +19,8 @@ import pivm.engine.observe.AddressReader;
 import pivm.engine.report.GuestState;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
+import pivm.server.service.Overview.GuestGroup;
 import pivm.server.service.Overview.NodeView;
-import pivm.server.service.Overview.Pile;
 import pivm.server.service.RunLine;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
@@ -106,12 +106,12 @@ final class ClusterSearch {
   }
 
   /** Stopped guests are included in the count, although they use no memory. */
-  private static Pile stopped(NodeView node, List<GuestLine> found) {
+  private static GuestGroup stopped(NodeView node, List<GuestLine> found) {
     long number =
         found.stream()
             .filter(guest -> !guest.running() && guest.node().equals(node.name()))
             .count();
-    return new Pile(null, true, 0, (int) number);
+    return new GuestGroup(null, true, 0, (int) number);
   }
 
   private static List<String> words(SearchQuery search) {
@@ -166,7 +166,7 @@ final class ClusterSearch {
    */
   private SortedMap<Integer, List<String>> addresses(GuestOverview fleet) {
     Collection<ObservedGuest> guests = fleet.view().planned().inventory().guests().values();
-    return cache.look(
+    return cache.get(
         "addresses",
         ClusterCache.SLOWLY,
         manager -> {

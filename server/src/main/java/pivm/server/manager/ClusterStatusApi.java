@@ -25,7 +25,7 @@ record ClusterStatusApi(ClusterCache cache) {
   /** A risk, with the page that explains it. */
   private record Danger(String sentence, String path) {}
 
-  ClusterSummary standing(AccessRights rights) {
+  ClusterSummary summary(AccessRights rights) {
     ClusterCache.View view = cache.last();
     if (view == null) {
       return cache.isAway()

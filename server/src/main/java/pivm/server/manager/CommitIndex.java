@@ -31,10 +31,10 @@ final class CommitIndex {
   private static final int MOST_FIELDS = 5;
 
   private final Map<String, Origin> known = new ConcurrentHashMap<>();
-  private final SideReadings side;
+  private final BackgroundReadings side;
   private volatile @Nullable Proposals repository;
 
-  CommitIndex(SideReadings side) {
+  CommitIndex(BackgroundReadings side) {
     this.side = side;
   }
 
@@ -43,19 +43,19 @@ final class CommitIndex {
   }
 
   /**
-   * @param sight removes the names of guests that the user may not see
+   * @param filter removes the names of guests that the user may not see
    */
-  CommitLine line(String id, PlanFilter sight) {
+  CommitLine line(String id, PlanFilter filter) {
     Origin origin = origin(id);
     return origin == null
         ? new CommitLine(shortened(id), "", "", "", null, page(id))
-        : line(origin, sight);
+        : line(origin, filter);
   }
 
-  CommitLine line(Origin origin, PlanFilter sight) {
+  CommitLine line(Origin origin, PlanFilter filter) {
     return new CommitLine(
         shortened(origin.id()),
-        sight.text(origin.title()),
+        filter.text(origin.title()),
         origin.requested().isEmpty() ? origin.author() : String.join(", ", origin.requested()),
         Objects.requireNonNullElse(origin.mergedBy(), ""),
         origin.at(),
@@ -75,7 +75,7 @@ final class CommitIndex {
   Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();
     Set<Integer> asked =
-        planned.reviewed().choices().stream().map(PlanSheet::vmid).collect(Collectors.toSet());
+        planned.reviewed().choices().stream().map(UserPlan::vmid).collect(Collectors.toSet());
     Map<Integer, List<String>> fields = new TreeMap<>();
     planned.request().plan().changes().stream()
         .filter(change -> change.vmid() != null && !change.isLeft())

@@ -53,17 +53,17 @@ record DatacenterApi(ClusterCache cache) {
     PlanningResult planned = cache.view().planned();
     List<ObjectList> lists = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
-      Listing listing = cache.look("objects " + row.word(), FRESH, manager -> read(row, manager));
+      Listing listing = cache.get("objects " + row.word(), FRESH, manager -> read(row, manager));
       SortedSet<String> ids = visible(row, listing, planned, rights);
-      boolean whole = row.toSee().holds(rights);
-      if (whole || !ids.isEmpty()) {
+      boolean seesAll = row.toSee().holds(rights);
+      if (seesAll || !ids.isEmpty()) {
         lists.add(
             new ObjectList(
                 row.word(),
                 row.kind().noun(),
                 row.manifest(),
                 listing.problem().isEmpty()
-                        && !(whole && row.toSee().holds(planned.inventory().rights()))
+                        && !(seesAll && row.toSee().holds(planned.inventory().rights()))
                     ? "This list may be incomplete, because your account or PIVM's account can't see all objects."
                     : listing.problem(),
                 row.toChange().holds(rights),

@@ -8,7 +8,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.run.history.Run;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.GuestReasons.Declared;
-import pivm.gitops.reason.GuestReasons.Manual;
+import pivm.gitops.reason.GuestReasons.ManualEdit;
 import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
 import pivm.gitops.reason.ReasonFinder;
@@ -45,12 +45,12 @@ final class FieldReasons {
     if (found == null) {
       return new ReasonsView(List.of(), List.of(), true);
     }
-    var sight = new PlanFilter(view.planned(), rights);
-    List<ReasonsView.Why> all = new ArrayList<>();
+    var filter = new PlanFilter(view.planned(), rights);
+    List<ReasonsView.FieldReason> all = new ArrayList<>();
     for (int i = 0; i < found.fields().size(); i++) {
-      all.add(why(names.get(i), found.fields().get(i), commits, sight));
+      all.add(why(names.get(i), found.fields().get(i), commits, filter));
     }
-    return new ReasonsView(all, found.unknown().stream().map(sight::text).toList(), false);
+    return new ReasonsView(all, found.unknown().stream().map(filter::text).toList(), false);
   }
 
   private static GuestReasons find(ClusterManager manager, GuestLine guest, List<String> names)
@@ -67,24 +67,24 @@ final class FieldReasons {
     }
   }
 
-  private static ReasonsView.Why why(
-      String name, Reason reason, CommitIndex commits, PlanFilter sight) {
+  private static ReasonsView.FieldReason why(
+      String name, Reason reason, CommitIndex commits, PlanFilter filter) {
     Declared declared = reason.declared();
     SetByRun run = reason.run();
-    Manual manual = reason.manual();
-    return new ReasonsView.Why(
+    ManualEdit manual = reason.manual();
+    return new ReasonsView.FieldReason(
         name,
         declared == null
             ? ""
             : declared.file() + ", line " + declared.line() + " (" + declared.part() + ")",
         declared == null || declared.commit() == null
             ? null
-            : commits.line(declared.commit(), sight),
+            : commits.line(declared.commit(), filter),
         run == null
             ? null
-            : new ReasonsView.Setter(
+            : new ReasonsView.SettingRun(
                 run.run(), Run.shortId(run.run()), run.at(), run.by(), run.approvedBy()),
-        manual == null ? null : new ReasonsView.Editor(manual.at(), manual.by()));
+        manual == null ? null : new ReasonsView.ManualChange(manual.at(), manual.by()));
   }
 
   private FieldReasons() {}

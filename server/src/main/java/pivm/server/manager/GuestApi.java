@@ -46,8 +46,8 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestService;
 import pivm.server.service.GuestView;
-import pivm.server.service.GuestView.Held;
-import pivm.server.service.GuestView.Saved;
+import pivm.server.service.GuestView.HoldView;
+import pivm.server.service.GuestView.RestorePoint;
 import pivm.server.service.LoadView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
@@ -75,7 +75,7 @@ final class GuestApi implements GuestService {
   private record Details(
       ObservedGuest guest,
       List<String> addresses,
-      List<Saved> saved,
+      List<RestorePoint> saved,
       @Nullable GuestLoad load,
       @Nullable LoadSeries week) {}
 
@@ -104,7 +104,7 @@ final class GuestApi implements GuestService {
     ClusterCache.View view = fleet.last().getOrDefault(vmid, fleet.view());
     Details details = details(view, line);
     DesiredGuest entry = view.planned().desired().guest(vmid);
-    List<RunLine> history = RunIndex.about(view.store(), vmid, MOST_RUNS).seenBy(rights);
+    List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report().changes());
     return new GuestView(
         line,
@@ -146,7 +146,7 @@ final class GuestApi implements GuestService {
     ObservedGuest known = seen.guest(line.vmid());
     if (line.unseen() == null || known == null) {
       try {
-        return cache.look(
+        return cache.get(
             "guest " + line.vmid(), FRESH, manager -> details(manager, seen, line.vmid()));
       } catch (ServiceUnavailable
           | ProxmoxException.Unreachable
@@ -209,14 +209,14 @@ final class GuestApi implements GuestService {
         };
   }
 
-  private @Nullable Held held(ClusterCache.View view, @Nullable DesiredGuest entry) {
+  private @Nullable HoldView held(ClusterCache.View view, @Nullable DesiredGuest entry) {
     if (entry == null) {
       return null;
     }
     Hold hold = view.planned().request().holds().get(entry.vmid());
-    return hold == null || !hold.stands(entry, time.now())
+    return hold == null || !hold.isActive(entry, time.now())
         ? null
-        : new Held(Actor.withUserNames(hold.reason()), hold.until(), hold.isByHand());
+        : new HoldView(Actor.withUserNames(hold.reason()), hold.until(), hold.isManualChange());
   }
 
   private static Details details(ClusterManager manager, Inventory seen, int vmid) {
@@ -260,18 +260,19 @@ final class GuestApi implements GuestService {
     return volumes;
   }
 
-  private static List<Saved> saved(ObservedGuest guest, Inventory seen) {
-    List<Saved> saved = new ArrayList<>();
+  private static List<RestorePoint> saved(ObservedGuest guest, Inventory seen) {
+    List<RestorePoint> saved = new ArrayList<>();
     for (Snapshot one : Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of())) {
-      saved.add(new Saved(true, one.name(), one.taken()));
+      saved.add(new RestorePoint(true, one.name(), one.taken()));
     }
     seen.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())
         .flatMap(held -> held.values().stream())
         .filter(one -> one.content().equals("backup") && Objects.equals(one.owner(), guest.vmid()))
-        .forEach(
-            one -> saved.add(new Saved(false, one.id(), Instant.ofEpochSecond(one.created()))));
-    saved.sort(Comparator.comparing(Saved::at, Comparator.nullsLast(Comparator.reverseOrder())));
+        .forEach(one ->
+            saved.add(new RestorePoint(false, one.id(), Instant.ofEpochSecond(one.created()))));
+    saved.sort(
+        Comparator.comparing(RestorePoint::at, Comparator.nullsLast(Comparator.reverseOrder())));
     return saved.stream().limit(MOST_SAVED).toList();
   }
 
@@ -302,7 +303,7 @@ final class GuestApi implements GuestService {
     }
     Instant now = time.now();
     Instant end = until.isEmpty() ? null : PageRequests.until(until, now);
-    consents(
+    withManager(
         visitor,
         manager ->
             manager
@@ -323,7 +324,7 @@ final class GuestApi implements GuestService {
     AccessRights rights = visitors.rightsNow(visitor);
     GuestLine line = line(index.guests(), rights, vmid);
     may(rights, line);
-    consents(visitor, manager -> manager.answers().release(vmid));
+    withManager(visitor, manager -> manager.answers().release(vmid));
     return new RequestResult(true, line.name() + " is released.");
   }
 
@@ -342,7 +343,7 @@ final class GuestApi implements GuestService {
     GitSource.Pause pause =
         ends ? null : new GitSource.Pause(by, now, PageRequests.until(until, now));
     var followed = new AtomicBoolean();
-    consents(
+    withManager(
         visitor,
         manager -> {
           GitSource source = manager.source();
@@ -373,7 +374,7 @@ final class GuestApi implements GuestService {
     }
   }
 
-  private void consents(LoggedInUser visitor, Consumer<ClusterManager> change) {
+  private void withManager(LoggedInUser visitor, Consumer<ClusterManager> change) {
     try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
       change.accept(manager);
     } catch (InterruptedException interrupted) {

@@ -98,8 +98,8 @@ final class GuestFields {
       put("name", entry.hostname(), entry.hostname(), false);
     }
     if (entry.power() != DesiredGuest.Power.UNMANAGED) {
-      boolean goes = entry.power() == DesiredGuest.Power.ABSENT;
-      put("state", entry.power().name().toLowerCase(Locale.ROOT), power(guest), goes);
+      boolean absent = entry.power() == DesiredGuest.Power.ABSENT;
+      put("state", entry.power().name().toLowerCase(Locale.ROOT), power(guest), absent);
     }
   }
 
@@ -113,12 +113,12 @@ final class GuestFields {
     String name = key.equals("power") ? "state" : key.equals("hostname") ? "name" : key;
     Field known = fields.get(name);
     String actual = config == null ? null : config.value(key);
-    boolean whole = key.equals(field.path());
+    boolean wholeField = key.equals(field.path());
     String git = known != null && !known.git().isEmpty() ? known.git() : value(field, field.to());
     String now =
         config != null && config.pending().containsKey(key)
             ? waiting(config, key)
-            : whole || actual == null ? value(field, field.from()) : shown(key, actual);
+            : wholeField || actual == null ? value(field, field.from()) : shown(key, actual);
     put(name, git, now, true);
   }
 

@@ -27,8 +27,8 @@ import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.NodeOutages;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestLine.StateReason;
+import pivm.server.service.Overview.GuestGroup;
 import pivm.server.service.Overview.NodeView;
-import pivm.server.service.Overview.Pile;
 
 /**
  * All guests with their states, computed once for all users.
@@ -152,11 +152,11 @@ record GuestOverview(
   /**
    * Shows guests as scheduled while a commit is applied to them.
    *
-   * @param going false once the run has ended, so that guests that are in sync stay so
+   * @param running false once the run has ended, so that guests that are in sync stay so
    */
-  GuestOverview changing(Set<Integer> vmids, boolean going) {
+  GuestOverview changing(Set<Integer> vmids, boolean running) {
     Set<GuestState> replaced = EnumSet.of(GuestState.DIFFERS, GuestState.BLOCKED);
-    if (going) {
+    if (running) {
       replaced.add(GuestState.SYNC);
     }
     List<GuestLine> guests =
@@ -174,10 +174,10 @@ record GuestOverview(
     var by = new HashMap<Integer, String>();
     new DriftLog(view.store())
         .authors()
-        .forEach((field, who) -> {
-          if (!who.isEmpty()) {
+        .forEach((field, author) -> {
+          if (!author.isEmpty()) {
             by.merge(
-                field.vmid(), who, (one, other) -> one.equals(other) ? one : one + ", " + other);
+                field.vmid(), author, (one, other) -> one.equals(other) ? one : one + ", " + other);
           }
         });
     return by;
@@ -256,7 +256,7 @@ record GuestOverview(
    * @param guests the guests to show as piles; empty if the map shows each one
    */
   List<NodeView> nodes(AccessRights rights, List<GuestLine> guests) {
-    return nodes(rights, guests, guest -> new Pile(guest.state(), false, guest.memory(), 1));
+    return nodes(rights, guests, guest -> new GuestGroup(guest.state(), false, guest.memory(), 1));
   }
 
   /**
@@ -267,12 +267,12 @@ record GuestOverview(
     return nodes(
         rights,
         seenBy(rights),
-        guest -> new Pile(null, found.contains(guest.vmid()), guest.memory(), 1));
+        guest -> new GuestGroup(null, found.contains(guest.vmid()), guest.memory(), 1));
   }
 
   private List<NodeView> nodes(
-      AccessRights rights, List<GuestLine> guests, Function<GuestLine, Pile> pile) {
-    Map<String, List<Pile>> here = new HashMap<>();
+      AccessRights rights, List<GuestLine> guests, Function<GuestLine, GuestGroup> pile) {
+    Map<String, List<GuestGroup>> here = new HashMap<>();
     for (GuestLine guest : guests) {
       if (guest.running()) {
         here.computeIfAbsent(guest.node(), _ -> new ArrayList<>()).add(pile.apply(guest));
@@ -284,17 +284,17 @@ record GuestOverview(
   }
 
   /** Merges groups of identical-looking guests and puts the largest guests first. */
-  private static List<Pile> joined(List<Pile> single) {
+  private static List<GuestGroup> joined(List<GuestGroup> single) {
     var counts =
-        new TreeMap<Pile, Integer>(
-            Comparator.comparingLong(Pile::memory)
+        new TreeMap<GuestGroup, Integer>(
+            Comparator.comparingLong(GuestGroup::memory)
                 .reversed()
                 .thenComparing(pile -> String.valueOf(pile.state()))
-                .thenComparing(Pile::found));
+                .thenComparing(GuestGroup::found));
     single.forEach(pile -> counts.merge(pile, 1, Integer::sum));
-    List<Pile> piles = new ArrayList<>();
-    counts.forEach(
-        (pile, number) -> piles.add(new Pile(pile.state(), pile.found(), pile.memory(), number)));
+    List<GuestGroup> piles = new ArrayList<>();
+    counts.forEach((pile, number) ->
+        piles.add(new GuestGroup(pile.state(), pile.found(), pile.memory(), number)));
     return piles;
   }
 
@@ -302,7 +302,7 @@ record GuestOverview(
     return memory.containsKey(name) ? node(name, rights, List.of()) : null;
   }
 
-  private NodeView node(String name, AccessRights rights, List<Pile> piles) {
+  private NodeView node(String name, AccessRights rights, List<GuestGroup> piles) {
     NodeMemory known = rights.has("/nodes/" + name, "Sys.Audit") ? memory.get(name) : null;
     RailPolicy policy = view.planned().request().policy();
     return new NodeView(

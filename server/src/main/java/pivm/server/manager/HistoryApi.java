@@ -45,7 +45,7 @@ final class HistoryApi {
     Inventory seen = fleet.view().planned().inventory();
     Instant now = time.now();
     ClusterActivity activity =
-        cache.meanwhile(
+        cache.getAndRefresh(
             "activity",
             ClusterCache.SLOWLY,
             manager ->
@@ -61,7 +61,7 @@ final class HistoryApi {
     runs.forEach(run -> people.addAll(run.people()));
     manual.forEach(one -> people.add(one.by()));
     Instant since = search.days() == 0 ? Instant.MIN : now.minus(Duration.ofDays(search.days()));
-    var test = new Test(search, since, fleet.view().dates());
+    var test = new SearchFilter(search, since, fleet.view().dates());
     return new HistoryView(
         search,
         List.copyOf(people),
@@ -78,13 +78,13 @@ final class HistoryApi {
   }
 
   /** Matches entries against a search. */
-  private record Test(HistorySearch search, Instant since, DateText dates) {
-    boolean fits(Instant at, List<String> by, String what) {
+  private record SearchFilter(HistorySearch search, Instant since, DateText dates) {
+    boolean fits(Instant at, List<String> by, String description) {
       if (at.isBefore(since) || (!search.by().isEmpty() && !by.contains(search.by()))) {
         return false;
       }
       String day = at.atZone(dates.zone()).toLocalDate() + " " + dates.day(at);
-      String text = (String.join(" ", by) + " " + what + " " + day).toLowerCase(Locale.ROOT);
+      String text = (String.join(" ", by) + " " + description + " " + day).toLowerCase(Locale.ROOT);
       return List.of(search.words().toLowerCase(Locale.ROOT).strip().split("\\s+")).stream()
           .allMatch(text::contains);
     }
@@ -94,18 +94,19 @@ final class HistoryApi {
       ClusterActivity activity, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
     @Nullable String own = view.planned().request().access().identity();
     List<Manual> manual = new ArrayList<>();
-    for (ActivityEntry entry : activity.deeds()) {
+    for (ActivityEntry entry : activity.entries()) {
       // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't
       // apply to root, since anyone may have used that account.
       boolean ours =
-          runIndex.had(entry.task())
+          runIndex.startedTask(entry.task())
               || (own != null && own.contains("!") && own.equals(entry.by()));
       int vmid = entry.vmid();
       boolean seen =
           vmid == 0 ? rights.has("/nodes", "Sys.Audit") : GuestOverview.sees(rights, vmid);
       if (!ours && seen) {
-        String about = entry.about().isEmpty() ? "" : entry.about() + ": ";
-        manual.add(new Manual(entry.at(), entry.by(), vmid, about + entry.what(), entry.failed()));
+        String prefix = entry.subject().isEmpty() ? "" : entry.subject() + ": ";
+        manual.add(
+            new Manual(entry.at(), entry.by(), vmid, prefix + entry.description(), entry.failed()));
       }
     }
     return manual;

@@ -19,7 +19,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ImagesView;
 import pivm.server.service.ImagesView.Image;
-import pivm.server.service.ImagesView.Spot;
+import pivm.server.service.ImagesView.Location;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.SearchResult.Other;
 
@@ -34,7 +34,7 @@ final class ImageApi implements ManagedKinds.Source {
   private final ClusterCache cache;
   private final TimeSource time;
 
-  private record Seen(List<ImageState> states, Instant at) {}
+  private record CachedStates(List<ImageState> states, Instant at) {}
 
   ImageApi(ClusterCache cache, TimeSource time) {
     this.cache = cache;
@@ -45,7 +45,7 @@ final class ImageApi implements ManagedKinds.Source {
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     var inventory = cache.view().planned().inventory();
     List<ImageState> seen =
-        cache.meanwhile("image names", FRESH, manager -> manager.images(inventory));
+        cache.getAndRefresh("image names", FRESH, manager -> manager.images(inventory));
     return seen == null
         ? List.of()
         : seen.stream()
@@ -71,8 +71,9 @@ final class ImageApi implements ManagedKinds.Source {
                 .toList());
   }
 
-  private Seen seen(ClusterManager manager, Inventory inventory) throws InterruptedException {
-    return new Seen(manager.imageStates(inventory), time.now());
+  private CachedStates seen(ClusterManager manager, Inventory inventory)
+      throws InterruptedException {
+    return new CachedStates(manager.imageStates(inventory), time.now());
   }
 
   private static boolean sees(AccessRights rights, ImageState one) {
@@ -91,7 +92,7 @@ final class ImageApi implements ManagedKinds.Source {
 
   ImagesView images(AccessRights rights) {
     var inventory = cache.view().planned().inventory();
-    Seen seen = cache.look("images", FRESH, manager -> seen(manager, inventory));
+    CachedStates seen = cache.get("images", FRESH, manager -> seen(manager, inventory));
     var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();
@@ -122,20 +123,20 @@ final class ImageApi implements ManagedKinds.Source {
     return files.values().stream().map(ImageApi::image).toList();
   }
 
-  private static Image image(List<ImageState> everywhere) {
-    ImageState first = everywhere.getFirst();
+  private static Image image(List<ImageState> states) {
+    ImageState first = states.getFirst();
     var users = new TreeSet<String>();
     var notes = new TreeSet<String>();
-    List<Spot> spots = new ArrayList<>();
+    List<Location> spots = new ArrayList<>();
     long size = 0;
-    for (ImageState one : everywhere) {
+    for (ImageState one : states) {
       users.addAll(one.usedBy());
       if (!one.note().isEmpty()) {
         notes.add(one.note());
       }
       Long here = one.size();
       size = here == null ? size : here;
-      spots.add(new Spot(column(one), one.state()));
+      spots.add(new Location(column(one), one.state()));
     }
     return new Image(
         first.os(),
@@ -165,11 +166,11 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   private static String summary(List<ImagesView.Image> images) {
-    long there =
+    long upToDate =
         images.stream()
             .filter(image ->
                 image.spots().stream().allMatch(spot -> spot.state() == ImageState.State.PRESENT))
             .count();
-    return images.isEmpty() ? "" : there + " of " + images.size() + " up to date";
+    return images.isEmpty() ? "" : upToDate + " of " + images.size() + " up to date";
   }
 }

@@ -155,13 +155,13 @@ final class LoadCharts {
     }
     RunningTask task = node.tasks().getFirst();
     long ago = series.points().getLast().time() - task.since().getEpochSecond();
-    String what =
+    String label =
         (task.type().equals("vzdump") ? "backup" : task.type())
             + (task.id().isEmpty() ? "" : " of " + task.id());
     return ago > HOUR
         ? null
         : new LoadView.Mark(
-            dates.since(task.since()) + " " + what, (int) (1000 - 1000 * Math.max(0, ago) / HOUR));
+            dates.since(task.since()) + " " + label, (int) (1000 - 1000 * Math.max(0, ago) / HOUR));
   }
 
   private List<Chart> ofGuest(long memory) {

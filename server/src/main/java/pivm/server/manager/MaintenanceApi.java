@@ -20,8 +20,8 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
-import pivm.engine.rails.move.Evacuation.Fate;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.proxmox.GuestType;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
@@ -29,7 +29,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.MaintenanceChoices;
 import pivm.server.service.MaintenanceService;
 import pivm.server.service.MaintenanceView;
-import pivm.server.service.MaintenanceView.GuestFate;
+import pivm.server.service.MaintenanceView.GuestMoveView;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanService;
@@ -57,8 +57,8 @@ record MaintenanceApi(
     var request = (Request.Maintenance) PageRequests.request(asked);
     MaintenanceForecast seen = forecast(request);
     GuestOverview all = index.guests();
-    List<Fate> fates = seen.guests().fates();
-    if (!fates.stream().allMatch(fate -> GuestOverview.sees(rights, fate.guest().vmid()))) {
+    List<GuestMove> moves = seen.guests().fates();
+    if (!moves.stream().allMatch(move -> GuestOverview.sees(rights, move.guest().vmid()))) {
       throw new AccessRefused(
           false, "You don't have permission to see all guests of " + node + ".");
     }
@@ -67,9 +67,9 @@ record MaintenanceApi(
     // its manifest entry.
     List<Integer> inWindow =
         opens != null
-                && fates.stream()
-                    .anyMatch(fate -> !fate.moves() && fate.guest().type() == GuestType.LXC)
-            ? forecast(request.inWindow()).guests().vmids(Fate::moves)
+                && moves.stream()
+                    .anyMatch(move -> !move.moves() && move.guest().type() == GuestType.LXC)
+            ? forecast(request.inWindow()).guests().vmids(GuestMove::moves)
             : List.of();
     ScheduledMaintenance scheduled = timer.schedule().of(node);
     OutOfService out = seen.out();
@@ -92,7 +92,7 @@ record MaintenanceApi(
         nodes,
         nodes.stream().map(one -> room(one, seen)).filter(Objects::nonNull).toList(),
         guests.size() > MOST_DRAWN ? List.of() : guests,
-        fates.stream().map(fate -> fate(fate, seen, inWindow)).toList(),
+        moves.stream().map(move -> moveView(move, seen, inWindow)).toList(),
         Stream.concat(seen.remarks().stream(), seen.afterwards().stream()).toList(),
         seen.risks(),
         obstacles,
@@ -103,7 +103,7 @@ record MaintenanceApi(
   }
 
   private MaintenanceForecast forecast(Request.Maintenance request) {
-    return cache.look(
+    return cache.get(
         List.of("forecast", request),
         ClusterCache.FRESH,
         manager -> manager.maintenance().forecast(request));
@@ -121,22 +121,23 @@ record MaintenanceApi(
   /**
    * Returns the guest's target node; empty if the guest doesn't move, or if HA chooses the node.
    */
-  private static String target(Fate fate, MaintenanceForecast seen) {
-    return fate.way() == Way.BY_HA && !seen.returns() ? "" : fate.target();
+  private static String target(GuestMove move, MaintenanceForecast seen) {
+    return move.way() == MoveMethod.BY_HA && !seen.returns() ? "" : move.target();
   }
 
-  private static GuestFate fate(Fate fate, MaintenanceForecast seen, List<Integer> inWindow) {
-    ObservedGuest guest = fate.guest();
-    return new GuestFate(
+  private static GuestMoveView moveView(
+      GuestMove move, MaintenanceForecast seen, List<Integer> inWindow) {
+    ObservedGuest guest = move.guest();
+    return new GuestMoveView(
         guest.vmid(),
         guest.type().manifestName(),
         guest.name(),
-        fate.way(),
-        fate.moves() ? seen.route(fate) : "",
-        target(fate, seen),
-        fate.restarts(),
+        move.way(),
+        move.moves() ? seen.route(move) : "",
+        target(move, seen),
+        move.restarts(),
         inWindow.contains(guest.vmid()),
-        fate.reason());
+        move.reason());
   }
 
   /** The forecast queried the node directly, so its data is more recent than the overview. */
@@ -150,13 +151,15 @@ record MaintenanceApi(
    */
   private static PlanView.@Nullable Room room(NodeView node, MaintenanceForecast seen) {
     long added = 0;
-    for (Fate fate : seen.guests().fates()) {
-      long memory = fate.guest().maxMemory();
-      if (fate.guest().node().equals(node.name()) && fate.way() != Way.STAYS) {
+    for (GuestMove move : seen.guests().fates()) {
+      long memory = move.guest().maxMemory();
+      if (move.guest().node().equals(node.name()) && move.way() != MoveMethod.STAYS) {
         added +=
-            !seen.returns() || fate.moves() ? -memory : fate.way() == Way.SHUT_DOWN ? memory : 0;
+            !seen.returns() || move.moves()
+                ? -memory
+                : move.way() == MoveMethod.SHUT_DOWN ? memory : 0;
       }
-      added += target(fate, seen).equals(node.name()) ? memory : 0;
+      added += target(move, seen).equals(node.name()) ? memory : 0;
     }
     NodeMemory.Known memory = NodeMemory.of(seen.inventory(), node.name()).known();
     if (added == 0 || node.total() == 0 || memory == null) {

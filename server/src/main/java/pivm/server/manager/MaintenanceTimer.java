@@ -39,7 +39,7 @@ final class MaintenanceTimer implements AutoCloseable {
 
   private final ClusterCache cache;
   private final RunStarter starter;
-  private final RunBoard board;
+  private final RunTracker board;
   private final TimeSource time;
   private final String version;
 
@@ -50,7 +50,7 @@ final class MaintenanceTimer implements AutoCloseable {
   private volatile @Nullable Thread thread;
 
   MaintenanceTimer(
-      ClusterCache cache, RunStarter starter, RunBoard board, TimeSource time, String version) {
+      ClusterCache cache, RunStarter starter, RunTracker board, TimeSource time, String version) {
     this.version = version;
 
     this.cache = cache;
@@ -129,7 +129,8 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /** Runs the plan only if the stored approval still covers it. */
-  private record Unattended(MaintenanceSchedule schedule, ScheduledMaintenance due, RunBoard board)
+  private record Unattended(
+      MaintenanceSchedule schedule, ScheduledMaintenance due, RunTracker board)
       implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {
@@ -141,7 +142,7 @@ final class MaintenanceTimer implements AutoCloseable {
     public PlanDecision decide(PreparedPlan prepared) {
       PlanningResult planned = prepared.planned();
       if (!due.equals(schedule.of(due.request().node()))) {
-        return new PlanDecision.Leave();
+        return new PlanDecision.Cancel();
       }
       String problem =
           planned.reviewed().verdicts().stream()
@@ -158,21 +159,21 @@ final class MaintenanceTimer implements AutoCloseable {
         return new PlanDecision.Run();
       }
       schedule.failed(due, problem);
-      return new PlanDecision.Leave();
+      return new PlanDecision.Cancel();
     }
 
     @Override
-    public void begins(PreparedPlan agreed) {
-      PlanningResult planned = agreed.planned();
+    public void begins(PreparedPlan prepared) {
+      PlanningResult planned = prepared.planned();
       board.announce(
           NextChanges.report(planned),
           new DateText(ZoneId.systemDefault(), planned.request().now(), false));
     }
 
     @Override
-    public Following follow(StopSignal stop) {
+    public ProgressListener follow(StopSignal stop) {
       board.begin(stop);
-      return new Following() {
+      return new ProgressListener() {
         @Override
         public void on(RunEvent event) {
           board.on(event);

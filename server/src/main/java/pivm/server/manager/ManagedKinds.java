@@ -56,7 +56,7 @@ record ManagedKinds(List<Source> sources) {
    * @param run the last run, or null if there is none; the summaries are reread after each new run
    */
   List<Fact> facts(
-      ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
+      ClusterCache.View view, AccessRights rights, @Nullable RunLine run, BackgroundReadings side) {
     List<Fact> facts =
         side.last(
             view,

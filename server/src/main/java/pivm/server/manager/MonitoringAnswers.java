@@ -23,7 +23,7 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
   /** True if Proxmox is responding, which means that pages can be shown. */
   boolean ready() {
     try {
-      return cache.look(
+      return cache.get(
           "ready",
           FRESH,
           manager -> {

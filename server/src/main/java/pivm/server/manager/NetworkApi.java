@@ -29,7 +29,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.PlanReport;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -66,14 +66,14 @@ final class NetworkApi implements ManagedKinds.Source {
   List<Unconfirmed> unconfirmed() {
     return new StagedStore(cache.view().store()).nodes().isEmpty()
         ? List.of()
-        : cache.look("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
+        : cache.get("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
   }
 
   private List<Unconfirmed> unconfirmed(ClusterManager manager) throws InterruptedException {
     NetworkParts parts = manager.networks();
     List<Unconfirmed> open = new ArrayList<>();
     for (UnfinishedNetworkChange one :
-        UnfinishedNetworkChange.look(
+        UnfinishedNetworkChange.findAll(
             parts.networks(), parts.store(), parts.back(), manager.context().shell(), null)) {
       Integer left = one.left();
       if (one.applied() && left != null) {
@@ -86,7 +86,7 @@ final class NetworkApi implements ManagedKinds.Source {
   NetworksView networks(AccessRights rights) {
     Inventory seen = cache.view().planned().inventory();
     DesiredNetwork desired =
-        cache.look("network", FRESH, manager -> manager.declared().of(ResourceKinds.NETWORK));
+        cache.get("network", FRESH, manager -> manager.declared().of(ResourceKinds.NETWORK));
     ClusterCache.View view = desired.isEmpty() ? null : cache.plan(PageRequests.request(APPLY));
     List<Node> nodes = new ArrayList<>();
     for (String name : seen.nodes().keySet()) {
@@ -109,7 +109,7 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   private List<Card> cards(String node) {
-    return cache.look(
+    return cache.get(
         "cards " + node,
         FRESH,
         manager -> {
@@ -132,25 +132,25 @@ final class NetworkApi implements ManagedKinds.Source {
 
   /** Includes problems that prevent planning, and data that could not be read. */
   private static List<String> differences(String node, PlanReport report) {
-    List<String> said = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     report.changes().stream()
         .filter(change -> node.equals(change.node()))
         .map(NetworkApi::words)
-        .forEach(said::add);
+        .forEach(lines::add);
     report.obstacles().stream()
         .filter(one -> isOf(one.subject(), node))
         .map(Obstacle::sentence)
-        .forEach(said::add);
-    unseen(node, report).forEach(one -> said.add("not checked: " + one.reason()));
-    said.addAll(blocked(node, report));
-    return said;
+        .forEach(lines::add);
+    unseen(node, report).forEach(one -> lines.add("not checked: " + one.reason()));
+    lines.addAll(blocked(node, report));
+    return lines;
   }
 
   /** Returns the reasons why the node's changes are blocked. */
   private static List<String> blocked(String node, PlanReport report) {
     Set<String> steps =
         report.steps().stream()
-            .filter(one -> node.equals(one.step().node()) && one.standing() == Standing.BLOCKED)
+            .filter(one -> node.equals(one.step().node()) && one.state() == StepState.BLOCKED)
             .map(PlanReport.StepLine::id)
             .collect(Collectors.toSet());
     return steps.isEmpty()
@@ -196,7 +196,7 @@ final class NetworkApi implements ManagedKinds.Source {
     GuestState state = differences(node, report).isEmpty() ? GuestState.SYNC : GuestState.DIFFERS;
     for (PlanReport.StepLine step : report.steps()) {
       if (step.step().node().equals(node)) {
-        switch (step.standing()) {
+        switch (step.state()) {
           case BLOCKED -> {
             return GuestState.BLOCKED;
           }
@@ -223,7 +223,7 @@ final class NetworkApi implements ManagedKinds.Source {
         return new RequestResult(false, "No network change is pending on " + node + " any more.");
       }
       return keep ? confirm(parts, node, id) : revert(parts, node);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       return new RequestResult(
           false,
           "The network of "
@@ -240,7 +240,7 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   private static RequestResult confirm(NetworkParts parts, String node, String id)
-      throws NodeRollback.Refused, InterruptedException {
+      throws NodeRollback.CommandFailedException, InterruptedException {
     @Nullable String problem = parts.reach().problem(node);
     if (problem != null) {
       return new RequestResult(
@@ -256,7 +256,7 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   private static RequestResult revert(NetworkParts parts, String node)
-      throws NodeRollback.Refused, InterruptedException {
+      throws NodeRollback.CommandFailedException, InterruptedException {
     parts.back().back(node);
     parts.store().forget(node);
     return new RequestResult(true, "The network of " + node + " is back to its previous state.");

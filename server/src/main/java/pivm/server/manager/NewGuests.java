@@ -27,12 +27,12 @@ final class NewGuests {
   private static final String TEMPLATE = "vztmpl";
   private static final Set<String> SOURCES = Set.of(TEMPLATE, "iso", "import");
 
-  private static final Comparator<Place> ROOMIEST =
+  private static final Comparator<Place> MOST_FREE_FIRST =
       Comparator.comparingLong(Place::free).reversed().thenComparing(Place::name);
 
   private final ClusterCache cache;
 
-  private record Seen(Inventory inventory, int vmid) {}
+  private record CachedInventory(Inventory inventory, int vmid) {}
 
   NewGuests(ClusterCache cache) {
     this.cache = cache;
@@ -40,7 +40,7 @@ final class NewGuests {
 
   NewGuestView form(GuestOverview fleet, AccessRights rights, boolean followed) {
     Inventory known = fleet.view().planned().inventory();
-    Seen seen = cache.look("new guests", FRESH, manager -> seen(manager, known));
+    CachedInventory seen = cache.get("new guests", FRESH, manager -> seen(manager, known));
     var templates = new TreeSet<String>();
     var images = new TreeSet<String>();
     for (Storage storage : seen.inventory().storages().values()) {
@@ -62,7 +62,7 @@ final class NewGuests {
         bridges(seen.inventory()));
   }
 
-  private static Seen seen(ClusterManager manager, Inventory known) {
+  private static CachedInventory seen(ClusterManager manager, Inventory known) {
     SortedMap<String, SortedSet<String>> volumes = new TreeMap<>();
     var nodes = new TreeSet<String>();
     var shared = new TreeSet<String>();
@@ -79,7 +79,8 @@ final class NewGuests {
       }
     }
     var needs = new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), volumes, nodes);
-    return new Seen(manager.connection().observer().details(known, needs), manager.freeId(known));
+    return new CachedInventory(
+        manager.connection().observer().details(known, needs), manager.freeId(known));
   }
 
   private static List<Place> storages(Inventory seen, AccessRights rights) {
@@ -88,7 +89,7 @@ final class NewGuests {
         .filter(one -> one.content().contains("rootdir") || one.content().contains("images"))
         .filter(one -> rights.has("/storage/" + one.id(), "Datastore.Audit"))
         .map(one -> new Place(one.id(), free(one)))
-        .sorted(ROOMIEST)
+        .sorted(MOST_FREE_FIRST)
         .toList();
   }
 
@@ -111,7 +112,7 @@ final class NewGuests {
         all.add(new Place(name, Math.max(0, known.total() - known.promised(basis))));
       }
     }
-    all.sort(ROOMIEST);
+    all.sort(MOST_FREE_FIRST);
     return all;
   }
 

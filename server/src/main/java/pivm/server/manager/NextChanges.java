@@ -53,7 +53,7 @@ record NextChanges(
     var guests = new TreeSet<Integer>();
     planned.reviewed().choices().stream()
         .filter(one -> declines.stream().anyMatch(decline -> decline.answers(one)))
-        .forEach(one -> guests.add(PlanSheet.vmid(one)));
+        .forEach(one -> guests.add(UserPlan.vmid(one)));
     return guests;
   }
 

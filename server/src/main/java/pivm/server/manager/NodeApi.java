@@ -12,8 +12,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.NodeDetails;
 import pivm.server.service.NodeService;
-import pivm.server.service.NodeSheet;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PageRequest;
 import pivm.server.service.ServiceUnavailable;
@@ -24,7 +24,7 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
   private record Loads(NodeLoad day, @Nullable LoadSeries week) {}
 
   @Override
-  public NodeSheet node(LoggedInUser visitor, String name) {
+  public NodeDetails node(LoggedInUser visitor, String name) {
     AccessRights rights = visitors.rights(visitor);
     GuestOverview all = index.guests();
     NodeView node = all.node(name, rights);
@@ -37,16 +37,16 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
     boolean maintains =
         PageRequests.may(new PageRequest(PageRequest.Verb.EMPTY_NODE, name, ""), rights);
     if (loads == null) {
-      return new NodeSheet(node, guests, null, maintains);
+      return new NodeDetails(node, guests, null, maintains);
     }
     NodeLoad load = loads.day();
     DateText dates = all.view().dates();
     // Tasks name their guests.
     List<RunningTask> tasks =
         load.tasks().stream()
-            .filter(task -> GuestOverview.sees(rights, RunBoard.vmid(task.id())))
+            .filter(task -> GuestOverview.sees(rights, RunTracker.vmid(task.id())))
             .toList();
-    return new NodeSheet(
+    return new NodeDetails(
         node,
         guests,
         LoadCharts.of(
@@ -59,7 +59,7 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
 
   private @Nullable Loads load(String name) {
     try {
-      return cache.look(
+      return cache.get(
           "load of " + name,
           ClusterCache.FRESH,
           manager -> {

@@ -29,7 +29,7 @@ import pivm.server.service.GuestLine;
 import pivm.server.service.PlanView.Move;
 
 /** Finds other nodes for the guests of a plan that are blocked for lack of memory. */
-record OtherNodes(PlanSheet sheet, AccessRights rights) {
+record OtherNodes(UserPlan sheet, AccessRights rights) {
   private static final int MOST = 20;
 
   /**
@@ -44,7 +44,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
             .toList();
     Map<String, Long> promised = new HashMap<>();
     for (PlanReport.StepLine line : sheet.report().steps()) {
-      if (line.standing() != PlanReport.Standing.BLOCKED && line.step().memory() > 0) {
+      if (line.state() != PlanReport.StepState.BLOCKED && line.step().memory() > 0) {
         promised.merge(line.step().node(), line.step().memory(), Long::sum);
       }
     }
@@ -87,19 +87,20 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
     } else if (guest == null && create != null) {
       node = OtherNode.of(entry, create, memory, seen, policy, promised);
     }
-    NodeMemory.Known there =
+    NodeMemory.Known targetMemory =
         node != null && rights.has("/nodes/" + node, "Sys.Audit")
             ? NodeMemory.of(seen, node).known()
             : null;
-    if (there == null) {
+    if (targetMemory == null) {
       return null;
     }
     long taken =
-        there.promised(policy.ramBasis()) + promised.merge(there.node(), memory, Long::sum);
+        targetMemory.promised(policy.ramBasis())
+            + promised.merge(targetMemory.node(), memory, Long::sum);
     return new Move(
         vmid,
-        there.node(),
-        (int) SpelledNumbers.percent(there.total() - taken, there.total()),
+        targetMemory.node(),
+        (int) SpelledNumbers.percent(targetMemory.total() - taken, targetMemory.total()),
         guest != null,
         follows && mayPlace(rights, vmid, guest != null));
   }

@@ -46,7 +46,7 @@ record OutageApi(ClusterCache cache) {
     }
     ClusterCache.View view = cache.view();
     OutageForecast forecast =
-        visible(cache.look(KEY, FRESH, manager -> read(manager, view)), rights);
+        visible(cache.get(KEY, FRESH, manager -> read(manager, view)), rights);
     List<String> unread = new ArrayList<>();
     forecast.unread().forEach(one -> unread.add(one.subject() + ": " + one.reason()));
     if (!rights.hasBelow("/vms", "VM.Audit")) {
@@ -78,7 +78,7 @@ record OutageApi(ClusterCache cache) {
    * @return empty before the first forecast, or if the user may not see it
    */
   static List<Fact> facts(
-      ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
+      ClusterCache.View view, AccessRights rights, @Nullable RunLine run, BackgroundReadings side) {
     Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
     // A forecast would have to read every guest configuration that isn't loaded yet, and this
     // summary isn't worth thousands of API calls.
@@ -108,7 +108,7 @@ record OutageApi(ClusterCache cache) {
                 Comparator.comparing((Outage outage) -> Boolean.FALSE.equals(outage.quorate()))
                     .thenComparingInt(outage -> outage.letDown().size())
                     .thenComparingInt(outage ->
-                        outage.guests().size() - outage.with(GuestOutcome.Fate.STARTS).size()))
+                        outage.guests().size() - outage.with(GuestOutcome.Result.STARTS).size()))
             .stream();
     return Stream.concat(worst, Stream.of(forecast.powerCut()))
         .map(outage ->
@@ -140,7 +140,7 @@ record OutageApi(ClusterCache cache) {
               .toList();
       rows.add(
           new OutcomeRow(
-              group.fate(), group.outcome(), group.reason(), first, group.guests().size()));
+              group.kind(), group.outcome(), group.reason(), first, group.guests().size()));
     }
     return new Prediction(
         outage.node(), OutageText.headline(outage), OutageText.remarks(outage), rows);

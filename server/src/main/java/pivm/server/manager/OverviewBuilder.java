@@ -28,10 +28,10 @@ import pivm.gitops.proposal.Proposals;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
-import pivm.server.service.GuestView.Held;
+import pivm.server.service.GuestView.HoldView;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
-import pivm.server.service.Overview.First;
+import pivm.server.service.Overview.SetupProgress;
 import pivm.server.service.PastMoment;
 import pivm.server.service.RunView;
 
@@ -71,12 +71,12 @@ record OverviewBuilder(
           SyncStatus.State.SCHEDULED);
 
   /**
-   * @param untold notifications that a channel rejected
+   * @param unsentNotices notifications that a channel rejected
    * @param recent the run in progress, or one that has just ended; null if there is none
    */
   Overview overview(
-      List<String> untold,
-      List<Proposals.Open> proposals,
+      List<String> unsentNotices,
+      List<Proposals.OpenProposal> proposals,
       CommitIndex commits,
       Overview.Facts facts,
       @Nullable RunView recent) {
@@ -87,22 +87,22 @@ record OverviewBuilder(
     ClusterHeadline headline = headline(() -> waiting);
     SyncStatus git =
         GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).status();
-    var sight = new PlanFilter(view.planned(), rights);
+    var filter = new PlanFilter(view.planned(), rights);
     CommitLine commit =
         git == null || view.commit().isEmpty() || !SHOWN.contains(git.state())
             ? null
-            : commits.line(view.commit(), sight);
-    boolean told = headline.worst() == ClusterConcern.FAULTY_COMMIT;
+            : commits.line(view.commit(), filter);
+    boolean faultyCommit = headline.worst() == ClusterConcern.FAULTY_COMMIT;
     boolean many = here.size() > MOST_GUESTS || seen.nodes().size() > MOST_NODES;
     return new Overview(
         headline.title(),
         (quorum(headline, seen) + headline.rest()).strip(),
-        git != null && told ? git.details() : List.of(),
+        git != null && faultyCommit ? git.details() : List.of(),
         git == null
             ? null
             // The status contains guest names and counts, so it is only shown to users who can see
             // all guests.
-            : sight.whole()
+            : filter.seesAll()
                 ? git(git, AgentState.of(view.store()).applied())
                 : "This cluster follows git.",
         commit,
@@ -119,7 +119,7 @@ record OverviewBuilder(
         facts,
         unseen(seen),
         // These messages contain recipients' addresses.
-        rights.has("/", "Sys.Audit") ? untold : List.of(),
+        rights.has("/", "Sys.Audit") ? unsentNotices : List.of(),
         window(view),
         rights.has("/nodes", GuestApi.ALL),
         held(view),
@@ -208,8 +208,8 @@ record OverviewBuilder(
         ? headline.add(
             ClusterConcern.WELL,
             fleet.seenBy(rights).size() < fleet.all().size()
-                ? standing(guests)
-                : view.report().standing())
+                ? statusText(guests)
+                : view.report().status())
         : headline;
   }
 
@@ -228,7 +228,7 @@ record OverviewBuilder(
    * Summarizes the state for users who can only see some guests. Guests that the user can't see are
    * neither shown nor reported as healthy.
    */
-  private static String standing(List<GuestLine> seen) {
+  private static String statusText(List<GuestLine> seen) {
     long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();
     long same = seen.stream().filter(guest -> guest.state() == GuestState.SYNC).count();
     if (scheduled > 0) {
@@ -242,7 +242,7 @@ record OverviewBuilder(
   }
 
   /** If nothing is declared yet, the page shows the steps for getting started. */
-  private static @Nullable First first(ClusterCache.View view, int guests, int proposals) {
+  private static @Nullable SetupProgress first(ClusterCache.View view, int guests, int proposals) {
     if (!view.planned().desired().guests().isEmpty() || !view.report().isEmpty()) {
       return null;
     }
@@ -253,18 +253,18 @@ record OverviewBuilder(
       return null;
     }
     return source == null
-        ? new First(guests, "", "", 0)
-        : new First(guests, source.repository(), source.branch(), proposals);
+        ? new SetupProgress(guests, "", "", 0)
+        : new SetupProgress(guests, source.repository(), source.branch(), proposals);
   }
 
-  private static @Nullable Held held(ClusterCache.View view) {
+  private static @Nullable HoldView held(ClusterCache.View view) {
     GitSource source = GitSource.of(view.store());
     GitSource.Pause pause = source == null ? null : source.pauseAt(view.dates().now());
     return pause == null
         ? null
-        : new Held(
+        : new HoldView(
             "held by " + Actor.parse(pause.by()).displayName(),
-            pause.lasts() ? null : pause.until(),
+            pause.isIndefinite() ? null : pause.until(),
             false);
   }
 
@@ -280,15 +280,15 @@ record OverviewBuilder(
    * omitted, because the title already mentions them.
    */
   private static List<String> unseen(Inventory seen) {
-    Set<String> told = new HashSet<>();
+    Set<String> reported = new HashSet<>();
     seen.nodes().keySet().stream()
         .filter(node -> !seen.online(node))
-        .forEach(node -> told.add("node " + node));
+        .forEach(node -> reported.add("node " + node));
     seen.guests().values().stream()
         .filter(guest -> !seen.online(guest.node()))
-        .forEach(guest -> told.add(guest.subject()));
+        .forEach(guest -> reported.add(guest.subject()));
     return seen.unknown().stream()
-        .filter(one -> !told.contains(one.subject()))
+        .filter(one -> !reported.contains(one.subject()))
         .map(one -> one.subject() + ": " + one.reason())
         .toList();
   }

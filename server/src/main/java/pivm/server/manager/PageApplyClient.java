@@ -24,7 +24,7 @@ import pivm.engine.run.progress.RunEvent;
  */
 record PageApplyClient(
     PlanSelection choice,
-    RunBoard board,
+    RunTracker board,
     Function<PlanningResult, String> against,
     Runnable afterwards)
     implements ApplyClient {
@@ -57,7 +57,7 @@ record PageApplyClient(
 
   private PlanDecision refused(String why) {
     board.refused(why + " Nothing was done.");
-    return new PlanDecision.Leave();
+    return new PlanDecision.Cancel();
   }
 
   /** Reports the changes that will only take effect when the guest restarts. */
@@ -70,9 +70,9 @@ record PageApplyClient(
   }
 
   @Override
-  public Following follow(StopSignal stop) {
+  public ProgressListener follow(StopSignal stop) {
     board.begin(stop);
-    return new Following() {
+    return new ProgressListener() {
       private boolean well;
 
       @Override

@@ -54,7 +54,7 @@ final class PageRequests {
         MaintenanceChoices.of(
             request.verb().detail() == PageRequest.Detail.CHOICES ? request.detail() : "");
     try {
-      Request made =
+      Request created =
           action.request(
               new RequestAction.Details(
                   guests,
@@ -64,7 +64,9 @@ final class PageRequests {
                   NetworkOptions.DEFAULT,
                   RestoreOptions.of(backup(request), null),
                   new StayingGuests(chosen.shutDown(), chosen.stay())));
-      return chosen.window() && made instanceof Request.Maintenance one ? one.inWindow() : made;
+      return chosen.window() && created instanceof Request.Maintenance one
+          ? one.inWindow()
+          : created;
     } catch (IllegalArgumentException wrong) {
       String reason = String.valueOf(wrong.getMessage());
       throw new AccessRefused(

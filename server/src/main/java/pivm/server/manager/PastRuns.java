@@ -93,9 +93,9 @@ final class PastRuns {
       }
     }
     RunLine.Result result = RunIndex.result(end);
-    String what = RunIndex.what(run, start.changes());
+    String summary = RunIndex.summary(run, start.changes());
     // For a partly completed run, the summary counts the remaining changes.
-    String title = result == RunLine.Result.PARTLY ? what : what + ": " + result.text();
+    String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
   }
 
@@ -103,7 +103,7 @@ final class PastRuns {
   static List<Note> notes(Run run, IntFunction<String> names) {
     List<Note> notes = new ArrayList<>();
     for (JournalRecord.Remark remark : run.remarks()) {
-      int vmid = remark.step() == null ? 0 : RunBoard.vmid(remark.step());
+      int vmid = remark.step() == null ? 0 : RunTracker.vmid(remark.step());
       if (vmid != 0) {
         notes.add(new Note(vmid, names.apply(vmid), remark.text()));
       }
@@ -121,7 +121,7 @@ final class PastRuns {
     JournalRecord.Outcome outcome = step.outcome();
     Instant end = outcome == null ? last : outcome.at();
     boolean done = outcome != null && outcome.result().equals(StepStatus.DONE.word());
-    int vmid = RunBoard.vmid(step.step());
+    int vmid = RunTracker.vmid(step.step());
     String took = String.format(Locale.ROOT, "%.1f s", since(first.at(), end) / 1000.0);
     return new StepView(
         vmid,
@@ -140,7 +140,7 @@ final class PastRuns {
   /** Returns the view of a step that was never sent to Proxmox or that needed no request. */
   private static StepView unsent(
       JournalRecord.Outcome outcome, JournalRecord.RunStarted start, IntFunction<String> names) {
-    int vmid = RunBoard.vmid(outcome.step());
+    int vmid = RunTracker.vmid(outcome.step());
     StepStatus status =
         Stream.of(StepStatus.values())
             .filter(one -> one.word().equals(outcome.result()))
@@ -166,11 +166,11 @@ final class PastRuns {
   private static StepOmission omission(String step, List<Verdict> verdicts) {
     StepOmission omission = StepOmission.DEPENDENT;
     for (Verdict one : verdicts) {
-      boolean about = one.step() == null || one.step().equals(step);
-      if (about && one.isBlocked()) {
+      boolean applies = one.step() == null || one.step().equals(step);
+      if (applies && one.isBlocked()) {
         return StepOmission.NONE;
       }
-      if (about && one.result() == Verdict.Result.CONFIRM) {
+      if (applies && one.result() == Verdict.Result.CONFIRM) {
         omission = StepOmission.UNAPPROVED;
       }
     }

@@ -58,8 +58,8 @@ final class PlanApi implements PlanService {
 
   /** Returns the unanswered questions in the full plan, omitting any that the user may not see. */
   static List<Question> questions(ClusterCache.View view, AccessRights rights) {
-    return PlanSheet.questions(view.next(), view.next().planned()).stream()
-        .filter(one -> GuestOverview.sees(rights, PlanSheet.vmid(one)))
+    return UserPlan.questions(view.next(), view.next().planned()).stream()
+        .filter(one -> GuestOverview.sees(rights, UserPlan.vmid(one)))
         .toList();
   }
 
@@ -67,7 +67,7 @@ final class PlanApi implements PlanService {
   static int changes(List<Question> questions) {
     return (int)
         questions.stream()
-            .map(one -> PlanSheet.vmid(one) == 0 ? one.key() : "" + PlanSheet.vmid(one))
+            .map(one -> UserPlan.vmid(one) == 0 ? one.key() : "" + UserPlan.vmid(one))
             .distinct()
             .count();
   }
@@ -79,9 +79,10 @@ final class PlanApi implements PlanService {
       return seen;
     }
     PlanningResult planned = view.next().planned();
-    var judge = PermissionCheck.of(planned.request(), rights);
+    var permissionCheck = PermissionCheck.of(planned.request(), rights);
     return seen.stream()
-        .filter(one -> judge.against(PermissionCheck.steps(planned.plan(), one)).isEmpty())
+        .filter(
+            one -> permissionCheck.against(PermissionCheck.steps(planned.plan(), one)).isEmpty())
         .toList();
   }
 
@@ -93,7 +94,7 @@ final class PlanApi implements PlanService {
     if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
       PageRequests.until(request.detail(), time.now());
     }
-    return new PlanViews(request, view, new PlanSheet(request, view, rights), rights).view(commits);
+    return new PlanViews(request, view, new UserPlan(request, view, rights), rights).view(commits);
   }
 
   @Override
@@ -106,21 +107,21 @@ final class PlanApi implements PlanService {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
     ClusterCache.View view = cache.plan(PageRequests.request(request));
-    var sheet = new PlanSheet(request, view, rights);
+    var sheet = new UserPlan(request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
     // are always included.
     boolean all = rest || !request.isAll();
     PlanSelection choice = sheet.choice(answers, all).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, all);
     if (choice != null && wrong.isEmpty()) {
-      wrong = hindered(sheet, choice);
+      wrong = refusalReason(sheet, choice);
     }
     if (choice == null || !wrong.isEmpty()) {
       return new RequestResult(false, wrong);
     }
     PlanningResult chosen = sheet.planned().without(choice.leftOut(sheet.planned()));
     return starter.start(
-        new RunStarter.Order(
+        new RunStarter.RunOrder(
             visitor,
             request(request, choice),
             choice,
@@ -156,14 +157,14 @@ final class PlanApi implements PlanService {
         given.stream()
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
-    var sheet = new PlanSheet(request, cache.plan(PageRequests.request(request)), rights);
+    var sheet = new UserPlan(request, cache.plan(PageRequests.request(request)), rights);
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
       // While the maintenance window is closed, no step counts as runnable, so the permissions are
       // checked for all steps instead.
       PlanningResult chosen = answered(sheet, choice);
-      wrong = against(sheet.judge(chosen), chosen.plan().steps());
+      wrong = against(sheet.permissionCheck(chosen), chosen.plan().steps());
     }
     if (!wrong.isEmpty()) {
       return new RequestResult(false, wrong);
@@ -171,11 +172,12 @@ final class PlanApi implements PlanService {
     var person = new Actor.Human(visitor.user());
     List<Question> approved = new ArrayList<>();
     List<Answer> approvals = new ArrayList<>();
-    for (Submission said : answers) {
-      for (Question one : sheet.asked().getOrDefault(said.question(), List.of())) {
+    for (Submission submission : answers) {
+      for (Question one : sheet.asked().getOrDefault(submission.question(), List.of())) {
         approved.add(one);
         approvals.add(
-            Answer.typed(one, Answer.When.WINDOW, said.typed()).withBackup(said.backup()));
+            Answer.typed(one, Answer.When.WINDOW, submission.typed())
+                .withBackup(submission.backup()));
       }
     }
     return keep(person, all -> all.approve(approved, approvals, time.now()), "Approved.");
@@ -184,7 +186,7 @@ final class PlanApi implements PlanService {
   @Override
   public RequestResult decline(LoggedInUser visitor, List<String> questions) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var sheet = new PlanSheet(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var sheet = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> declined = new ArrayList<>();
     for (Part part : sheet.parts()) {
@@ -208,28 +210,31 @@ final class PlanApi implements PlanService {
   @Override
   public RequestResult withdraw(LoggedInUser visitor, String question) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var sheet = new PlanSheet(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var sheet = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
-    List<Question> said = new ArrayList<>();
+    List<Question> answered = new ArrayList<>();
     sheet.planned().request().approvals().stream()
         .filter(Answer::isApproval)
-        .forEach(one -> said.add(one.question()));
-    cache.view().next().declines().forEach(one -> said.add(one.question()));
-    said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
-    if (said.isEmpty()) {
+        .forEach(one -> answered.add(one.question()));
+    cache.view().next().declines().forEach(one -> answered.add(one.question()));
+    answered.removeIf(
+        one -> !one.key().equals(question) || !sheet.filter().sees(UserPlan.vmid(one)));
+    if (answered.isEmpty()) {
       return new RequestResult(
           false, "This change no longer has an approval or refusal to withdraw.");
     }
     String against =
-        sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));
+        sheet
+            .permissionCheck()
+            .against(PermissionCheck.steps(sheet.planned().plan(), answered.getFirst()));
     return against.isEmpty()
-        ? keep(person, approvals -> approvals.withdraw(said), "Withdrawn.")
+        ? keep(person, approvals -> approvals.withdraw(answered), "Withdrawn.")
         : new RequestResult(false, against + " Nothing was withdrawn.");
   }
 
-  private RequestResult keep(Actor person, Consumer<PlanApprovals> said, String done) {
+  private RequestResult keep(Actor person, Consumer<PlanApprovals> action, String done) {
     try (ClusterManager manager = managers.open(person)) {
-      said.accept(manager.approvals());
+      action.accept(manager.approvals());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
@@ -240,7 +245,7 @@ final class PlanApi implements PlanService {
 
   /** Returns the reason for rejecting the answers, or an empty string if they are valid. */
   private static String wrong(
-      PlanSheet sheet,
+      UserPlan sheet,
       @Nullable PlanSelection choice,
       String plan,
       List<Submission> answers,
@@ -248,9 +253,9 @@ final class PlanApi implements PlanService {
     if (choice == null || (rest && !sheet.report().id().equals(plan))) {
       return CHANGED;
     }
-    for (Submission said : answers) {
-      for (Question asked : sheet.asked().getOrDefault(said.question(), List.of())) {
-        if (!isGiven(said, asked)) {
+    for (Submission submission : answers) {
+      for (Question asked : sheet.asked().getOrDefault(submission.question(), List.of())) {
+        if (!isGiven(submission, asked)) {
           return "What you typed doesn't match the name " + asked.name() + ". Nothing was done.";
         }
       }
@@ -260,7 +265,7 @@ final class PlanApi implements PlanService {
       if (rest && seen.isEmpty()) {
         return "You no longer have permission to see or change these guests. Nothing was done.";
       }
-      String against = rest ? against(sheet.judge(), seen) : "";
+      String against = rest ? against(sheet.permissionCheck(), seen) : "";
       return against.isEmpty()
           ? "You didn't select any changes to approve. Nothing was done."
           : against;
@@ -272,12 +277,12 @@ final class PlanApi implements PlanService {
    * True if the submitted form gives the approval that the question asks for. If a guest would lose
    * data, the user must have typed its name.
    */
-  private static boolean isGiven(Submission said, Question asked) {
-    return !asked.takesName() || asked.isApprovedBy(said.typed());
+  private static boolean isGiven(Submission submission, Question asked) {
+    return !asked.takesName() || asked.isApprovedBy(submission.typed());
   }
 
   /** Returns the selected part of a plan, with the user's answers applied. */
-  private static PlanningResult answered(PlanSheet sheet, PlanSelection choice) {
+  private static PlanningResult answered(UserPlan sheet, PlanSelection choice) {
     PlanningResult chosen = sheet.planned().without(choice.leftOut(sheet.planned()));
     return chosen.answering(choice.given(chosen));
   }
@@ -286,15 +291,15 @@ final class PlanApi implements PlanService {
    * Explains why none of the selected changes can be made now. Returns an empty string if at least
    * one can be made.
    */
-  private static String hindered(PlanSheet sheet, PlanSelection choice) {
+  private static String refusalReason(UserPlan sheet, PlanSelection choice) {
     PlanningResult answered = answered(sheet, choice);
     List<Step> steps = answered.reviewed().runnable();
     return steps.isEmpty()
-        ? sheet.sight().text(hindrance(answered)) + " Nothing was done."
-        : against(sheet.judge(answered), steps);
+        ? sheet.filter().text(obstacle(answered)) + " Nothing was done."
+        : against(sheet.permissionCheck(answered), steps);
   }
 
-  private static String hindrance(PlanningResult planned) {
+  private static String obstacle(PlanningResult planned) {
     return planned.reviewed().verdicts().stream()
         .filter(Verdict::isBlocked)
         .map(one -> "It is blocked: " + one.message() + ".")
@@ -306,8 +311,8 @@ final class PlanApi implements PlanService {
    * Checks the user's permissions for all steps. This includes backups, which require their own
    * privileges.
    */
-  private static String against(PermissionCheck judge, List<Step> steps) {
-    String against = judge.against(steps.stream().map(Step::id).toList());
+  private static String against(PermissionCheck permissionCheck, List<Step> steps) {
+    String against = permissionCheck.against(steps.stream().map(Step::id).toList());
     return against.isEmpty() ? "" : against + " Nothing was done.";
   }
 

@@ -64,7 +64,7 @@ final class PlanFilter {
   }
 
   /** True if the user may see every guest, and every other object of the plan. */
-  boolean whole() {
+  boolean seesAll() {
     return hidden.isEmpty() && allObjects;
   }
 
@@ -73,15 +73,15 @@ final class PlanFilter {
   }
 
   /** Returns the plan, omitting any guests and other objects that are hidden from the user. */
-  PlanningResult of(PlanningResult whole) {
-    PlanningResult guests = whole.without(List.of(), hidden);
+  PlanningResult of(PlanningResult unfiltered) {
+    PlanningResult guests = unfiltered.without(List.of(), hidden);
     Plan plan = guests.request().plan();
     Plan visible = plan.withoutObjects(this::hides);
     if (visible.equals(plan)) {
       return guests;
     }
     ReviewRequest rest = guests.request().withPlan(visible);
-    return guests.judged(rest, Rails.review(rest));
+    return guests.withReview(rest, Rails.review(rest));
   }
 
   /**
@@ -136,8 +136,8 @@ final class PlanFilter {
       return own ? OTHER : OTHER + " " + name;
     }
     if (path != null) {
-      boolean told = found.group().contains("/") && hidden.contains(Integer.valueOf(path));
-      return told ? OTHER : found.group();
+      boolean isHidden = found.group().contains("/") && hidden.contains(Integer.valueOf(path));
+      return isHidden ? OTHER : found.group();
     }
     return names.contains(found.group()) ? OTHER : found.group();
   }

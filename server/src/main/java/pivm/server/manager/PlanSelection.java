@@ -86,7 +86,7 @@ record PlanSelection(
 
   private static List<Question> questions(PlanningResult planned) {
     return planned.reviewed().openConfirmations().stream()
-        .filter(one -> !one.isAboutAll())
+        .filter(one -> !one.isAboutWholePlan())
         .toList();
   }
 
@@ -117,16 +117,16 @@ record PlanSelection(
   List<Answer> forWindow(PlanningResult planned) {
     var approvals = new ArrayList<Answer>();
     for (Question one : questions(planned)) {
-      Submission said = answers.get(one.key());
-      if (said != null && waitsForWindow(said)) {
-        approvals.add(Answer.typed(one, said.when(), said.typed()));
+      Submission submission = answers.get(one.key());
+      if (submission != null && waitsForWindow(submission)) {
+        approvals.add(Answer.typed(one, submission.when(), submission.typed()));
       }
     }
     return approvals;
   }
 
-  private static boolean waitsForWindow(Submission said) {
-    return said.when() == Answer.When.WINDOW;
+  private static boolean waitsForWindow(Submission submission) {
+    return submission.when() == Answer.When.WINDOW;
   }
 
   /**
@@ -138,9 +138,11 @@ record PlanSelection(
     var given = new ArrayList<Answer>();
     var open = questions(chosen);
     for (Question one : open) {
-      Submission said = answers.get(one.key());
-      if (said != null && !waitsForWindow(said)) {
-        given.add(Answer.typed(one, said.when(), said.typed()).withBackup(said.backup()));
+      Submission submission = answers.get(one.key());
+      if (submission != null && !waitsForWindow(submission)) {
+        given.add(
+            Answer.typed(one, submission.when(), submission.typed())
+                .withBackup(submission.backup()));
       }
     }
     for (Question single : chosen.reviewed().singleConfirmations()) {

@@ -17,7 +17,7 @@ import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
-import pivm.engine.report.PlanReport.Standing;
+import pivm.engine.report.PlanReport.StepState;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
@@ -25,8 +25,7 @@ import pivm.server.service.PlanView.Kind;
 /**
  * Builds all the content of a plan's page, including its title and the results of the safety rails.
  */
-record PlanViews(
-    PageRequest request, ClusterCache.View seen, PlanSheet sheet, AccessRights rights) {
+record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, AccessRights rights) {
   /** If there are more changes than this, the title only gives their number. */
   private static final int MOST_NAMES = 3;
 
@@ -39,15 +38,15 @@ record PlanViews(
         runs ? sheet.report().id() : "",
         title(runs),
         request.isAll() && !seen.commit().isEmpty()
-            ? commits.line(seen.commit(), sheet.sight())
+            ? commits.line(seen.commit(), sheet.filter())
             : null,
         sheet.parts(),
         request.isAll() ? requested(commits) : List.of(),
         new OtherNodes(sheet, rights).moves(!seen.commit().isEmpty()),
         sheet.rooms(),
-        asides(),
+        noteSections(),
         rails(),
-        standing(),
+        emptyReason(),
         runs && !asks && !blocked,
         request.isAll() ? ScheduledChanges.of(seen).opens() : "",
         request.isAll()
@@ -59,21 +58,21 @@ record PlanViews(
 
   private List<PlanView.Requested> requested(CommitIndex commits) {
     return commits.requesting(seen).entrySet().stream()
-        .filter(guest -> sheet.sight().sees(guest.getKey()))
+        .filter(guest -> sheet.filter().sees(guest.getKey()))
         .map(guest ->
             new PlanView.Requested(
                 guest.getKey(),
-                guest.getValue().stream().map(one -> commits.line(one, sheet.sight())).toList()))
+                guest.getValue().stream().map(one -> commits.line(one, sheet.filter())).toList()))
         .toList();
   }
 
   /** Describes how an undo affects the manifests, and which changes it can't revert. */
-  private List<PlanView.Aside> asides() {
+  private List<PlanView.NoteSection> noteSections() {
     List<String> remains =
-        seen.proposal().remains().stream()
+        seen.prepared().remains().stream()
             .map(one ->
                 sheet
-                    .sight()
+                    .filter()
                     .text(
                         one.subject()
                             + ": "
@@ -83,14 +82,14 @@ record PlanViews(
             .toList();
     List<String> edits =
         Stream.concat(
-                seen.proposal().edits().stream()
-                    .filter(edit -> sheet.sight().sees(edit.vmid()))
+                seen.prepared().edits().stream()
+                    .filter(edit -> sheet.filter().sees(edit.vmid()))
                     .map(edit -> name(edit.vmid()) + ": " + edit.words()),
-                seen.proposal().objectEdits().stream().map(PreparedPlan::words))
+                seen.prepared().objectEdits().stream().map(PreparedPlan::words))
             .toList();
     return Stream.of(
-            new PlanView.Aside("Can’t be undone", remains),
-            new PlanView.Aside(
+            new PlanView.NoteSection("Can’t be undone", remains),
+            new PlanView.NoteSection(
                 seen.commit().isEmpty()
                     ? "The manifest is reverted too"
                     : "Proposed in git afterwards",
@@ -109,7 +108,7 @@ record PlanViews(
     List<RailCheck> rails =
         RailChecks.of(
             sheet.planned().reviewed(),
-            sheet.sight()::sees,
+            sheet.filter()::sees,
             node -> rights.has("/nodes/" + node, "Sys.Audit"));
     List<PlanView.Question> asked =
         sheet.parts().stream()
@@ -132,7 +131,7 @@ record PlanViews(
                     one.rail(),
                     RailCheck.State.PASSED,
                     "only the changes that you select are counted")
-                : new RailCheck(one.rail(), one.state(), sheet.sight().text(one.text())))
+                : new RailCheck(one.rail(), one.state(), sheet.filter().text(one.text())))
         .sorted(Comparator.comparing(RailCheck::state))
         .toList();
   }
@@ -143,7 +142,7 @@ record PlanViews(
    */
   private boolean runs() {
     List<PlanReport.StepLine> steps = sheet.report().steps();
-    long blocked = steps.stream().filter(one -> one.standing() == Standing.BLOCKED).count();
+    long blocked = steps.stream().filter(one -> one.state() == StepState.BLOCKED).count();
     return request.verb() == PageRequest.Verb.APPLY_NETWORK
         ? blocked == 0 && !steps.isEmpty()
         : blocked < steps.size();
@@ -203,19 +202,19 @@ record PlanViews(
    * Returns the reason why there is nothing to do: everything is in sync, or nothing can be
    * changed.
    */
-  private String standing() {
+  private String emptyReason() {
     if (request.verb() == PageRequest.Verb.UNDO && sheet.report().isEmpty()) {
       return "This run has no changes left to undo on the cluster.";
     }
-    List<String> said = new ArrayList<>(seen.proposal().settled());
-    sheet.report().obstacles().forEach(one -> said.add(one.sentence()));
-    String all = said.isEmpty() ? "" : String.join(". ", said) + ".";
+    List<String> sentences = new ArrayList<>(seen.prepared().settled());
+    sheet.report().obstacles().forEach(one -> sentences.add(one.sentence()));
+    String all = sentences.isEmpty() ? "" : String.join(". ", sentences) + ".";
     return !all.isEmpty()
-        ? sheet.sight().text(all)
-        : !sheet.sight().whole()
+        ? sheet.filter().text(all)
+        : !sheet.filter().seesAll()
             ? "There is nothing to do for the guests that you can see."
             : !seen.next().manual().isEmpty()
                 ? "Manual changes are kept until someone decides what to do with them."
-                : sheet.report().standing();
+                : sheet.report().status();
   }
 }

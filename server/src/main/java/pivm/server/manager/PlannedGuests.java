@@ -58,7 +58,7 @@ final class PlannedGuests {
    * default or from a template.
    */
   private static long memory(DesiredGuest entry) {
-    String mib = DeclaredField.says(entry, List.of("memory"));
+    String mib = DeclaredField.declaredValue(entry, List.of("memory"));
     return mib != null && mib.matches("\\d{1,9}") ? Long.parseLong(mib) << 20 : 0;
   }
 

@@ -36,7 +36,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.ProposalService;
 import pivm.server.service.ProposalsView;
-import pivm.server.service.ProposalsView.Proposed;
+import pivm.server.service.ProposalsView.ProposalLine;
 import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
@@ -56,7 +56,7 @@ final class ProposalApi implements ProposalService {
    * The previous list, kept so that proposals don't briefly vanish from open pages after each
    * change.
    */
-  private volatile List<Proposals.Open> lastOpen = List.of();
+  private volatile List<Proposals.OpenProposal> lastOpen = List.of();
 
   /**
    * The effect of merging each branch. The result is cached here, because without a git forge it
@@ -133,13 +133,13 @@ final class ProposalApi implements ProposalService {
       }
       return new DraftView(
           "", draft.lines(), planned == null ? List.of() : groups(fleet, rights, planned));
-    } catch (PivmException told) {
-      return new DraftView(String.join(" ", told.lines()), List.of(), List.of());
-    } catch (AccessRefused told) {
-      if (told.unknown()) {
-        throw told;
+    } catch (PivmException failure) {
+      return new DraftView(String.join(" ", failure.lines()), List.of(), List.of());
+    } catch (AccessRefused failure) {
+      if (failure.unknown()) {
+        throw failure;
       }
-      return new DraftView(told.sentence(), List.of(), List.of());
+      return new DraftView(failure.sentence(), List.of(), List.of());
     }
   }
 
@@ -150,12 +150,12 @@ final class ProposalApi implements ProposalService {
 
   private static List<PlanGroup> groups(
       GuestOverview fleet, AccessRights rights, PlanningResult planned) {
-    var there = planned.inventory().guests();
+    var existing = planned.inventory().guests();
     return PlanGroup.of(
         report(planned),
         fleet.view().dates(),
         // Guests that don't exist yet are visible to everyone.
-        vmid -> !there.containsKey(vmid) || GuestOverview.sees(rights, vmid));
+        vmid -> !existing.containsKey(vmid) || GuestOverview.sees(rights, vmid));
   }
 
   @Override
@@ -164,7 +164,7 @@ final class ProposalApi implements ProposalService {
     GuestOverview fleet = index.guests();
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
-      Proposals.Sent sent = service().send(draft);
+      Proposals.SentProposal sent = service().send(draft);
       if (plans.size() >= MOST_PLANS) {
         plans.clear();
       }
@@ -175,8 +175,8 @@ final class ProposalApi implements ProposalService {
               ? "Merging this proposal won't change any guests."
               : PlanComment.answer(report(planned), fleet.view().dates()));
       return new RequestResult(true, sent.page() == null ? sent.branch() : sent.page());
-    } catch (PivmException told) {
-      return new RequestResult(false, String.join(" ", told.lines()));
+    } catch (PivmException failure) {
+      return new RequestResult(false, String.join(" ", failure.lines()));
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     } finally {
@@ -268,8 +268,8 @@ final class ProposalApi implements ProposalService {
     var guests = new TreeSet<Integer>();
     for (ObservedGuest guest : planned.inventory().guests().values()) {
       if (planned.desired().guest(guest.vmid()) == null
-          && !guest.beingMade()
-          && DiskKeeper.ward(guest) == 0
+          && !guest.isBeingCreated()
+          && DiskKeeper.ownerVmid(guest) == 0
           && may(rights, guest.vmid())) {
         guests.add(guest.vmid());
       }
@@ -322,12 +322,12 @@ final class ProposalApi implements ProposalService {
    * Returns the open proposals as last read. If the list is outdated, it is refreshed in the
    * background.
    */
-  List<Proposals.Open> open(AccessRights rights) {
+  List<Proposals.OpenProposal> open(AccessRights rights) {
     Proposals found = proposals;
     if (found == null || !rights.hasBelow("/vms", "VM.Audit")) {
       return List.of();
     }
-    List<Proposals.Open> open = cache.meanwhile(OPEN, FRESH, _ -> found.open());
+    List<Proposals.OpenProposal> open = cache.getAndRefresh(OPEN, FRESH, _ -> found.open());
     if (open != null) {
       lastOpen = open;
     }
@@ -337,7 +337,7 @@ final class ProposalApi implements ProposalService {
   /** Finds open proposals by words in their titles. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     return open(rights).stream()
-        .map(Proposals.Open::title)
+        .map(Proposals.OpenProposal::title)
         .filter(fits)
         .map(title -> new Other("Proposal", title, "/proposals"))
         .toList();
@@ -357,11 +357,11 @@ final class ProposalApi implements ProposalService {
     boolean all = rights.hasBelow("/vms", "VM.Audit");
     String own = new Actor.Human(visitor.user()).label();
     try {
-      List<Proposed> open = new ArrayList<>();
-      for (Proposals.Open one : cache.keep(OPEN, FRESH, found::open)) {
+      List<ProposalLine> open = new ArrayList<>();
+      for (Proposals.OpenProposal one : cache.keep(OPEN, FRESH, found::open)) {
         if (all || one.by().equals(own)) {
           open.add(
-              new Proposed(
+              new ProposalLine(
                   one.title(),
                   Actor.parse(one.by()).displayName(),
                   one.at(),

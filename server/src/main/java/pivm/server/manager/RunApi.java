@@ -20,7 +20,11 @@ import pivm.server.service.RunView;
 
 /** Shows the current run and past runs. */
 record RunApi(
-    UserLookup visitors, ClusterCache cache, ClusterIndex index, RunBoard board, RunStarter starter)
+    UserLookup visitors,
+    ClusterCache cache,
+    ClusterIndex index,
+    RunTracker board,
+    RunStarter starter)
     implements RunService {
   /** How long the map keeps showing a run's steps after the run has ended. */
   private static final Duration RECENT = Duration.ofMinutes(10);
@@ -40,8 +44,8 @@ record RunApi(
     }
     RunView now = board.view(index::name);
     // If the git agent started the run, the plan is only available from the run's record.
-    boolean told = now.going() || now.id().isEmpty() || board.announced();
-    boolean current = (id.isEmpty() || id.equals(now.id())) && told;
+    boolean announced = now.running() || now.id().isEmpty() || board.announced();
+    boolean current = (id.isEmpty() || id.equals(now.id())) && announced;
     String shown = id.isEmpty() ? now.id() : id;
     RunView view = now;
     if (!shown.isEmpty()) {
@@ -52,7 +56,7 @@ record RunApi(
           (current ? board.view(index::name) : PastRuns.view(run, index::name))
               .with(
                   start(run, rights),
-                  current && now.going() ? List.of() : PastRuns.notes(run, index::name));
+                  current && now.running() ? List.of() : PastRuns.notes(run, index::name));
     }
     RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
     int seen = theirs.steps().size();
@@ -74,7 +78,7 @@ record RunApi(
       return null;
     }
     RunView now = board.view(index::name);
-    if (now.steps().size() > MOST_STEPS && !now.going()) {
+    if (now.steps().size() > MOST_STEPS && !now.running()) {
       return null;
     }
     Run run =

@@ -57,9 +57,9 @@ record RunIndex(List<Entry> entries) {
   }
 
   /** Returns the changes of one guest. */
-  static RunIndex about(Store store, int vmid, int most) {
+  static RunIndex forGuest(Store store, int vmid, int most) {
     List<Entry> past = new ArrayList<>();
-    for (Run run : new History(store).runsAbout(vmid)) {
+    for (Run run : new History(store).runsAffecting(vmid)) {
       Entry read = entry(run, vmid);
       if (read != null) {
         past.add(read);
@@ -90,7 +90,7 @@ record RunIndex(List<Entry> entries) {
   }
 
   /** True if PIVM started this Proxmox task. */
-  boolean had(String task) {
+  boolean startedTask(String task) {
     return !task.isEmpty() && entries.stream().anyMatch(one -> one.tasks().contains(task));
   }
 
@@ -101,14 +101,14 @@ record RunIndex(List<Entry> entries) {
         start.at(),
         Actor.parse(start.actor()).people(),
         CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : result(run, vmids),
-        what(run, changes),
+        summary(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
   }
 
   /**
    * Summarizes a run. If the run hasn't ended, the summary lists all changes that aren't skipped.
    */
-  static String what(Run run, List<String> changes) {
+  static String summary(Run run, List<String> changes) {
     if (run.ended() != null) {
       return CompletedWork.of(run, changes);
     }

@@ -27,7 +27,7 @@ import pivm.server.service.RequestResult;
 final class RunStarter {
   private final ManagerFactory managers;
   private final ClusterCache cache;
-  private final RunBoard board;
+  private final RunTracker board;
   private final ProposalApi proposals;
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile @Nullable Thread running;
@@ -44,14 +44,14 @@ final class RunStarter {
    *     same state
    * @param against see {@link PageApplyClient#against}
    */
-  record Order(
+  record RunOrder(
       LoggedInUser visitor,
       Request request,
       PlanSelection choice,
       @Nullable Hold hold,
       Function<PlanningResult, String> against) {}
 
-  RunStarter(ManagerFactory managers, ClusterCache cache, RunBoard board, ProposalApi proposals) {
+  RunStarter(ManagerFactory managers, ClusterCache cache, RunTracker board, ProposalApi proposals) {
     this.managers = managers;
     this.cache = cache;
     this.board = board;
@@ -61,7 +61,7 @@ final class RunStarter {
   /**
    * @param chosen the selected part of the plan
    */
-  RequestResult start(Order order, PlanReport chosen, DateText dates) {
+  RequestResult start(RunOrder order, PlanReport chosen, DateText dates) {
     boolean started =
         start(
             order.visitor().user(),
@@ -100,12 +100,12 @@ final class RunStarter {
     return by.equals(visitor.user());
   }
 
-  private void run(Order order, ClusterManager manager) throws InterruptedException {
+  private void run(RunOrder order, ClusterManager manager) throws InterruptedException {
     var person = new Actor.Human(order.visitor().user());
     Hold hold = order.hold();
     Runnable afterwards = hold == null ? () -> {} : () -> manager.answers().hold(hold);
-    var face = new PageApplyClient(order.choice(), board, order.against(), afterwards);
-    ApplyOutcome outcome = manager.apply(order.request(), List.of(), face);
+    var client = new PageApplyClient(order.choice(), board, order.against(), afterwards);
+    ApplyOutcome outcome = manager.apply(order.request(), List.of(), client);
     if (order.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);
     }

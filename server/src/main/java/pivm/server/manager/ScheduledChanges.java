@@ -35,7 +35,7 @@ record ScheduledChanges(SortedSet<Integer> guests, String opens) {
   }
 
   /** Moves the scheduled changes of a plan to a separate group. */
-  List<PlanGroup> apart(List<PlanGroup> groups) {
+  List<PlanGroup> splitScheduled(List<PlanGroup> groups) {
     List<PlanGroup> all = new ArrayList<>();
     for (PlanGroup group : groups) {
       boolean free = !isEmpty() && group.category() == Category.FREE;

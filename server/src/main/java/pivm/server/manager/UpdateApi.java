@@ -35,7 +35,7 @@ final class UpdateApi implements ManagedKinds.Source {
   private final ClusterCache cache;
   private final TimeSource time;
 
-  private record Seen(
+  private record CachedUpdates(
       @Nullable Instant nodesNext,
       @Nullable Instant containersNext,
       List<String> held,
@@ -49,7 +49,7 @@ final class UpdateApi implements ManagedKinds.Source {
 
   UpdatesView updates(AccessRights rights) {
     Inventory inventory = cache.view().planned().inventory();
-    Seen seen = cache.look("updates", FRESH, manager -> seen(manager, inventory));
+    CachedUpdates seen = cache.get("updates", FRESH, manager -> seen(manager, inventory));
     return new UpdatesView(
         seen.nodesNext(),
         seen.nodes().stream()
@@ -62,7 +62,7 @@ final class UpdateApi implements ManagedKinds.Source {
         PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_CONTAINERS, "", ""), rights));
   }
 
-  private Seen seen(ClusterManager manager, Inventory inventory) {
+  private CachedUpdates seen(ClusterManager manager, Inventory inventory) {
     Instant now = time.now();
     Json.Arr last = manager.hostUpdates().last(null, now);
     List<Node> nodes = new ArrayList<>();
@@ -74,7 +74,7 @@ final class UpdateApi implements ManagedKinds.Source {
               .orElse(Json.object().build());
       nodes.add(node(manager, inventory, name, result));
     }
-    return new Seen(
+    return new CachedUpdates(
         next(manager.declared().of(ResourceKinds.HOST_UPDATES).schedule(), now),
         next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), now),
         manager.declared().of(ResourceKinds.HOST_UPDATES).hold(),
@@ -100,7 +100,7 @@ final class UpdateApi implements ManagedKinds.Source {
             .objects()
             .forEach(one -> packages.add(one.text("Package", "")));
       }
-    } catch (ProxmoxException untold) {
+    } catch (ProxmoxException unavailable) {
       known = false;
     }
     String at = last.text("at");

@@ -26,8 +26,8 @@ import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
-import pivm.server.service.ClusterWelcome.Realm;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.LoginOptions.Realm;
 import pivm.server.service.LoginResult;
 import pivm.server.service.RequestResult;
 import pivm.server.service.ServiceUnavailable;
@@ -41,7 +41,7 @@ final class UserLookup {
    * If reading the permissions takes longer than this, pages are displayed using the cached
    * permissions.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int DIGITS = 32;
   private static final int MOST = 1000;
@@ -51,10 +51,10 @@ final class UserLookup {
   private final OtherClusters neighbours;
   private final ManagerFactory managers;
   private final ClusterCache cache;
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Map<String, CachedRights> known = new ConcurrentHashMap<>();
 
   /** Cached rights, which pages can still use while Proxmox is unreachable. */
-  private record Known(AccessRights rights, Instant at) {}
+  private record CachedRights(AccessRights rights, Instant at) {}
 
   /**
    * @param managers reads the permissions of users who are logged in to another cluster
@@ -82,8 +82,8 @@ final class UserLookup {
     return all.stream()
         .map(one -> {
           String name = one.text("realm", "");
-          boolean elsewhere = one.text("type", "").equals("openid");
-          return new Realm(name, one.text("comment", name), elsewhere);
+          boolean openId = one.text("type", "").equals("openid");
+          return new Realm(name, one.text("comment", name), openId);
         })
         .toList();
   }
@@ -92,17 +92,17 @@ final class UserLookup {
     if (!user.matches("[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]*") || password.isEmpty()) {
       return LoginResult.refused("Enter the user name including its realm, such as root@pam.");
     }
-    try (var door = door(user, "")) {
-      LoginTicket ticket = LoginTicket.of(door, user, password);
-      if (ticket.onlyThere()) {
+    try (var client = client(user, "")) {
+      LoginTicket ticket = LoginTicket.of(client, user, password);
+      if (ticket.requiresProxmoxLoginPage()) {
         return LoginResult.refused(
             "Your second factor only works on Proxmox's own login page. If PIVM runs on a node, log in to Proxmox first; otherwise, use a recovery key or an authenticator app.");
       }
       if (ticket.needsCode() && code.isBlank()) {
         return new LoginResult(null, true, false, "");
       }
-      LoginTicket whole = ticket.needsCode() ? ticket.with(door, user, code) : ticket;
-      return LoginResult.of(new LoggedInUser(user, whole.text()));
+      LoginTicket complete = ticket.needsCode() ? ticket.with(client, user, code) : ticket;
+      return LoginResult.of(new LoggedInUser(user, complete.text()));
     } catch (ProxmoxException.Unauthenticated refused) {
       return new LoginResult(
           null,
@@ -117,8 +117,8 @@ final class UserLookup {
   }
 
   RequestResult signOn(String realm, String redirect) {
-    try (var door = door("", "")) {
-      return new RequestResult(true, OpenIdLogin.address(door, realm, redirect));
+    try (var client = client("", "")) {
+      return new RequestResult(true, OpenIdLogin.address(client, realm, redirect));
     } catch (ProxmoxException refused) {
       return new RequestResult(false, "The login can't be started: " + refused.getMessage());
     }
@@ -128,9 +128,9 @@ final class UserLookup {
   LoginResult signedOn(String state, String code, String redirect) {
     ProxmoxException last = null;
     for (Endpoint node : nodes) {
-      try (var door =
+      try (var client =
           new HttpsProxmox(HttpsSettings.of(List.of(node), new Credentials.Login("", "")))) {
-        OpenIdLogin login = OpenIdLogin.of(door, state, code, redirect);
+        OpenIdLogin login = OpenIdLogin.of(client, state, code, redirect);
         return LoginResult.of(new LoggedInUser(login.user(), login.ticket()));
       } catch (ProxmoxException refused) {
         last = refused;
@@ -147,7 +147,7 @@ final class UserLookup {
                 + (last == null ? "no node was specified" : last.getMessage()));
   }
 
-  private HttpsProxmox door(String user, String password) {
+  private HttpsProxmox client(String user, String password) {
     return new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, password)));
   }
 
@@ -168,13 +168,14 @@ final class UserLookup {
   private AccessRights rights(LoggedInUser visitor, boolean now) {
     String key =
         TextDigest.of(visitor.user() + "\n" + visitor.ticket() + "\n" + visitor.home(), DIGITS);
-    Known before = known.get(key);
+    CachedRights before = known.get(key);
     boolean fresh = before != null && before.at().plus(FRESH).isAfter(time.now());
     if (!now && before != null && (fresh || cache.isAway())) {
       return before.rights();
     }
     try {
-      AccessRights rights = ask(visitor, now || before == null ? CachedReading.LONGEST : PATIENCE);
+      AccessRights rights =
+          ask(visitor, now || before == null ? CachedReading.LONGEST : REFRESH_TIMEOUT);
       keep(key, rights);
       return rights;
     } catch (ServiceUnavailable away) {
@@ -196,7 +197,7 @@ final class UserLookup {
   AccessRights ofToken(String text) {
     Instant now = time.now();
     String key = TextDigest.of(text, DIGITS);
-    Known before = known.get(key);
+    CachedRights before = known.get(key);
     if (before != null && before.at().plus(FRESH).isAfter(now)) {
       return before.rights();
     }
@@ -219,17 +220,17 @@ final class UserLookup {
     if (known.size() >= MOST) {
       known.clear();
     }
-    known.put(key, new Known(rights, time.now()));
+    known.put(key, new CachedRights(rights, time.now()));
   }
 
   /**
    * Queries the permissions with a timeout, so that a slow response from Proxmox doesn't block the
    * page.
    */
-  private AccessRights ask(LoggedInUser visitor, Duration patience) {
-    var look = new CachedReading<AccessRights>(time);
+  private AccessRights ask(LoggedInUser visitor, Duration timeout) {
+    var reading = new CachedReading<AccessRights>(time);
     try {
-      return look.now(Duration.ZERO, patience, () -> ask(visitor));
+      return reading.now(Duration.ZERO, timeout, () -> ask(visitor));
     } catch (ProxmoxException away) {
       throw new ServiceUnavailable(
           "Your permissions can't be read from Proxmox: "
@@ -245,12 +246,14 @@ final class UserLookup {
     if (neighbours.isForeign(visitor.home())) {
       return askForOther(visitor);
     }
-    try (var own = door(visitor.user(), visitor.ticket())) {
+    try (var own = client(visitor.user(), visitor.ticket())) {
       @Nullable AccessRights rights = Observer.rightsOf(own, visitor.user());
       if (rights == null) {
         throw new AccessRefused(true, "Your session has expired. Log in again.");
       }
-      return visitor.user().equals("root@pam") ? AccessRights.all() : rights.knowing(paths());
+      return visitor.user().equals("root@pam")
+          ? AccessRights.all()
+          : rights.withExplicitPaths(paths());
     } catch (ProxmoxException.Unauthenticated expired) {
       throw new AccessRefused(true, "Your session has expired. Log in again.");
     }

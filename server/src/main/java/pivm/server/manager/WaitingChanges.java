@@ -28,7 +28,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
   private static final int MOST_NAMED = 4;
 
   /** Changes that need no action from anyone. */
-  private static final Set<Category> GOES_ON =
+  private static final Set<Category> NO_ACTION_NEEDED =
       EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
 
   WaitingChanges(GuestOverview fleet, AccessRights rights) {
@@ -51,12 +51,12 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
 
   private static List<PlanGroup> groups(ClusterCache.View view, AccessRights rights) {
     return ScheduledChanges.of(view)
-        .apart(
+        .splitScheduled(
             new PlanFilter(view.planned(), rights)
                 .of(PlanGroup.of(view.next().report(), view.dates())));
   }
 
-  List<Wait> all(List<Proposals.Open> proposals) {
+  List<Wait> all(List<Proposals.OpenProposal> proposals) {
     ClusterCache.View view = fleet.view();
     var next = ScheduledChanges.of(view);
     List<Question> mine = PlanApi.answerable(view, rights);
@@ -88,7 +88,10 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
       for (PlanGroup.Line line : group.lines()) {
         boolean away =
             category == Category.UNCHECKED && isOffline(line, view.planned().inventory());
-        if (!category.asks() && !GOES_ON.contains(category) && !away && waits.size() < MOST_WAITS) {
+        if (!category.asks()
+            && !NO_ACTION_NEEDED.contains(category)
+            && !away
+            && waits.size() < MOST_WAITS) {
           waits.add(single(category, line, next));
         }
       }
@@ -96,7 +99,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
     return waits;
   }
 
-  private static Wait proposal(Proposals.Open one) {
+  private static Wait proposal(Proposals.OpenProposal one) {
     String by = one.by().isEmpty() ? "" : "by " + Actor.parse(one.by()).displayName();
     return new Wait(
         "a merge",
@@ -125,13 +128,13 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
    */
   private @Nullable Instant since(List<PlanGroup.Line> lines) {
     AgentState agent = AgentState.of(fleet.view().store());
-    Instant told = agent.outcome().since();
+    Instant reportedSince = agent.outcome().since();
     return lines.stream()
         .flatMap(line -> line.vmids().stream())
         .flatMap(vmid ->
             Stream.concat(
                 Stream.ofNullable(fleet.since().get(vmid)),
-                Stream.of(told)
+                Stream.of(reportedSince)
                     .filter(
                         at -> at.isAfter(Instant.EPOCH) && agent.left().guests().contains(vmid))))
         .min(Comparator.naturalOrder())
@@ -141,7 +144,8 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
   /** All questions are answered on the same page, so they are listed on a single line. */
   private Wait approval(List<Question> questions, boolean mine) {
     List<PlanGroup.Line> lines = lines(groups, questions);
-    List<String> said = lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
+    List<String> descriptions =
+        lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
     int number = PlanApi.changes(questions);
     String action = mine ? "Review" : "See plan";
     if (number == 1 && lines.size() == 1 && !lines.getFirst().word().isEmpty()) {
@@ -149,7 +153,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
       return new Wait(
           "somebody else",
           mine,
-          said.getFirst(),
+          descriptions.getFirst(),
           "",
           lines.getFirst().what(),
           since(lines),
@@ -161,8 +165,8 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
         mine,
         PlanViews.asks(mine ? number : 0, number),
         "",
-        String.join(", ", said.subList(0, Math.min(MOST_NAMED, said.size())))
-            + (said.size() > MOST_NAMED ? " and more" : ""),
+        String.join(", ", descriptions.subList(0, Math.min(MOST_NAMED, descriptions.size())))
+            + (descriptions.size() > MOST_NAMED ? " and more" : ""),
         since(lines),
         "/plan",
         action);

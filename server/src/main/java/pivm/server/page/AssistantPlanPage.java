@@ -50,7 +50,7 @@ public final class AssistantPlanPage {
             ? Html.NONE
             : Html.of(
                 "<section><h2>Changes in manifests</h2><pre>{}</pre></section>",
-                Html.all(effect.lines().stream().map(DraftPart::line).toList())),
+                Html.all(effect.lines().stream().map(DraftPreview::line).toList())),
         form(plan, effect, frame));
   }
 

@@ -18,7 +18,7 @@ public final class ClusterSearchPage {
    * @param unreachable true if the cluster is unreachable and the answer comes from its last
    *     observation
    */
-  public record Searched(SearchResult result, boolean unreachable) {}
+  public record ClusterResult(SearchResult result, boolean unreachable) {}
 
   private record Hit(
       String cluster, GuestLine guest, List<String> addresses, boolean unreachable) {}
@@ -29,7 +29,10 @@ public final class ClusterSearchPage {
    * @param closed clusters that the user isn't logged in to
    */
   public static Html of(
-      String words, SortedMap<String, Searched> found, List<String> silent, List<String> closed) {
+      String words,
+      SortedMap<String, ClusterResult> found,
+      List<String> silent,
+      List<String> closed) {
     List<Hit> hits = new ArrayList<>();
     List<Html> links = new ArrayList<>();
     List<String> notes = new ArrayList<>();

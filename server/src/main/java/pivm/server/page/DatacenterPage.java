@@ -101,7 +101,7 @@ public final class DatacenterPage {
     ObjectLine object =
         list.objects().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
     List<Html> common = new ArrayList<>();
-    List<Html> rare = new ArrayList<>();
+    List<Html> advanced = new ArrayList<>();
     if (object == null) {
       common.add(
           Html.of(
@@ -113,7 +113,7 @@ public final class DatacenterPage {
     for (ObjectField field : list.fields()) {
       String declared = object == null ? "" : object.declared().getOrDefault(field.name(), "");
       String observed = object == null ? "" : object.observed().getOrDefault(field.name(), "");
-      (field.description().isEmpty() && declared.isEmpty() ? rare : common)
+      (field.description().isEmpty() && declared.isEmpty() ? advanced : common)
           .add(field(field, declared, observed, sent));
     }
     if (object != null) {
@@ -144,13 +144,13 @@ public final class DatacenterPage {
         list.word(),
         Html.all(common),
         Html.when(
-            !rare.isEmpty(),
+            !advanced.isEmpty(),
             Html.of(
                 "<details class=\"wide-field\"><summary>{} more</summary><div class=\"form after\">{}</div></details>",
-                rare.size(),
-                Html.all(rare))),
+                advanced.size(),
+                Html.all(advanced))),
         sent.getOrDefault("title", ""),
-        new DraftPart(request, draft).shown(followed));
+        new DraftPreview(request, draft).shown(followed));
   }
 
   private static Html field(

@@ -68,7 +68,7 @@ public final class EditPage {
         seen.guest().vmid(),
         Html.all(fields),
         sent.getOrDefault("title", ""),
-        new DraftPart(request, draft).shown(seen.followed()));
+        new DraftPreview(request, draft).shown(seen.followed()));
   }
 
   private static Html field(Field field, String value) {

@@ -21,10 +21,10 @@ final class GuestConfiguration {
   }
 
   static Html of(GuestForms forms) {
-    return new GuestConfiguration(forms).whole();
+    return new GuestConfiguration(forms).render();
   }
 
-  private Html whole() {
+  private Html render() {
     boolean declared = guest.state() != GuestState.FOREIGN;
     return Html.of(
         """

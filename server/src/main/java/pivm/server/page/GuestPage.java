@@ -35,10 +35,10 @@ public final class GuestPage {
   }
 
   public static Html of(GuestView seen, PageFrame frame) {
-    return new GuestPage(seen, frame).whole();
+    return new GuestPage(seen, frame).render();
   }
 
-  private Html whole() {
+  private Html render() {
     return Html.of(
         """
         <header class="lead side"><div><h1>{}</h1><p>{} {} on <a href="/nodes/{}">{}</a>, {}</p></div>{}</header>
@@ -52,7 +52,7 @@ public final class GuestPage {
         guest.vmid(),
         guest.node(),
         guest.node(),
-        standing(),
+        statusText(),
         top(),
         answer(),
         LoadTable.of(
@@ -83,18 +83,18 @@ public final class GuestPage {
             : state);
   }
 
-  private String standing() {
-    List<String> said = new ArrayList<>();
+  private String statusText() {
+    List<String> parts = new ArrayList<>();
     if (guest.unseen() != null) {
       return (guest.running() ? "running" : "stopped") + " when it was last seen";
     }
-    said.add(
+    parts.add(
         guest.running()
             ? "running"
                 + (seen.uptime() == 0 ? "" : " for " + time(Duration.ofSeconds(seen.uptime())))
             : "stopped");
-    said.addAll(seen.addresses());
-    return String.join(", ", said);
+    parts.addAll(seen.addresses());
+    return String.join(", ", parts);
   }
 
   private static String time(Duration uptime) {

@@ -8,8 +8,8 @@ import pivm.engine.report.GuestState;
 import pivm.engine.report.RehearsalText;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
-import pivm.server.service.GuestView.Held;
-import pivm.server.service.GuestView.Saved;
+import pivm.server.service.GuestView.HoldView;
+import pivm.server.service.GuestView.RestorePoint;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PageRequest.Verb;
 
@@ -26,10 +26,10 @@ final class GuestSidebar {
   }
 
   static Html of(GuestForms forms) {
-    return new GuestSidebar(forms).whole();
+    return new GuestSidebar(forms).render();
   }
 
-  private Html whole() {
+  private Html render() {
     return Html.of(
         "<aside class=\"stack facts\">{}{}{}{}{}</aside>",
         seen.node() == null
@@ -42,13 +42,13 @@ final class GuestSidebar {
   }
 
   private Html power() {
-    Held held = seen.hold();
+    HoldView held = seen.hold();
     if (!forms.may(Verb.START) || (held != null && !held.switches())) {
       return Html.NONE;
     }
-    boolean lasts = !seen.power().equals(guest.running() ? "running" : "stopped");
+    boolean differsFromGit = !seen.power().equals(guest.running() ? "running" : "stopped");
     Html until =
-        lasts
+        differsFromGit
             ? Html.NONE
             : choice(
                 "Git declares "
@@ -90,7 +90,7 @@ final class GuestSidebar {
   }
 
   private Html hold() {
-    Held held = seen.hold();
+    HoldView held = seen.hold();
     if (guest.state() == GuestState.FOREIGN || !forms.may(Verb.START)) {
       return Html.NONE;
     }
@@ -158,7 +158,7 @@ final class GuestSidebar {
         MomentText.past(last.at()));
   }
 
-  private Html restore(Verb verb, Saved backup) {
+  private Html restore(Verb verb, RestorePoint backup) {
     return Html.of(
         "<a href=\"{}\">{}</a>",
         PageRequestForm.address(
@@ -166,7 +166,7 @@ final class GuestSidebar {
         verb.title());
   }
 
-  private Html saved(Saved one) {
+  private Html saved(RestorePoint one) {
     Html back =
         one.snapshot() && forms.may(Verb.ROLL_BACK)
             ? Html.of(

@@ -14,7 +14,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
 import pivm.server.service.ImagesView;
 import pivm.server.service.ImagesView.Image;
-import pivm.server.service.ImagesView.Spot;
+import pivm.server.service.ImagesView.Location;
 import pivm.server.service.PageRequest;
 
 /** The images page: the locations of each image, and the pending downloads. */
@@ -98,7 +98,7 @@ public final class ImagesPage {
 
   private static Html cell(Image image, ImagePlace place) {
     Html mark = new Html("<span class=\"hide\">not declared there</span>");
-    for (Spot spot : image.spots()) {
+    for (Location spot : image.spots()) {
       if (place.equals(spot.place())) {
         Html sign =
             switch (spot.state()) {
@@ -114,11 +114,11 @@ public final class ImagesPage {
   }
 
   private static Html state(Image image) {
-    List<State> states = image.spots().stream().map(Spot::state).toList();
+    List<State> states = image.spots().stream().map(Location::state).toList();
     if (states.contains(State.IMPOSSIBLE)) {
       return Html.of("{}<span>Blocked</span>", Icons.swatch(GuestState.BLOCKED));
     }
-    if (image.spots().stream().anyMatch(Spot::isDue)) {
+    if (image.spots().stream().anyMatch(Location::isDue)) {
       return Html.of("{}<span>Differs from git</span>", Icons.swatch(GuestState.DIFFERS));
     }
     return states.contains(State.UNKNOWN)

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.server.service.GuestLine;
 import pivm.server.service.MaintenanceView;
-import pivm.server.service.MaintenanceView.GuestFate;
+import pivm.server.service.MaintenanceView.GuestMoveView;
 
 /**
  * Draws the guests that leave a node or return to it. Each guest is shown on both its current node
@@ -32,34 +32,34 @@ final class MaintenanceMap {
   /**
    * @param stuck the guests that can't move, in the order of their numbers
    */
-  static Html of(MaintenanceView seen, List<GuestFate> stuck) {
+  static Html of(MaintenanceView seen, List<GuestMoveView> stuck) {
     if (seen.guests().isEmpty()) {
       return Html.NONE;
     }
-    var fates = new HashMap<Integer, GuestFate>();
-    seen.fates().forEach(fate -> fates.put(fate.vmid(), fate));
+    var moves = new HashMap<Integer, GuestMoveView>();
+    seen.guestMoves().forEach(move -> moves.put(move.vmid(), move));
     List<GuestLine> drawn = new ArrayList<>(seen.guests());
     for (GuestLine guest : seen.guests()) {
-      GuestFate fate = fates.get(guest.vmid());
-      if (fate != null && !fate.target().isEmpty() && !fate.target().equals(guest.node())) {
-        drawn.add(guest.on(fate.target(), guest.running()));
+      GuestMoveView move = moves.get(guest.vmid());
+      if (move != null && !move.target().isEmpty() && !move.target().equals(guest.node())) {
+        drawn.add(guest.on(move.target(), guest.running()));
       }
     }
     var pins = new HashMap<Integer, NodeMap.Pin>();
-    stuck.forEach(fate -> pins.put(fate.vmid(), new NodeMap.Pin(pins.size() + 1, "stuck")));
+    stuck.forEach(move -> pins.put(move.vmid(), new NodeMap.Pin(pins.size() + 1, "stuck")));
     var paint =
-        new NodeMap.Paint(guest -> fill(guest, fates.get(guest.vmid())), pins, seen.rooms());
-    return NodeMap.of(seen.nodes(), drawn, paint, Html.when(!fates.isEmpty(), LEGEND));
+        new NodeMap.Paint(guest -> fill(guest, moves.get(guest.vmid())), pins, seen.rooms());
+    return NodeMap.of(seen.nodes(), drawn, paint, Html.when(!moves.isEmpty(), LEGEND));
   }
 
-  private static String fill(GuestLine guest, @Nullable GuestFate fate) {
-    if (fate == null || (!fate.moves() && fate.reason().isEmpty())) {
+  private static String fill(GuestLine guest, @Nullable GuestMoveView move) {
+    if (move == null || (!move.moves() && move.reason().isEmpty())) {
       return "q";
     }
-    if (!fate.moves()) {
+    if (!move.moves()) {
       return "blocked";
     }
-    return !guest.node().equals(fate.target()) ? "moved" : fate.restarts() ? "r" : "up";
+    return !guest.node().equals(move.target()) ? "moved" : move.restarts() ? "r" : "up";
   }
 
   private MaintenanceMap() {}

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.server.service.MaintenanceChoices;
 import pivm.server.service.MaintenanceView;
-import pivm.server.service.MaintenanceView.GuestFate;
+import pivm.server.service.MaintenanceView.GuestMoveView;
 import pivm.server.service.Overview;
 
 /**
@@ -24,9 +24,10 @@ public final class MaintenancePage {
 
   public static Html of(MaintenanceView seen, PageFrame frame) {
     // When a node is brought back, guests that were shut down need no decision from the user.
-    List<GuestFate> stuck =
-        seen.fates().stream()
-            .filter(fate -> !fate.moves() && !(seen.returns() && fate.way() == Way.SHUT_DOWN))
+    List<GuestMoveView> stuck =
+        seen.guestMoves().stream()
+            .filter(
+                move -> !move.moves() && !(seen.returns() && move.method() == MoveMethod.SHUT_DOWN))
             .toList();
     return Html.of(
         "<header class=\"lead\"><h1>{}</h1>{}</header>{}{}{}{}{}{}{}",
@@ -63,7 +64,7 @@ public final class MaintenancePage {
   private static Html later(MaintenanceView seen) {
     boolean waits =
         !seen.returns()
-            || seen.fates().stream().anyMatch(fate -> fate.restarts() || fate.movesInWindow());
+            || seen.guestMoves().stream().anyMatch(move -> move.restarts() || move.movesInWindow());
     return Html.when(
         waits && !seen.window().isEmpty(),
         Html.of(
@@ -96,25 +97,25 @@ public final class MaintenancePage {
         node);
   }
 
-  private static Html form(MaintenanceView seen, List<GuestFate> stuck, PageFrame frame) {
+  private static Html form(MaintenanceView seen, List<GuestMoveView> stuck, PageFrame frame) {
     List<Html> items = new ArrayList<>();
-    for (GuestFate fate : stuck) {
+    for (GuestMoveView move : stuck) {
       items.add(
           item(
               Icons.pin(items.size() + 1, "stuck"),
               Html.of(
                   "{} can’t {} <span class=\"soft\">{} {}</span>",
-                  fate.name(),
+                  move.name(),
                   seen.returns() ? "return" : "move",
-                  fate.type(),
-                  fate.vmid()),
-              fate.reason().isEmpty() ? "Not moved, as requested" : sentence(fate.reason()),
-              choice(seen, fate)));
+                  move.type(),
+                  move.vmid()),
+              move.reason().isEmpty() ? "Not moved, as requested" : sentence(move.reason()),
+              choice(seen, move)));
     }
     List<Integer> containers =
-        seen.fates().stream()
-            .filter(fate -> seen.returns() && fate.restarts() && fate.way() == Way.MOVES)
-            .map(GuestFate::vmid)
+        seen.guestMoves().stream()
+            .filter(move -> seen.returns() && move.restarts() && move.method() == MoveMethod.MOVES)
+            .map(GuestMoveView::vmid)
             .toList();
     if (!containers.isEmpty()) {
       items.add(
@@ -144,7 +145,10 @@ public final class MaintenancePage {
         seen.returns() ? "back" : "empty",
         frame.field(),
         MaintenanceChoices.text(
-            seen.fates().stream().filter(GuestFate::moves).map(GuestFate::vmid).toList()),
+            seen.guestMoves().stream()
+                .filter(GuestMoveView::moves)
+                .map(GuestMoveView::vmid)
+                .toList()),
         Html.when(
             !items.isEmpty(),
             Html.of(
@@ -170,23 +174,23 @@ public final class MaintenancePage {
   }
 
   /** An option is only preselected if the guest's entry declares it. */
-  private static Html choice(MaintenanceView seen, GuestFate fate) {
-    String name = CHOICE + fate.vmid();
+  private static Html choice(MaintenanceView seen, GuestMoveView move) {
+    String name = CHOICE + move.vmid();
     Html inWindow =
         Html.when(
-            fate.movesInWindow(), radio(name, "move", false, "Move it", "only " + seen.window()));
+            move.movesInWindow(), radio(name, "move", false, "Move it", "only " + seen.window()));
     if (seen.returns()) {
       return radios(
-          fate.name(),
+          move.name(),
           radio(name, "no", false, "Leave it where it is", "you can move it later"),
           inWindow);
     }
     return radios(
-        fate.name(),
+        move.name(),
         radio(
             name,
             "yes",
-            fate.way() == Way.SHUT_DOWN,
+            move.method() == MoveMethod.SHUT_DOWN,
             "Shut down",
             "until " + seen.node() + " is back"),
         Html.of(
@@ -194,7 +198,7 @@ public final class MaintenancePage {
             radio(
                 name,
                 "no",
-                fate.way() == Way.STAYS,
+                move.method() == MoveMethod.STAYS,
                 "Keep running",
                 "then " + seen.node() + " can’t be switched off"),
             inWindow));
@@ -220,18 +224,19 @@ public final class MaintenancePage {
   }
 
   private static Html routes(MaintenanceView seen) {
-    Map<String, List<GuestFate>> routes =
-        seen.fates().stream()
-            .filter(GuestFate::moves)
-            .collect(Collectors.groupingBy(GuestFate::route, TreeMap::new, Collectors.toList()));
+    Map<String, List<GuestMoveView>> routes =
+        seen.guestMoves().stream()
+            .filter(GuestMoveView::moves)
+            .collect(
+                Collectors.groupingBy(GuestMoveView::route, TreeMap::new, Collectors.toList()));
     List<Html> rows = new ArrayList<>();
-    routes.forEach((route, fates) ->
+    routes.forEach((route, moves) ->
         rows.add(
             Html.of(
                 "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td></tr>",
                 route,
-                names(fates, false),
-                names(fates, true))));
+                names(moves, false),
+                names(moves, true))));
     return Html.when(
         !rows.isEmpty(),
         Html.of(
@@ -241,10 +246,10 @@ public final class MaintenancePage {
             Html.all(rows)));
   }
 
-  private static String names(List<GuestFate> fates, boolean restarts) {
-    return fates.stream()
-        .filter(fate -> fate.restarts() == restarts)
-        .map(GuestFate::name)
+  private static String names(List<GuestMoveView> moves, boolean restarts) {
+    return moves.stream()
+        .filter(move -> move.restarts() == restarts)
+        .map(GuestMoveView::name)
         .collect(Collectors.joining(", "));
   }
 

@@ -10,12 +10,12 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
-import pivm.server.service.GuestView.Held;
+import pivm.server.service.GuestView.HoldView;
 import pivm.server.service.Overview;
-import pivm.server.service.Overview.Asked;
 import pivm.server.service.Overview.Assistants;
 import pivm.server.service.Overview.Drift;
 import pivm.server.service.Overview.Fact;
+import pivm.server.service.Overview.PendingPlan;
 import pivm.server.service.Overview.Wait;
 import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.PastMoment;
@@ -51,8 +51,8 @@ public final class MapPage {
             facts("Also managed", seen.facts().managed(), Html.NONE),
             seen.git() == null ? Html.NONE : hold(seen, frame),
             seen.assistants() == null ? Html.NONE : assistants(seen.assistants(), frame),
-            told("Not seen", seen.risks()),
-            told("Notices not sent", seen.untold()));
+            section("Not seen", seen.risks()),
+            section("Notices not sent", seen.unsentNotices()));
     return Html.of(
         """
         <header class="lead"><h1>{}</h1>{}{}{}{}</header>
@@ -106,7 +106,7 @@ public final class MapPage {
 
   private static Html source(Overview seen) {
     String git = Objects.requireNonNullElse(seen.git(), "");
-    boolean told = (seen.answer() + seen.besides()).contains(git);
+    boolean alreadyShown = (seen.answer() + seen.besides()).contains(git);
     String checked = "Checked " + MomentText.past(seen.checked()) + ".";
     return seen.commit() != null
         ? Html.of(
@@ -115,7 +115,7 @@ public final class MapPage {
             CommitText.of(seen.commit()),
             checked)
         : paragraph(
-            Stream.of(told ? "" : git, seen.besides(), checked)
+            Stream.of(alreadyShown ? "" : git, seen.besides(), checked)
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(" ")));
   }
@@ -186,7 +186,7 @@ public final class MapPage {
     return asked;
   }
 
-  private static Html asked(Asked one) {
+  private static Html asked(PendingPlan one) {
     return Html.of(
         "<li class=\"wait\"><strong>you</strong><div><a href=\"/plans/{}\">{}</a> {}<small"
             + " class=\"soft\">AI assistant</small></div><span></span><a class=\"button main\""
@@ -204,7 +204,7 @@ public final class MapPage {
         one.mine() ? new Html("<strong>you</strong>") : Html.of("<span>{}</span>", one.reason()),
         one.path(),
         one.names(),
-        one.what(),
+        one.description(),
         one.note(),
         one.since() == null ? "" : "since " + MomentText.since(one.since()),
         one.mine() ? " main" : "",
@@ -320,7 +320,7 @@ public final class MapPage {
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */
   private static Html hold(Overview seen, PageFrame frame) {
-    Held held = seen.held();
+    HoldView held = seen.held();
     if (!seen.holds()) {
       return held == null
           ? Html.NONE
@@ -363,7 +363,7 @@ public final class MapPage {
         now.stopped() ? "Let them continue" : "Stop all assistants");
   }
 
-  private static Html told(String title, List<String> all) {
+  private static Html section(String title, List<String> all) {
     return all.isEmpty()
         ? Html.NONE
         : Html.of(

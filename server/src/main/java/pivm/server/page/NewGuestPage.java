@@ -41,7 +41,7 @@ public final class NewGuestPage {
             : "",
         frame.field(),
         new NewGuestPage(seen, sent).fields(),
-        new DraftPart(request, draft).shown(seen.followed()));
+        new DraftPreview(request, draft).shown(seen.followed()));
   }
 
   private Html fields() {

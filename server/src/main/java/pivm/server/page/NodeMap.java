@@ -142,17 +142,17 @@ final class NodeMap {
 
   /** Draws a guest's node, with the node's other guests in the background. */
   static Html around(NodeView node, List<GuestLine> guests, int vmid) {
-    return alone(
+    return singleNode(
         node,
         guests,
         new Paint(guest -> guest.vmid() == vmid ? fill(guest) : "q", Map.of(), List.of()));
   }
 
-  static Html alone(NodeView node, List<GuestLine> guests) {
-    return alone(node, guests, STATES);
+  static Html singleNode(NodeView node, List<GuestLine> guests) {
+    return singleNode(node, guests, STATES);
   }
 
-  private static Html alone(NodeView node, List<GuestLine> guests, Paint paint) {
+  private static Html singleNode(NodeView node, List<GuestLine> guests, Paint paint) {
     double row = GuestPacking.row(Math.max(largest(List.of(node)), 16));
     return figure(node, guests.stream().sorted(LARGEST_FIRST).toList(), row, paint);
   }

@@ -2,14 +2,14 @@ package pivm.server.page;
 
 import java.util.List;
 import pivm.server.service.GuestLine;
-import pivm.server.service.NodeSheet;
+import pivm.server.service.NodeDetails;
 import pivm.server.service.Overview.NodeView;
 
 /** The page of a node: its load and its guests. */
 public final class NodePage {
   private static final int MOST_GUESTS = 15;
 
-  public static Html of(NodeSheet seen) {
+  public static Html of(NodeDetails seen) {
     NodeView node = seen.node();
     return Html.of(
         """
@@ -20,7 +20,7 @@ public final class NodePage {
         count(seen),
         LoadTable.of(seen.load(), Html.NONE),
         guests(seen),
-        NodeMap.alone(node, seen.guests()),
+        NodeMap.singleNode(node, seen.guests()),
         Html.when(seen.maintains(), MaintenancePage.button(node)),
         Html.when(
             node.online(),
@@ -28,7 +28,7 @@ public final class NodePage {
                 "<p><a href=\"/outages#{}\">What if {} fails?</a></p>", node.name(), node.name())));
   }
 
-  private static String title(NodeSheet seen) {
+  private static String title(NodeDetails seen) {
     NodeView node = seen.node();
     if (node.outOfService()) {
       return node.name() + " is out of service" + (node.online() ? "" : ", and offline");
@@ -41,7 +41,7 @@ public final class NodePage {
                 : " " + seen.load().shortage());
   }
 
-  private static String count(NodeSheet seen) {
+  private static String count(NodeDetails seen) {
     String all = NumberText.of(seen.guests().size(), "guest");
     if (seen.guests().stream().anyMatch(guest -> guest.unseen() != null)) {
       return all + " when it was last seen";
@@ -61,7 +61,7 @@ public final class NodePage {
   }
 
   /** Guests that need attention are listed first. */
-  private static Html guests(NodeSheet seen) {
+  private static Html guests(NodeDetails seen) {
     List<GuestLine> guests = seen.guests();
     return Html.when(
         !guests.isEmpty(),

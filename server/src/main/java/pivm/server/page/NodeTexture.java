@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import pivm.engine.report.GuestState;
 import pivm.server.page.GuestPacking.Place;
+import pivm.server.service.Overview.GuestGroup;
 import pivm.server.service.Overview.NodeView;
-import pivm.server.service.Overview.Pile;
 
 /**
  * Draws a node that has hundreds of guests. The drawing is like the normal map, but omits the
@@ -42,7 +42,7 @@ final class NodeTexture {
 
   /** Draws the map for a search, with matching guests highlighted and counted. */
   static Html found(NodeView node, double row, double tallest, String words) {
-    int hits = node.piles().stream().filter(Pile::found).mapToInt(Pile::number).sum();
+    int hits = node.piles().stream().filter(GuestGroup::found).mapToInt(GuestGroup::number).sum();
     return of(
         node,
         row,
@@ -54,7 +54,7 @@ final class NodeTexture {
   private static Html of(NodeView node, double row, double tallest, Html caption, String address) {
     List<Double> sizes = new ArrayList<>();
     List<String> styles = new ArrayList<>();
-    for (Pile pile : node.piles()) {
+    for (GuestGroup pile : node.piles()) {
       for (int i = 0; i < pile.number() && pile.memory() > 0; i++) {
         sizes.add(MemoryText.gib(pile.memory()));
         styles.add(style(pile));
@@ -113,7 +113,7 @@ final class NodeTexture {
     return joined;
   }
 
-  private static String style(Pile pile) {
+  private static String style(GuestGroup pile) {
     GuestState state = pile.state();
     return state != null ? style(state) : pile.found() ? "hit" : "dim";
   }
@@ -144,17 +144,20 @@ final class NodeTexture {
 
   /** The number of guests whose states would be easy to overlook on the map. */
   private static Html trouble(NodeView node) {
-    List<String> said = new ArrayList<>();
+    List<String> parts = new ArrayList<>();
     for (GuestState state : STRIKING) {
       int number =
-          node.piles().stream().filter(pile -> pile.state() == state).mapToInt(Pile::number).sum();
+          node.piles().stream()
+              .filter(pile -> pile.state() == state)
+              .mapToInt(GuestGroup::number)
+              .sum();
       if (number > 0) {
-        said.add(number + " " + state.text(number));
+        parts.add(number + " " + state.text(number));
       }
     }
-    return said.isEmpty()
+    return parts.isEmpty()
         ? Html.NONE
-        : Html.of("<small class=\"stir\">{}</small>", String.join(", ", said));
+        : Html.of("<small class=\"stir\">{}</small>", String.join(", ", parts));
   }
 
   private NodeTexture() {}

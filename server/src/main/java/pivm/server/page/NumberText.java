@@ -11,8 +11,8 @@ final class NumberText {
   }
 
   /** {@code 1 guest}, {@code 10,000 guests}. */
-  static String of(long number, String thing) {
-    return of(number) + " " + thing + (number == 1 ? "" : "s");
+  static String of(long number, String noun) {
+    return of(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
   private NumberText() {}

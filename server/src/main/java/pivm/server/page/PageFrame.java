@@ -120,7 +120,7 @@ public record PageFrame(
             MomentText.past(past.seen()));
   }
 
-  private Html navigation(String path, LoggedInUser who) {
+  private Html navigation(String path, LoggedInUser user) {
     return Html.of(
         """
         <nav aria-label="Pages" data-live="always">{}</nav>
@@ -130,7 +130,7 @@ public record PageFrame(
         Html.all(TABS.stream().map(tab -> link(tab, path)).toList()),
         Icons.icon("see"),
         field(),
-        who.user());
+        user.user());
   }
 
   private Html link(Tab tab, String path) {

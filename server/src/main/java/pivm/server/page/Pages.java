@@ -1,8 +1,8 @@
 package pivm.server.page;
 
 import java.util.List;
-import pivm.server.service.ClusterWelcome;
-import pivm.server.service.ClusterWelcome.Realm;
+import pivm.server.service.LoginOptions;
+import pivm.server.service.LoginOptions.Realm;
 import pivm.server.service.RunLine;
 
 /** Builds the smaller pages, such as the login page and error pages. */
@@ -41,8 +41,8 @@ public final class Pages {
    * @param to the page to open after the login
    */
   public static Html login(
-      ClusterWelcome welcome, String user, boolean code, String refusal, String to) {
-    List<Realm> here = welcome.realms().stream().filter(one -> !one.elsewhere()).toList();
+      LoginOptions loginOptions, String user, boolean code, String refusal, String to) {
+    List<Realm> here = loginOptions.realms().stream().filter(one -> !one.openId()).toList();
     return Html.of(
         """
         <div class="door">{}<div><h1>Log in to {}</h1>
@@ -58,7 +58,7 @@ public final class Pages {
         <p class="small soft">PIVM stores no passwords.</p></div></div>
         """,
         ROOF,
-        welcome.cluster(),
+        loginOptions.cluster(),
         refusal.isEmpty() ? Html.NONE : Html.of("<p class=\"loss\" role=\"alert\">{}</p>", refusal),
         to,
         user,
@@ -69,8 +69,8 @@ public final class Pages {
                 Html.all(here.stream().map(Pages::realm).toList())),
         Html.when(code, new Html(" required autofocus")),
         Html.all(
-            welcome.realms().stream()
-                .filter(Realm::elsewhere)
+            loginOptions.realms().stream()
+                .filter(Realm::openId)
                 .map(one ->
                     Html.of(
                         "<p><a class=\"button\" href=\"/openid/begin?realm={}\">Log in with"

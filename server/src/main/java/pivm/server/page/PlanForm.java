@@ -82,7 +82,7 @@ final class PlanForm {
   }
 
   /** Returns the button for a request that needs no approval. */
-  static Html alone(PlanView plan, PageFrame frame) {
+  static Html applyButton(PlanView plan, PageFrame frame) {
     return apply(plan, "verdict after", "main", plan.request().verb().title(), frame);
   }
 
@@ -204,7 +204,7 @@ final class PlanForm {
   /** All other changes can be applied without the restart. */
   private static Html restart(Question question, FormValues filled) {
     String name = "restart-" + question.id();
-    String said = filled.text(name);
+    String selected = filled.text(name);
     return Html.of(
         "<fieldset class=\"choice\"><legend class=\"hide\">{}</legend>{}{}{}{}</fieldset>",
         question.text(),
@@ -214,35 +214,35 @@ final class PlanForm {
                 name,
                 "window",
                 "takes",
-                said,
+                selected,
                 "Restart " + question.window(),
                 "in the maintenance window"),
-        choice(name, "now", "takes", said, "Restart now", "when you approve"),
+        choice(name, "now", "takes", selected, "Restart now", "when you approve"),
         choice(
             name,
             "later",
             "defers",
-            said,
+            selected,
             "At its next restart",
             "the guest keeps its current values until then"),
         choice(
             name,
             "leave",
             "leave",
-            said.isEmpty() ? "leave" : said,
+            selected.isEmpty() ? "leave" : selected,
             "Leave out",
             "it isn’t changed"));
   }
 
   private static Html choice(
-      String name, String value, String tally, String said, String text, String note) {
+      String name, String value, String tally, String selected, String text, String note) {
     return Html.of(
         "<label><input type=\"radio\" name=\"{}\" value=\"{}\""
             + " class=\"{}\"{}><span>{}<small>{}</small></span></label>",
         name,
         value,
         tally,
-        Html.when(said.equals(value), CHECKED),
+        Html.when(selected.equals(value), CHECKED),
         text,
         note);
   }

@@ -18,11 +18,11 @@ import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
+import pivm.server.service.PlanView.GivenAnswer;
 import pivm.server.service.PlanView.Kind;
 import pivm.server.service.PlanView.Part;
 import pivm.server.service.PlanView.Room;
 import pivm.server.service.PlanView.Row;
-import pivm.server.service.PlanView.Said;
 
 /** The page of a plan. Changes that need the user's attention are listed first. */
 public final class PlanPage {
@@ -46,7 +46,8 @@ public final class PlanPage {
               ? PlanForm.asks(plan, part, numbers, frame, filled)
               : part(plan, part, numbers, frame));
     }
-    boolean alone = !plan.request().isAll() && !plan.id().isEmpty() && plan.questions().isEmpty();
+    boolean buttonOnly =
+        !plan.request().isAll() && !plan.id().isEmpty() && plan.questions().isEmpty();
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
@@ -54,7 +55,7 @@ public final class PlanPage {
         """,
         plan.title(),
         plan.id().isEmpty()
-            ? plan.standing()
+            ? plan.emptyReason()
             : plan.commit() == null
                 ? ""
                 : Html.of("Newest commit: {}", CommitText.of(plan.commit())),
@@ -63,8 +64,8 @@ public final class PlanPage {
             : Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", filled.refusal()),
         seen == null ? Html.NONE : map(plan, seen),
         Html.all(parts),
-        Html.all(plan.asides().stream().map(PlanPage::aside).toList()),
-        alone ? PlanForm.alone(plan, frame) : Html.when(plan.tries(), trial()),
+        Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
+        buttonOnly ? PlanForm.applyButton(plan, frame) : Html.when(plan.tries(), trial()),
         seen == null || plan.commit() == null ? Html.NONE : manual(seen),
         rails(plan.rails()));
   }
@@ -106,8 +107,8 @@ public final class PlanPage {
   }
 
   private static Html reply(PlanView plan, Kind kind, Row row, PageFrame frame) {
-    Said said = row.said();
-    if (said == null) {
+    GivenAnswer answer = row.said();
+    if (answer == null) {
       boolean held = row.line().cause() == BlockCause.HOLD && row.line().vmids().size() == 1;
       List<Html> moves =
           plan.moves().stream()
@@ -126,11 +127,11 @@ public final class PlanPage {
         "<p>{} by {} {}{}</p><form class=\"with-note slim\" method=\"post\""
             + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>You can then approve or decline it again.</small></form>",
         declined ? "Declined" : "Approved",
-        said.by(),
-        MomentText.past(said.at()),
-        said.inWindow() ? ", for the maintenance window" : "",
+        answer.by(),
+        MomentText.past(answer.at()),
+        answer.inWindow() ? ", for the maintenance window" : "",
         frame.field(),
-        said.id(),
+        answer.id(),
         declined ? "Ask again" : "Withdraw");
   }
 
@@ -207,11 +208,11 @@ public final class PlanPage {
         PageRequest.Verb.TRY.title());
   }
 
-  private static Html aside(PlanView.Aside aside) {
+  private static Html noteSection(PlanView.NoteSection section) {
     return Html.of(
         "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
-        aside.title(),
-        Html.all(aside.lines().stream().map(line -> Html.of("<li>{}</li>", line)).toList()));
+        section.title(),
+        Html.all(section.lines().stream().map(line -> Html.of("<li>{}</li>", line)).toList()));
   }
 
   private static Html room(Room room) {

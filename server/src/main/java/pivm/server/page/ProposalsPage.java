@@ -2,13 +2,13 @@ package pivm.server.page;
 
 import java.util.List;
 import pivm.server.service.ProposalsView;
-import pivm.server.service.ProposalsView.Proposed;
+import pivm.server.service.ProposalsView.ProposalLine;
 
 /** The list of open proposals. */
 public final class ProposalsPage {
 
   public static Html of(ProposalsView seen) {
-    List<Proposed> open = seen.proposals();
+    List<ProposalLine> open = seen.proposals();
     return Html.of(
         """
         <header class="lead side"><div><h1>{}</h1><p>{}</p></div><a class="button main" href="/new">{}New guest</a></header>
@@ -40,7 +40,7 @@ public final class ProposalsPage {
             : number + " " + whose + (number == 1 ? "proposal" : "proposals");
   }
 
-  private static Html line(Proposed one) {
+  private static Html line(ProposalLine one) {
     boolean page = one.merging().matches("https?://\\S+");
     return Html.of(
         "<li class=\"proposal\"><div><strong>{}</strong><small"

@@ -7,9 +7,9 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
-import pivm.server.service.ReasonsView.Editor;
-import pivm.server.service.ReasonsView.Setter;
-import pivm.server.service.ReasonsView.Why;
+import pivm.server.service.ReasonsView.FieldReason;
+import pivm.server.service.ReasonsView.ManualChange;
+import pivm.server.service.ReasonsView.SettingRun;
 
 /**
  * The table cell that explains one of a guest's values. It shows which commit and run set the
@@ -17,16 +17,16 @@ import pivm.server.service.ReasonsView.Why;
  *
  * @param why null if it isn't known
  */
-record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
+record ReasonCell(GuestView seen, Field field, @Nullable FieldReason why) {
 
   /** The first line explains the current value; the smaller lines add who set it and how. */
   Html text() {
     if (why == null) {
       return Html.NONE;
     }
-    Editor editor = editor();
+    ManualChange editor = editor();
     CommitLine commit = why.commit();
-    Setter run = why.run();
+    SettingRun run = why.run();
     Html declared =
         commit != null
             ? Html.of(
@@ -62,7 +62,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
 
   /** Returns when the field got its current value; empty if it isn't known. */
   String since() {
-    Editor editor = editor();
+    ManualChange editor = editor();
     Instant at =
         why == null
             ? null
@@ -78,7 +78,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
    * If the commit was fully applied and the value still differs, someone must have changed it
    * manually, even if there is no record of that.
    */
-  private @Nullable Editor editor() {
+  private @Nullable ManualChange editor() {
     if (why != null && why.manual() != null) {
       return why.manual();
     }
@@ -88,17 +88,17 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
             && seen.proposes()
             && seen.since() != null
             && seen.guest().state() == GuestState.DIFFERS;
-    return applied && field.differs() ? new Editor(null, List.of()) : null;
+    return applied && field.differs() ? new ManualChange(null, List.of()) : null;
   }
 
-  private static Html manual(Editor editor) {
+  private static Html manual(ManualChange editor) {
     return Html.of(
         "{} changed manually{}",
         Icons.icon("ne", "stir"),
         editor.by().isEmpty() ? ", user not recorded" : " by " + String.join(" or ", editor.by()));
   }
 
-  private static Html run(Setter run) {
+  private static Html run(SettingRun run) {
     return Html.of(
         "<a href=\"/run/{}\">run {}</a> ({}){}",
         run.id(),

@@ -19,7 +19,7 @@ final class RecentRun {
   private static boolean showsRun(Overview seen) {
     RunView run = seen.recent();
     return run != null
-        && (run.going() || (seen.last() != null && seen.last().id().equals(run.id())));
+        && (run.running() || (seen.last() != null && seen.last().id().equals(run.id())));
   }
 
   /** Shows the steps of the run in progress, or of a run that has just ended. */
@@ -34,9 +34,9 @@ final class RecentRun {
         run.start() == null || !run.start().by().isEmpty() ? null : run.start().commit();
     return Html.of(
         "<section class=\"recent\"><h2>{}{}</h2><p>{}</p>{}</section>",
-        run.going() ? "In progress" : "Last run",
+        run.running() ? "In progress" : "Last run",
         commit == null || commit.title().isEmpty() ? "" : ": “" + commit.title() + "”",
-        run.going() ? Html.of("<a href=\"/run\">{}</a>", run.title()) : last(seen.last()),
+        run.running() ? Html.of("<a href=\"/run\">{}</a>", run.title()) : last(seen.last()),
         StepTimeline.narrow(run));
   }
 

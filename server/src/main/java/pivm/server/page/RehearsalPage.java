@@ -139,8 +139,8 @@ public final class RehearsalPage {
               "Start on an isolated network",
               ended == CopyPhase.START ? result.starting() : Duration.ZERO));
     }
-    if (ended == CopyPhase.CHECK && (result.cameBack() || result.failed())) {
-      steps.add(step(result.cameBack(), "Check its health from inside", result.starting()));
+    if (ended == CopyPhase.CHECK && (result.passed() || result.failed())) {
+      steps.add(step(result.passed(), "Check its health from inside", result.starting()));
     }
     if (copy != null && (ended != CopyPhase.RESTORE || seen.copyLeft())) {
       steps.add(step(!seen.copyLeft(), "Remove the copy", Duration.ZERO));

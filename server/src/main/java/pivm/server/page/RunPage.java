@@ -15,7 +15,7 @@ public final class RunPage {
   private static final int MOST_GUESTS = 40;
 
   public static Html of(RunView run, PageFrame frame) {
-    if (run.id().isEmpty() && run.steps().isEmpty() && !run.going()) {
+    if (run.id().isEmpty() && run.steps().isEmpty() && !run.running()) {
       return Html.of(
           "<header class=\"lead\"><h1>{}</h1><p>This page shows the progress of changes as PIVM applies them."
               + " <a href=\"/plan\">See the plan</a></p></header>",
@@ -25,7 +25,7 @@ public final class RunPage {
     run.steps().stream()
         .filter(step -> step.status() == null || step.isFailed())
         .forEach(step -> open.add(step(step)));
-    if (!run.going()) {
+    if (!run.running()) {
       open.addAll(left(run.steps()));
     }
     return Html.of(
@@ -37,21 +37,21 @@ public final class RunPage {
         """,
         run.title(),
         start(run.start()),
-        run.going() ? "The run continues if you close this page." : "",
+        run.running() ? "The run continues if you close this page." : "",
         undo(run),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.all(run.notes().stream().map(RunPage::note).toList()),
-        run.going() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
+        run.running() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
         open.isEmpty()
             ? new Html(
-                run.going()
+                run.running()
                     ? "<p class=\"soft\">The next steps start soon.</p>"
                     : run.steps().isEmpty()
                         ? "<p class=\"soft\">Nothing was changed.</p>"
                         : "<p class=\"soft\">All steps are done.</p>")
             : Html.all(open),
         guests(run.steps()),
-        run.going() ? stop(frame) : Html.NONE,
+        run.running() ? stop(frame) : Html.NONE,
         Html.when(
             !run.id().isEmpty(),
             Html.of("<p class=\"small soft after\">Run <code>{}</code></p>", run.id())));
@@ -81,7 +81,7 @@ public final class RunPage {
           start.undoneBy().id(),
           start.undoneBy().shortId());
     }
-    return run.going() || start == null || !start.undoable()
+    return run.running() || start == null || !start.undoable()
         ? Html.NONE
         : Html.of(
             "<p class=\"with-note\"><small>shows the plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
@@ -111,7 +111,7 @@ public final class RunPage {
         "<details class=\"task\" open><summary><strong>{}</strong> {} <span"
             + " class=\"{}\">{}</span></summary>{}{}</details>",
         step.name(),
-        step.what(),
+        step.action(),
         works ? "calm" : "loss",
         works ? step.detail() : "failed",
         works ? Html.NONE : Html.of("<p>{}</p>", step.detail()),
@@ -190,7 +190,7 @@ public final class RunPage {
         vmid == 0
             ? Html.of("<strong>{}</strong>", name)
             : Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a>", vmid, name),
-        steps.getLast().change().isEmpty() ? steps.getLast().what() : steps.getLast().change(),
+        steps.getLast().change().isEmpty() ? steps.getLast().action() : steps.getLast().change(),
         state);
   }
 

@@ -47,8 +47,8 @@ final class StepTimeline {
                 * (1 + steps.stream().mapToInt(step -> owner(step).length()).max().orElse(0)));
     from = steps.stream().mapToLong(StepView::begin).min().orElse(0);
     long last = steps.stream().mapToLong(StepView::end).max().orElse(0);
-    to = Math.max(run.going() ? Math.max(run.millis(), last) : last, from + 1000);
-    scale = width * (run.going() ? .94 : 1) / (to - from);
+    to = Math.max(run.running() ? Math.max(run.millis(), last) : last, from + 1000);
+    scale = width * (run.running() ? .94 : 1) / (to - from);
   }
 
   static Html of(RunView run) {
@@ -68,7 +68,7 @@ final class StepTimeline {
             .toList();
     return begun.isEmpty()
         ? Html.NONE
-        : new StepTimeline(run, begun, width).drawn(begun, run.going());
+        : new StepTimeline(run, begun, width).drawn(begun, run.running());
   }
 
   /** Returns the guest or node in whose lanes a step is drawn. */
@@ -80,7 +80,7 @@ final class StepTimeline {
     return Math.round(left + (millis - from) * scale);
   }
 
-  private Html drawn(List<StepView> steps, boolean going) {
+  private Html drawn(List<StepView> steps, boolean running) {
     Map<String, List<StepView>> owners = new TreeMap<>();
     steps.forEach(step -> owners.computeIfAbsent(owner(step), _ -> new ArrayList<>()).add(step));
     List<Html> drawn = new ArrayList<>(ticks());
@@ -101,7 +101,7 @@ final class StepTimeline {
       }
       top += Math.max(1, ends.size()) * LANE + GAP;
     }
-    if (going) {
+    if (running) {
       drawn.add(
           Html.of(
               "<path class=\"now\" d=\"M{} 0V{}\"/><text class=\"tick now-text\" x=\"{}\""
@@ -163,16 +163,16 @@ final class StepTimeline {
   private Html bar(StepView step, int y) {
     long x = x(step.begin());
     long wide = Math.max(2, x(end(step)) - x - 2);
-    String whole = step.name() + " " + step.what();
+    String fullLabel = step.name() + " " + step.action();
     String shown =
-        (byGuest ? Stream.of(step.what()) : Stream.of(whole, step.name()))
+        (byGuest ? Stream.of(step.action()) : Stream.of(fullLabel, step.name()))
             .filter(text -> text.length() * LETTER + 8 <= wide)
             .findFirst()
             .orElse("");
     return Html.of(
         "<g><title>{}, {}</title><rect class=\"b-{}\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"15\""
             + " rx=\"1.5\"/>{}</g>",
-        whole,
+        fullLabel,
         step.detail(),
         style(step),
         x,

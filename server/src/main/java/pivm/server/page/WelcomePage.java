@@ -3,7 +3,7 @@ package pivm.server.page;
 import java.util.List;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.server.service.Overview;
-import pivm.server.service.Overview.First;
+import pivm.server.service.Overview.SetupProgress;
 
 /**
  * The start page of a new installation. It shows the cluster and explains how to start managing it
@@ -11,7 +11,7 @@ import pivm.server.service.Overview.First;
  */
 final class WelcomePage {
 
-  static Html of(Overview seen, First first, PageFrame frame) {
+  static Html of(Overview seen, SetupProgress first, PageFrame frame) {
     List<Html> asked = MapPage.asked(seen);
     return Html.of(
         """
@@ -42,11 +42,11 @@ final class WelcomePage {
             : "PIVM found " + NumberText.of(guests) + " guests and doesn’t manage them yet";
   }
 
-  private static boolean follows(First first) {
+  private static boolean follows(SetupProgress first) {
     return !first.repository().isEmpty();
   }
 
-  private static Html connect(First first) {
+  private static Html connect(SetupProgress first) {
     return follows(first)
         ? Html.of(
             "<h2>Connect the repository</h2><p>{} This cluster follows <strong>{}</strong>, branch"
@@ -61,7 +61,7 @@ final class WelcomePage {
             """);
   }
 
-  private static Html adopt(First first, PageFrame frame) {
+  private static Html adopt(SetupProgress first, PageFrame frame) {
     return Html.of(
         "<h2>Import the guests</h2><p>PIVM writes the guests’ current configuration to a manifest and opens a"
             + " proposal.</p>{}",
@@ -83,7 +83,7 @@ final class WelcomePage {
             + " class=\"button\" href=\"/new\">New guest</a></p>");
   }
 
-  private static Html merge(First first) {
+  private static Html merge(SetupProgress first) {
     return Html.of(
         "<h2>Merge the proposal</h2><p>From then on, PIVM keeps the guests in sync with git."
             + " {}</p>{}",

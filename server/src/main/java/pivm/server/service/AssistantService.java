@@ -11,7 +11,7 @@ public interface AssistantService {
    * @param error true if trying again may succeed
    * @param data the same content as JSON, for use by programs
    */
-  record Said(String text, boolean error, String data) {}
+  record ToolResult(String text, boolean error, String data) {}
 
   /**
    * Returns the client that a token was created for, such as {@code gemini}.
@@ -28,7 +28,7 @@ public interface AssistantService {
    *     its pages
    * @throws AccessRefused if the token is invalid or has expired
    */
-  Said call(String token, String tool, String arguments, String server);
+  ToolResult call(String token, String tool, String arguments, String server);
 
   /**
    * Returns how many of a plan's steps have finished. This is used to report progress while a call

@@ -12,7 +12,7 @@ import java.util.List;
 public interface ClusterService {
 
   /** The content of the login page. */
-  ClusterWelcome welcome();
+  LoginOptions loginOptions();
 
   /**
    * Logs a user in to Proxmox.
@@ -41,7 +41,7 @@ public interface ClusterService {
   PageHeader banner(LoggedInUser visitor);
 
   /** Returns the last known status of the cluster without waiting for a new observation. */
-  ClusterSummary standing(LoggedInUser visitor);
+  ClusterSummary summary(LoggedInUser visitor);
 
   /** Predicts what happens if any one node fails or the power is cut. */
   OutagesView outages(LoggedInUser visitor);

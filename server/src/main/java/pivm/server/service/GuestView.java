@@ -41,8 +41,8 @@ public record GuestView(
     String by,
     List<String> notes,
     String plan,
-    @Nullable Held hold,
-    List<Saved> saved,
+    @Nullable HoldView hold,
+    List<RestorePoint> saved,
     @Nullable RehearsalResult rehearsed,
     List<RunLine> history,
     List<PageRequest.Verb> verbs,
@@ -67,14 +67,14 @@ public record GuestView(
    * @param until null if it lasts until the guest is released
    * @param switches true if users can still start and stop the guest
    */
-  public record Held(String reason, @Nullable Instant until, boolean switches) {}
+  public record HoldView(String reason, @Nullable Instant until, boolean switches) {}
 
   /**
    * A snapshot or a backup.
    *
    * @param at null when not known
    */
-  public record Saved(boolean snapshot, String name, @Nullable Instant at) {}
+  public record RestorePoint(boolean snapshot, String name, @Nullable Instant at) {}
 
   /** Returns the fields that differ from git. */
   public List<Field> differences() {

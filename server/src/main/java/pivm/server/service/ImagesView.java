@@ -31,11 +31,11 @@ public record ImagesView(
       String newest,
       long size,
       List<String> usedBy,
-      List<Spot> spots,
+      List<Location> spots,
       String note) {}
 
   /** The state of an image in one location; the location is null if it isn't known. */
-  public record Spot(@Nullable ImagePlace place, State state) {
+  public record Location(@Nullable ImagePlace place, State state) {
 
     /** True if the file has to be downloaded. */
     public boolean isDue() {
@@ -45,6 +45,6 @@ public record ImagesView(
 
   /** The number of files to download. */
   public long missing() {
-    return images.stream().flatMap(image -> image.spots().stream()).filter(Spot::isDue).count();
+    return images.stream().flatMap(image -> image.spots().stream()).filter(Location::isDue).count();
   }
 }

@@ -14,7 +14,7 @@ import pivm.engine.rails.move.Evacuation;
  * @param scheduled a sentence about a maintenance that waits for its window; may be empty
  * @param rooms the effect on each affected node's free memory
  * @param guests all guests at their current locations; empty if there are too many to draw
- * @param fates the affected guests
+ * @param guestMoves the affected guests
  * @param remarks further effects
  * @param risks reasons not to switch the node off
  * @param obstacles reasons why it can't be done
@@ -32,7 +32,7 @@ public record MaintenanceView(
     List<Overview.NodeView> nodes,
     List<PlanView.Room> rooms,
     List<GuestLine> guests,
-    List<GuestFate> fates,
+    List<GuestMoveView> guestMoves,
     List<String> remarks,
     List<String> risks,
     List<String> obstacles,
@@ -46,11 +46,11 @@ public record MaintenanceView(
    * @param movesInWindow true if it can be moved during the maintenance window
    * @param reason why it can't move; may be empty
    */
-  public record GuestFate(
+  public record GuestMoveView(
       int vmid,
       String type,
       String name,
-      Evacuation.Way way,
+      Evacuation.MoveMethod method,
       String route,
       String target,
       boolean restarts,

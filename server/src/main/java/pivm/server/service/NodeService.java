@@ -3,5 +3,5 @@ package pivm.server.service;
 /** Shows a node. */
 public interface NodeService {
 
-  NodeSheet node(LoggedInUser visitor, String name);
+  NodeDetails node(LoggedInUser visitor, String name);
 }

@@ -3,7 +3,7 @@ package pivm.server.service;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 
 /**
  * The predicted outages, for the guests that the user may see.
@@ -30,7 +30,7 @@ public record OutagesView(
    * @param number the total number of guests
    */
   public record OutcomeRow(
-      Fate fate, String outcome, String reason, List<NamedGuest> guests, int number) {}
+      Result fate, String outcome, String reason, List<NamedGuest> guests, int number) {}
 
   /** A link to a guest. */
   public record NamedGuest(int vmid, String name) {}

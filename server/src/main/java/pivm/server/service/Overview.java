@@ -26,7 +26,7 @@ import pivm.engine.report.GuestState;
  * @param checked the time of the observation
  * @param recent the run in progress, or one that has just ended; null if there is none
  * @param last the last run; null before the first
- * @param untold notifications that could not be sent
+ * @param unsentNotices notifications that could not be sent
  * @param window the next maintenance window as text; empty if there is none
  * @param holds true if the user may hold and release all changes
  * @param held the hold on all changes; null if there is none
@@ -51,11 +51,11 @@ public record Overview(
     @Nullable RunLine last,
     Facts facts,
     List<String> risks,
-    List<String> untold,
+    List<String> unsentNotices,
     String window,
     boolean holds,
-    GuestView.@Nullable Held held,
-    @Nullable First first,
+    GuestView.@Nullable HoldView held,
+    @Nullable SetupProgress first,
     @Nullable Assistants assistants) {
 
   /**
@@ -73,7 +73,7 @@ public record Overview(
       long total,
       long allocated,
       int reserve,
-      List<Pile> piles) {
+      List<GuestGroup> piles) {
     /**
      * Returns the memory that is still available to guests. The result is negative if the guests
      * already use part of the reserve.
@@ -88,8 +88,8 @@ public record Overview(
     }
 
     /** Returns a copy of this node with the given pile of guests added. */
-    public NodeView with(Pile more) {
-      List<Pile> all = new ArrayList<>(piles);
+    public NodeView with(GuestGroup more) {
+      List<GuestGroup> all = new ArrayList<>(piles);
       all.add(more);
       return new NodeView(name, online, outOfService, total, allocated, reserve, all);
     }
@@ -120,7 +120,7 @@ public record Overview(
    * @param branch the repository's branch
    * @param proposals number of open proposals, if known
    */
-  public record First(int guests, String repository, String branch, int proposals) {}
+  public record SetupProgress(int guests, String repository, String branch, int proposals) {}
 
   /**
    * Changes that are waiting for a person or for a later time.
@@ -135,7 +135,7 @@ public record Overview(
       String reason,
       boolean mine,
       String names,
-      String what,
+      String description,
       String note,
       @Nullable Instant since,
       String path,
@@ -159,14 +159,15 @@ public record Overview(
    * @param asked plans that wait for an answer
    * @param scheduled approved plans that wait for their start
    */
-  public record Assistants(String may, boolean stopped, List<Asked> asked, List<Asked> scheduled) {}
+  public record Assistants(
+      String may, boolean stopped, List<PendingPlan> asked, List<PendingPlan> scheduled) {}
 
   /**
    * A plan of an assistant.
    *
    * @param title the requested change, in the assistant's words
    */
-  public record Asked(String id, String by, String title) {}
+  public record PendingPlan(String id, String by, String title) {}
 
   /**
    * Guests that look the same on a map.
@@ -175,5 +176,5 @@ public record Overview(
    * @param found true if they match the search
    * @param memory the memory of each guest, in bytes
    */
-  public record Pile(@Nullable GuestState state, boolean found, long memory, int number) {}
+  public record GuestGroup(@Nullable GuestState state, boolean found, long memory, int number) {}
 }

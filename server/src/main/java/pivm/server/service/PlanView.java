@@ -18,7 +18,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param commits the commits that cause each guest's changes, where known
  * @param moves suggested nodes for guests that only fit elsewhere
  * @param rooms the free memory of nodes before and after all changes that can be made
- * @param asides additional notes on the request, such as what an undo can't revert
+ * @param noteSections additional notes on the request, such as what an undo can't revert
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
  * @param opens start of the maintenance window that it waits for, as text; empty if it doesn't wait
@@ -33,15 +33,15 @@ public record PlanView(
     List<Requested> commits,
     List<Move> moves,
     List<Room> rooms,
-    List<Aside> asides,
+    List<NoteSection> noteSections,
     List<RailCheck> rails,
-    String standing,
+    String emptyReason,
     boolean plain,
     String opens,
     boolean tries) {
 
   /** Sentences with a heading. */
-  public record Aside(String title, List<String> lines) {}
+  public record NoteSection(String title, List<String> lines) {}
 
   /** The commits that cause a guest's change. */
   public record Requested(int vmid, List<CommitLine> commits) {}
@@ -88,7 +88,10 @@ public record PlanView(
    * @param rooms the effect on the memory of nodes
    */
   public record Row(
-      PlanGroup.Line line, @Nullable Question question, @Nullable Said said, List<Room> rooms) {
+      PlanGroup.Line line,
+      @Nullable Question question,
+      @Nullable GivenAnswer said,
+      List<Room> rooms) {
     public Row {
       rooms = List.copyOf(rooms);
     }
@@ -105,7 +108,7 @@ public record PlanView(
    * @param id the question's ID
    * @param inWindow true if it is only valid in the maintenance window
    */
-  public record Said(String id, String by, Instant at, boolean inWindow) {}
+  public record GivenAnswer(String id, String by, Instant at, boolean inWindow) {}
 
   /** The free memory of a node before and after a change, in percent. */
   public record Room(String node, int before, int after) {}

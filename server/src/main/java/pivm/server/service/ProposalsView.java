@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reason why they can't be listed; may be empty
  */
 public record ProposalsView(
-    boolean followed, boolean all, String problem, List<Proposed> proposals) {
+    boolean followed, boolean all, String problem, List<ProposalLine> proposals) {
 
   /**
    * An open proposal.
@@ -24,6 +24,6 @@ public record ProposalsView(
    * @param page the URL of its pull request; empty if unknown
    * @param merging the page or command with which to merge it
    */
-  public record Proposed(
+  public record ProposalLine(
       String title, String by, @Nullable Instant at, String plan, String page, String merging) {}
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param unknown what could not be looked up
  * @param pending true while they are being looked up
  */
-public record ReasonsView(List<Why> fields, List<String> unknown, boolean pending) {
+public record ReasonsView(List<FieldReason> fields, List<String> unknown, boolean pending) {
 
   /**
    * The reason for one value.
@@ -21,19 +21,20 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    * @param run the last run that set it; null if there is none
    * @param manual a later change made outside PIVM; null if none is known
    */
-  public record Why(
+  public record FieldReason(
       String field,
       String place,
       @Nullable CommitLine commit,
-      @Nullable Setter run,
-      @Nullable Editor manual) {}
+      @Nullable SettingRun run,
+      @Nullable ManualChange manual) {}
 
   /**
    * A run that set a value.
    *
    * @param by who started it
    */
-  public record Setter(String id, String shortId, Instant at, String by, List<String> approvedBy) {}
+  public record SettingRun(
+      String id, String shortId, Instant at, String by, List<String> approvedBy) {}
 
   /**
    * The author of a manual change.
@@ -41,10 +42,10 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    * @param at null if not recorded
    * @param by the user, or several users if Proxmox's records are ambiguous; empty if not recorded
    */
-  public record Editor(@Nullable Instant at, List<String> by) {}
+  public record ManualChange(@Nullable Instant at, List<String> by) {}
 
   /** Returns the reason for a field; null if it isn't known. */
-  public @Nullable Why of(String field) {
+  public @Nullable FieldReason of(String field) {
     return fields.stream().filter(one -> one.field().equals(field)).findFirst().orElse(null);
   }
 }

@@ -19,7 +19,7 @@ import pivm.engine.model.plan.StepStatus;
 public record RunView(
     String id,
     String title,
-    boolean going,
+    boolean running,
     long millis,
     List<Note> notes,
     List<StepView> steps,
@@ -46,7 +46,7 @@ public record RunView(
     return new RunView(
         id,
         title,
-        going,
+        running,
         millis,
         Stream.concat(notes.stream(), more.stream()).toList(),
         steps,
@@ -62,7 +62,7 @@ public record RunView(
     return new RunView(
         id,
         title,
-        going,
+        running,
         millis,
         notes.stream().filter(one -> known.test(one.vmid())).toList(),
         steps.stream().filter(one -> known.test(one.vmid())).toList(),
@@ -81,7 +81,7 @@ public record RunView(
    *
    * @param vmid 0 if it concerns no guest
    * @param name the guest or other object
-   * @param what {@code shutting down}
+   * @param action {@code shutting down}
    * @param change the effect of the whole run on the guest: {@code memory 512 → 1024 MiB}; may be
    *     empty
    * @param node the node that runs the step; empty before its start
@@ -95,7 +95,7 @@ public record RunView(
   public record StepView(
       int vmid,
       String name,
-      String what,
+      String action,
       String change,
       String node,
       @Nullable StepStatus status,

@@ -33,7 +33,7 @@ import pivm.server.service.SearchQuery;
  * @param routes returns the pages of a cluster by its name
  */
 record AllClustersPages(List<String> names, Function<String, PageRoutes> routes, Request request) {
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long TIMEOUT_SECONDS = 3;
 
   /**
    * The clusters' responses to one query.
@@ -47,7 +47,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     if (query.fields().containsKey("q")) {
       return search(new SearchQuery(query.text("q"), null, 1));
     }
-    Replies<ClusterSummary> replies = ask(ClusterService::standing);
+    Replies<ClusterSummary> replies = ask(ClusterService::summary);
     SortedMap<String, ClusterSummary> all = new TreeMap<>(replies.given());
     replies
         .silent()
@@ -58,10 +58,10 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   }
 
   private Html search(SearchQuery search) {
-    Replies<ClusterSearchPage.Searched> found =
+    Replies<ClusterSearchPage.ClusterResult> found =
         ask((service, user) -> {
           PastMoment past = service.banner(user).asOf();
-          return new ClusterSearchPage.Searched(
+          return new ClusterSearchPage.ClusterResult(
               service.find(user, search), past != null && past.away() != null);
         });
     return ClusterSearchPage.of(search.words(), found.given(), found.silent(), found.closed());
@@ -75,7 +75,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
       asked.put(name, task);
     }
     var replies = new Replies<T>(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     asked.forEach((name, task) -> {
       try {
         task.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)

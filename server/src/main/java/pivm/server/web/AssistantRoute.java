@@ -28,7 +28,7 @@ final class AssistantRoute {
   private static final int LARGEST = 1 << 20;
 
   private final @Nullable AssistantService service;
-  private final @Nullable McpEndpoint door =
+  private final @Nullable McpEndpoint endpoint =
       ServiceLoader.load(McpEndpoint.class).findFirst().orElse(null);
 
   /**
@@ -40,7 +40,7 @@ final class AssistantRoute {
 
   void answer(Request request, Response response, Callback callback) throws IOException {
     AssistantService manager = service;
-    McpEndpoint known = door;
+    McpEndpoint known = endpoint;
     if (manager == null || known == null) {
       write(response, callback, HttpStatus.NOT_FOUND_404, "");
     } else if (!CrossSiteGuard.ownForm(request)) {
@@ -59,7 +59,7 @@ final class AssistantRoute {
 
   private static void answer(
       AssistantService manager,
-      McpEndpoint door,
+      McpEndpoint endpoint,
       Request request,
       Response response,
       Callback callback)
@@ -83,7 +83,7 @@ final class AssistantRoute {
       }
       HttpURI uri = request.getHttpURI();
       var sent =
-          new McpEndpoint.Sent(
+          new McpEndpoint.ClientRequest(
               token,
               headers,
               new String(body, StandardCharsets.UTF_8),
@@ -91,7 +91,7 @@ final class AssistantRoute {
               FormData.of(uri.getQuery()).text(STRUCTURED).equals("1"));
       var events = new EventReply(response);
       boolean hears = headers.getOrDefault("accept", "").contains("text/event-stream");
-      McpEndpoint.Reply reply = door.answer(manager, sent, hears ? events : null);
+      McpEndpoint.Reply reply = endpoint.answer(manager, sent, hears ? events : null);
       if (events.end(reply.json())) {
         callback.succeeded();
       } else {
@@ -101,8 +101,8 @@ final class AssistantRoute {
       response.getHeaders().put("WWW-Authenticate", "Bearer");
       // The reply is sent before the rest of the request is read, to make sure that the client
       // receives it.
-      var heard = Callback.from(() -> hearOut(request, callback), callback::failed);
-      write(response, heard, HttpStatus.UNAUTHORIZED_401, "");
+      var drainCallback = Callback.from(() -> hearOut(request, callback), callback::failed);
+      write(response, drainCallback, HttpStatus.UNAUTHORIZED_401, "");
     } catch (IllegalStateException away) {
       if (response.isCommitted()) {
         throw away;

@@ -34,7 +34,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   private final @Nullable Function<String, AssistantService> assistants;
 
   /** The route for clients that don't name a cluster; their token determines the cluster. */
-  private final AssistantRoute anywhere;
+  private final AssistantRoute defaultAssistantRoute;
 
   private final CrossSiteGuard guard;
   private final TimeSource time;
@@ -53,7 +53,8 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
       TimeSource time) {
     this.clusters = clusters;
     this.assistants = assistants;
-    this.anywhere = new AssistantRoute(assistants == null ? null : assistants.apply(""));
+    this.defaultAssistantRoute =
+        new AssistantRoute(assistants == null ? null : assistants.apply(""));
     this.guard = guard;
     this.time = time;
   }
@@ -77,7 +78,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
       PageRoutes.file(path, response, callback);
     } else if (path.equals(AssistantRoute.PATH) || all.size() < 2) {
       // URLs that include the cluster's name keep working when only one cluster is left.
-      anywhere.answer(request, response, callback);
+      defaultAssistantRoute.answer(request, response, callback);
     } else if (path.equals("/livez")) {
       PageRoutes.write(response, callback, HttpStatus.OK_200, "ok\n");
     } else if (path.equals(PageRoutes.HOOK) && request.getMethod().equals("POST")) {
@@ -122,7 +123,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
 
   private AssistantRoute tools(String name) {
     return name.isEmpty() || assistants == null
-        ? anywhere
+        ? defaultAssistantRoute
         : new AssistantRoute(assistants.apply(name));
   }
 
@@ -130,7 +131,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   public List<Session> find(Request request) {
     List<Session> found = new ArrayList<>();
     for (String name : names) {
-      Session session = name.isEmpty() ? null : room(name).entrance().own(request);
+      Session session = name.isEmpty() ? null : room(name).loginHandler().own(request);
       if (session != null) {
         LoggedInUser visitor = session.visitor();
         found.add(session.as(new LoggedInUser(visitor.user(), visitor.ticket(), name)));
@@ -141,11 +142,12 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
 
   @Override
   public boolean isOpen(String id) {
-    return rooms.values().stream().anyMatch(room -> room.entrance().sessions().look(id) != null);
+    return rooms.values().stream()
+        .anyMatch(room -> room.loginHandler().sessions().peek(id) != null);
   }
 
   @Override
   public void end(String id) {
-    rooms.values().forEach(room -> room.entrance().sessions().end(id));
+    rooms.values().forEach(room -> room.loginHandler().sessions().end(id));
   }
 }

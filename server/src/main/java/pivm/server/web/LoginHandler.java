@@ -15,9 +15,9 @@ import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
-import pivm.server.service.ClusterWelcome;
-import pivm.server.service.ClusterWelcome.Realm;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.LoginOptions;
+import pivm.server.service.LoginOptions.Realm;
 import pivm.server.service.LoginResult;
 import pivm.server.service.PageHeader;
 import pivm.server.service.RequestResult;
@@ -45,14 +45,15 @@ final class LoginHandler {
   private final LoginLimit limit;
   private final UnsentAnswers unsent;
   private final String base;
-  private final OtherClusterLogins elsewhere;
+  private final OtherClusterLogins otherLogins;
 
   /**
    * @param base prefix of the cluster's pages; empty if there is only one cluster
    */
-  LoginHandler(ClusterService service, TimeSource time, String base, OtherClusterLogins elsewhere) {
+  LoginHandler(
+      ClusterService service, TimeSource time, String base, OtherClusterLogins otherLogins) {
     this.base = base;
-    this.elsewhere = elsewhere;
+    this.otherLogins = otherLogins;
     this.service = service;
     this.sessions = new LoginSessions(service, time);
     this.limit = new LoginLimit(time);
@@ -100,7 +101,7 @@ final class LoginHandler {
     Session session = own(request);
     return session != null
         ? session
-        : elsewhere.find(request).stream()
+        : otherLogins.find(request).stream()
             .filter(one -> isKnown(one.visitor()))
             .findFirst()
             .orElse(null);
@@ -111,20 +112,20 @@ final class LoginHandler {
     // Automatic updates of a page don't extend the session.
     boolean byItself = request.getHeaders().contains("X-By-Itself");
     String id = cookie(request, name(request));
-    return byItself ? sessions.look(id) : sessions.find(id);
+    return byItself ? sessions.peek(id) : sessions.find(id);
   }
 
   private boolean isKnown(LoggedInUser visitor) {
     try {
-      service.standing(visitor);
+      service.summary(visitor);
       return true;
-    } catch (AccessRefused stranger) {
+    } catch (AccessRefused refused) {
       return false;
     }
   }
 
   boolean knows(Session session) {
-    return elsewhere.isOpen(session.id());
+    return otherLogins.isOpen(session.id());
   }
 
   /** Returns the answers that were submitted after the session had expired. */
@@ -138,7 +139,7 @@ final class LoginHandler {
 
   /** Logs a user out on all clusters. */
   void leave(Session session) {
-    elsewhere.end(session.id());
+    otherLogins.end(session.id());
   }
 
   /** Ends the session of a request. Returns true if there was one. */
@@ -186,7 +187,7 @@ final class LoginHandler {
   /** Logs in with the name and password from a form. */
   Reply login(FormData form, Request request, Response response) {
     String typed = form.text("user").strip();
-    String user = whole(typed, form.text("realm"));
+    String user = qualifiedUser(typed, form.text("realm"));
     String from = Request.getRemoteAddr(request);
     Duration wait = limit.begin(user, from);
     if (wait.isPositive()) {
@@ -221,10 +222,10 @@ final class LoginHandler {
    * User names from a directory service may contain an @, so the text after the @ is only treated
    * as a realm if it matches a known realm.
    */
-  private String whole(String typed, String realm) {
+  private String qualifiedUser(String typed, String realm) {
     boolean named =
         realm.isEmpty()
-            || welcome().realms().stream().anyMatch(one -> typed.endsWith("@" + one.name()));
+            || loginOptions().realms().stream().anyMatch(one -> typed.endsWith("@" + one.name()));
     return named ? typed : typed + "@" + realm;
   }
 
@@ -243,11 +244,11 @@ final class LoginHandler {
   }
 
   /** If the cluster is unreachable, users see the error when they try to log in. */
-  private ClusterWelcome welcome() {
+  private LoginOptions loginOptions() {
     try {
-      return service.welcome();
+      return service.loginOptions();
     } catch (AccessRefused | IllegalStateException away) {
-      return new ClusterWelcome("Proxmox VE", "", List.of());
+      return new LoginOptions("Proxmox VE", "", List.of());
     }
   }
 
@@ -257,17 +258,17 @@ final class LoginHandler {
    * @param to the page to open after the login
    */
   String page(String user, boolean code, String refusal, String to) {
-    ClusterWelcome welcome = welcome();
-    return new PageFrame(new PageHeader(welcome.cluster()))
-        .page("", "Log in", Pages.login(welcome, user, code, refusal, own(to)));
+    LoginOptions loginOptions = loginOptions();
+    return new PageFrame(new PageHeader(loginOptions.cluster()))
+        .page("", "Log in", Pages.login(loginOptions, user, code, refusal, own(to)));
   }
 
   /** Redirects the browser to an external provider's login page. */
   Reply signOn(FormData query, Request request, Response response) {
     String realm = query.text("realm");
     boolean offered =
-        welcome().realms().stream()
-            .filter(Realm::elsewhere)
+        loginOptions().realms().stream()
+            .filter(Realm::openId)
             .anyMatch(one -> one.name().equals(realm));
     if (!offered) {
       throw new AccessRefused(false, "This login method doesn't exist.");

@@ -30,13 +30,13 @@ final class LoginLimit {
   /** The prefix length of the smallest IPv6 network that providers assign to a customer. */
   private static final int NETWORK_BYTES = 8;
 
-  private final Map<Key, Tries> tries = new Newest<>();
+  private final Map<Key, Attempts> tries = new Newest<>();
 
   /**
    * Records which users have logged in from which address. These users aren't throttled when other
    * users fail to log in from the same address.
    */
-  private final Map<Key, Boolean> welcome = new Newest<>();
+  private final Map<Key, Boolean> knownLogins = new Newest<>();
 
   private final TimeSource time;
 
@@ -53,7 +53,7 @@ final class LoginLimit {
    * @param next earliest time of the next attempt
    * @param before the earliest time that applied to the last attempt
    */
-  private record Tries(int number, Instant at, Instant next, Instant before) {}
+  private record Attempts(int number, Instant at, Instant next, Instant before) {}
 
   /** Drops the oldest entry if there are too many. */
   private static final class Newest<T> extends LinkedHashMap<Key, T> {
@@ -82,7 +82,7 @@ final class LoginLimit {
     Key one = key(name, address);
     Key all = key("", address);
     Duration wait = left(one, now);
-    Duration forAll = welcome.containsKey(one) ? Duration.ZERO : left(all, now);
+    Duration forAll = knownLogins.containsKey(one) ? Duration.ZERO : left(all, now);
     if (wait.isPositive() || forAll.isPositive()) {
       return wait.compareTo(forAll) > 0 ? wait : forAll;
     }
@@ -97,7 +97,7 @@ final class LoginLimit {
     Key one = key(name, address);
     takeBack(key("", address));
     tries.remove(one);
-    welcome.put(one, true);
+    knownLogins.put(one, true);
   }
 
   /**
@@ -112,16 +112,16 @@ final class LoginLimit {
   }
 
   private Duration left(Key key, Instant now) {
-    Tries known = tries.get(key);
+    Attempts known = tries.get(key);
     return known == null || !known.next().isAfter(now)
         ? Duration.ZERO
         : Duration.between(now, known.next());
   }
 
   private int count(Key key, int free, Instant now) {
-    Tries known = tries.get(key);
+    Attempts known = tries.get(key);
     if (known == null || known.at().plus(FORGOTTEN).isBefore(now)) {
-      known = new Tries(0, now, now, now);
+      known = new Attempts(0, now, now, now);
     }
     int number = known.number() + 1;
     Duration wait = Duration.ZERO;
@@ -130,12 +130,12 @@ final class LoginLimit {
       wait = FIRST.multipliedBy(1L << doubled);
       wait = wait.compareTo(LONGEST) > 0 ? LONGEST : wait;
     }
-    tries.put(key, new Tries(number, now, now.plus(wait), known.next()));
+    tries.put(key, new Attempts(number, now, now.plus(wait), known.next()));
     return number;
   }
 
   private int takeBack(Key key) {
-    Tries known = tries.get(key);
+    Attempts known = tries.get(key);
     if (known == null) {
       return 0;
     }
@@ -143,7 +143,7 @@ final class LoginLimit {
       tries.remove(key);
       return 0;
     }
-    tries.put(key, new Tries(known.number() - 1, known.at(), known.before(), known.before()));
+    tries.put(key, new Attempts(known.number() - 1, known.at(), known.before(), known.before()));
     return known.number() - 1;
   }
 

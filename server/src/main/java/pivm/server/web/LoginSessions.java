@@ -77,14 +77,14 @@ final class LoginSessions {
   }
 
   /** Returns a session without extending it; null if there is none. */
-  @Nullable Session look(@Nullable String id) {
+  @Nullable Session peek(@Nullable String id) {
     Session session = id == null ? null : all.get(id);
     return session == null || session.used().plus(IDLE).isBefore(time.now()) ? null : session;
   }
 
   /** Returns a session and extends it; null if there is none. */
   @Nullable Session find(@Nullable String id) {
-    Session session = look(id);
+    Session session = peek(id);
     Instant now = time.now();
     if (session == null) {
       return null;

@@ -19,7 +19,7 @@ public interface McpEndpoint {
    * @param server the address that the client used: {@code https://pve-1:8007}
    * @param structured true if the client also wants structured answers
    */
-  record Sent(
+  record ClientRequest(
       String token, Map<String, String> headers, String body, String server, boolean structured) {}
 
   /**
@@ -36,5 +36,5 @@ public interface McpEndpoint {
    *     them
    * @throws pivm.server.service.AccessRefused if the token has expired in the meantime
    */
-  Reply answer(AssistantService service, Sent sent, @Nullable Consumer<String> notices);
+  Reply answer(AssistantService service, ClientRequest sent, @Nullable Consumer<String> notices);
 }

@@ -18,16 +18,16 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
   private static final String BEARER = "Bearer ";
 
   /** Plain text. */
-  record Said(int status, String text) {}
+  record TextResponse(int status, String text) {}
 
   /** Returns null if the path is not for monitoring. */
-  @Nullable Said answer(String path, Request request, Response response) {
+  @Nullable TextResponse answer(String path, Request request, Response response) {
     return switch (path) {
-      case LIVE -> new Said(HttpStatus.OK_200, "ok\n");
+      case LIVE -> new TextResponse(HttpStatus.OK_200, "ok\n");
       case READY ->
           isReady()
-              ? new Said(HttpStatus.OK_200, "ok\n")
-              : new Said(HttpStatus.SERVICE_UNAVAILABLE_503, "Proxmox doesn't answer\n");
+              ? new TextResponse(HttpStatus.OK_200, "ok\n")
+              : new TextResponse(HttpStatus.SERVICE_UNAVAILABLE_503, "Proxmox doesn't answer\n");
       case METRICS -> metrics(request, response);
       default -> null;
     };
@@ -41,12 +41,12 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
     }
   }
 
-  private Said metrics(Request request, Response response) {
+  private TextResponse metrics(Request request, Response response) {
     String header = request.getHeaders().get("Authorization");
     String from = Request.getRemoteAddr(request);
     if (header == null || !header.startsWith(BEARER)) {
       response.getHeaders().put("WWW-Authenticate", "Bearer");
-      return new Said(
+      return new TextResponse(
           HttpStatus.UNAUTHORIZED_401,
           "This requires a Proxmox API token: Authorization: Bearer USER@REALM!NAME=SECRET\n");
     }
@@ -55,15 +55,15 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
     // block clients that use other tokens.
     String name = METRICS + " " + token.replaceFirst("=.*", "");
     if (limit.begin(name, from).isPositive()) {
-      return new Said(
+      return new TextResponse(
           HttpStatus.TOO_MANY_REQUESTS_429, "Too many invalid tokens. Try again later.\n");
     }
     try {
       String text = service.metrics(token);
       limit.succeeded(name, from);
-      return new Said(HttpStatus.OK_200, text);
+      return new TextResponse(HttpStatus.OK_200, text);
     } catch (AccessRefused refused) {
-      return new Said(
+      return new TextResponse(
           refused.unknown() ? HttpStatus.UNAUTHORIZED_401 : HttpStatus.FORBIDDEN_403,
           refused.sentence() + "\n");
     }

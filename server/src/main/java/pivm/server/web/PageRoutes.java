@@ -48,7 +48,7 @@ final class PageRoutes extends Handler.Abstract {
 
   private final ClusterService service;
   private final CrossSiteGuard guard;
-  private final LoginHandler entrance;
+  private final LoginHandler loginHandler;
   private final MonitoringRoutes probes;
   private final LiveUpdates live;
   private final PageViews views;
@@ -65,12 +65,12 @@ final class PageRoutes extends Handler.Abstract {
       CrossSiteGuard guard,
       TimeSource time,
       String base,
-      OtherClusterLogins elsewhere) {
+      OtherClusterLogins otherLogins) {
     this.base = base;
     this.service = service;
     this.assistants = assistants;
     this.guard = guard;
-    this.entrance = new LoginHandler(service, time, base, elsewhere);
+    this.loginHandler = new LoginHandler(service, time, base, otherLogins);
     this.probes = new MonitoringRoutes(service, new LoginLimit(time));
     this.live = new LiveUpdates(service);
     this.views = new PageViews(service);
@@ -80,8 +80,8 @@ final class PageRoutes extends Handler.Abstract {
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
     CrossSiteGuard.protect(response);
-    String whole = request.getHttpURI().getCanonicalPath();
-    String path = whole.equals(base) ? "/" : whole.substring(base.length());
+    String fullPath = request.getHttpURI().getCanonicalPath();
+    String path = fullPath.equals(base) ? "/" : fullPath.substring(base.length());
     if (!guard.knows(request)) {
       write(response, callback, HttpStatus.MISDIRECTED_REQUEST_421, CrossSiteGuard.OTHER_NAME);
     } else if (isFile(path)) {
@@ -137,7 +137,7 @@ final class PageRoutes extends Handler.Abstract {
   private String problem(String sentence, Request request) {
     Html body = Pages.problem(sentence);
     try {
-      Session session = entrance.sender(request);
+      Session session = loginHandler.sender(request);
       return session == null ? bare(body) : views.around(body, request, session);
     } catch (AccessRefused | IllegalStateException away) {
       return bare(body);
@@ -147,7 +147,7 @@ final class PageRoutes extends Handler.Abstract {
   private void refused(
       AccessRefused refused, Request request, Response response, Callback callback) {
     if (refused.unknown()) {
-      boolean known = entrance.end(request);
+      boolean known = loginHandler.end(request);
       HttpURI uri = request.getHttpURI();
       String query = uri.getQuery() == null ? "" : "?" + uri.getQuery();
       String wanted = uri.getCanonicalPath().substring(base.length()) + query;
@@ -155,7 +155,7 @@ final class PageRoutes extends Handler.Abstract {
           response,
           callback,
           known ? HttpStatus.UNAUTHORIZED_401 : HttpStatus.OK_200,
-          entrance.page(
+          loginHandler.page(
               "",
               false,
               known ? refused.sentence() : "",
@@ -183,34 +183,35 @@ final class PageRoutes extends Handler.Abstract {
       post(path, request, response, callback);
       return;
     }
-    MonitoringRoutes.Said said = probes.answer(path, request, response);
-    if (said != null) {
-      response.setStatus(said.status());
+    MonitoringRoutes.TextResponse reply = probes.answer(path, request, response);
+    if (reply != null) {
+      response.setStatus(reply.status());
       response.getHeaders().put("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-      response.write(true, ByteBuffer.wrap(said.text().getBytes(StandardCharsets.UTF_8)), callback);
+      response.write(
+          true, ByteBuffer.wrap(reply.text().getBytes(StandardCharsets.UTF_8)), callback);
       return;
     }
     if (path.equals(LoginHandler.SIGN_ON) || path.equals(LoginHandler.SIGNED_ON)) {
       FormData query = FormData.of(request.getHttpURI().getQuery());
       reply(
           path.equals(LoginHandler.SIGN_ON)
-              ? entrance.signOn(query, request, response)
-              : entrance.signedOn(query, request, response),
+              ? loginHandler.signOn(query, request, response)
+              : loginHandler.signedOn(query, request, response),
           response,
           callback);
       return;
     }
-    Session session = entrance.session(request, response);
+    Session session = loginHandler.session(request, response);
     if (path.equals("/login")) {
       go("/", response, callback);
       return;
     }
     if (path.equals("/events")) {
-      live.stream(response, () -> entrance.knows(session));
+      live.stream(response, () -> loginHandler.knows(session));
       callback.succeeded();
       return;
     }
-    FormData unsent = path.equals("/plan") ? entrance.unsent().take(request, response) : null;
+    FormData unsent = path.equals("/plan") ? loginHandler.unsent().take(request, response) : null;
     show(
         response,
         callback,
@@ -231,13 +232,15 @@ final class PageRoutes extends Handler.Abstract {
     }
     if (path.equals("/login")) {
       FormData form = FormData.sent(request, FormData.LARGEST_LOGIN);
-      reply(entrance.login(form, request, response), response, callback);
+      reply(loginHandler.login(form, request, response), response, callback);
       return;
     }
-    Session session = entrance.sender(request);
+    Session session = loginHandler.sender(request);
     if (session == null) {
       if (path.equals(APPLY)) {
-        entrance.unsent().keep(FormData.sent(request, FormData.LARGEST_LOGIN), request, response);
+        loginHandler
+            .unsent()
+            .keep(FormData.sent(request, FormData.LARGEST_LOGIN), request, response);
       }
       throw new AccessRefused(true, "Your session has expired. Log in again; nothing was done.");
     }
@@ -246,7 +249,7 @@ final class PageRoutes extends Handler.Abstract {
       throw new AccessRefused(false, "This form has expired. Nothing was done; reload the page.");
     }
     if (path.equals("/logout")) {
-      entrance.leave(session);
+      loginHandler.leave(session);
       go("/", response, callback);
       return;
     }
@@ -276,8 +279,8 @@ final class PageRoutes extends Handler.Abstract {
     }
   }
 
-  LoginHandler entrance() {
-    return entrance;
+  LoginHandler loginHandler() {
+    return loginHandler;
   }
 
   /**
@@ -286,9 +289,9 @@ final class PageRoutes extends Handler.Abstract {
    */
   <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {
-      return Optional.ofNullable(entrance.sender(request))
+      return Optional.ofNullable(loginHandler.sender(request))
           .map(session -> question.apply(service, session.visitor()));
-    } catch (AccessRefused stranger) {
+    } catch (AccessRefused refused) {
       return Optional.empty();
     }
   }

@@ -23,9 +23,9 @@ final class UnsentAnswers {
   private static final int MOST = 200;
   private static final int BYTES = 16;
 
-  private record Kept(FormData form, Instant at) {}
+  private record SavedForm(FormData form, Instant at) {}
 
-  private final Map<String, Kept> all = new ConcurrentHashMap<>();
+  private final Map<String, SavedForm> all = new ConcurrentHashMap<>();
   private final SecureRandom random = new SecureRandom();
   private final TimeSource time;
 
@@ -40,7 +40,7 @@ final class UnsentAnswers {
       byte[] bytes = new byte[BYTES];
       random.nextBytes(bytes);
       String id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-      all.put(id, new Kept(form, now));
+      all.put(id, new SavedForm(form, now));
       cookie(id, VALID.toSeconds(), request, response);
     }
   }
@@ -59,9 +59,9 @@ final class UnsentAnswers {
     if (id == null) {
       return null;
     }
-    Kept kept = all.remove(id);
+    SavedForm saved = all.remove(id);
     cookie("", 0, request, response);
-    return kept == null || kept.at().plus(VALID).isBefore(time.now()) ? null : kept.form();
+    return saved == null || saved.at().plus(VALID).isBefore(time.now()) ? null : saved.form();
   }
 
   private static void cookie(String value, long seconds, Request request, Response response) {

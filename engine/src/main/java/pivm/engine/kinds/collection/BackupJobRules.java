@@ -33,11 +33,11 @@ final class BackupJobRules implements CollectionRules {
   @Override
   public List<String> faults(DesiredObject entry) {
     boolean all = "1".equals(entry.value("all")) || entry.value("exclude") != null;
-    long ways =
+    long selectionCount =
         Stream.of(all, entry.value("pool") != null, entry.value("vmid") != null)
-            .filter(way -> way)
+            .filter(isSet -> isSet)
             .count();
-    if (ways > 1) {
+    if (selectionCount > 1) {
       return List.of(
           "it selects guests in more than one way; use only one of these fields: all (with exclude), pool or vmid");
     }

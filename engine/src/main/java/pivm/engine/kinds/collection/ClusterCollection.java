@@ -80,7 +80,7 @@ public final class ClusterCollection {
             noun.replace(' ', '-') + "s",
             noun,
             noun.replace(' ', '_'),
-            ObjectKind.Made.CREATED,
+            ObjectKind.CreationVerb.CREATED,
             false);
     this.path = path;
     this.idParameter = idParameter;
@@ -88,8 +88,8 @@ public final class ClusterCollection {
     this.toChange = RequiredPrivileges.on("/", "change " + noun + "s", "Sys.Modify");
   }
 
-  ClusterCollection addressed(Addressing way) {
-    addressing = way;
+  ClusterCollection addressed(Addressing mode) {
+    addressing = mode;
     return this;
   }
 

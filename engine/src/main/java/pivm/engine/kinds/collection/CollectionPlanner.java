@@ -159,9 +159,9 @@ public record CollectionPlanner(
     ObjectFacts then = now;
     for (ObjectDifference difference : differences(now)) {
       ObjectReview review = ObjectReview.of(row, difference, then);
-      if (!review.hindrances().isEmpty()) {
+      if (!review.obstacles().isEmpty()) {
         obstacles.add(
-            new Obstacle(null, row.subject(difference.id()), hindrance(difference, review)));
+            new Obstacle(null, row.subject(difference.id()), describeObstacle(difference, review)));
         continue;
       }
       if (!review.equals(ObjectReview.of(row, difference, now))) {
@@ -197,9 +197,9 @@ public record CollectionPlanner(
         changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
   }
 
-  private static String hindrance(ObjectDifference difference, ObjectReview review) {
+  private static String describeObstacle(ObjectDifference difference, ObjectReview review) {
     return (difference.removes() ? "it is not removed: " : "")
-        + String.join("; ", review.hindrances());
+        + String.join("; ", review.obstacles());
   }
 
   private List<UnreadPart> unknown(ObjectFacts facts) {

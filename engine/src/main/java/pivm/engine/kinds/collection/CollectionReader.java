@@ -49,7 +49,7 @@ public final class CollectionReader {
   private DesiredObjects top(JsonTree tree) {
     String form = "{\"" + row.list() + "\": […]}";
     if (!(tree instanceof JsonTree.Obj object)) {
-      found.error(tree.start(), "the manifest is " + tree.what() + "; write " + form);
+      found.error(tree.start(), "the manifest is " + tree.describe() + "; write " + form);
       return DesiredObjects.NONE;
     }
     List<String> known = List.of("$schema", "defaults", "others", row.list());
@@ -67,7 +67,7 @@ public final class CollectionReader {
           list == null ? object.start() : list.value().start(),
           row.list()
               + " is "
-              + (list == null ? "missing" : list.value().what())
+              + (list == null ? "missing" : list.value().describe())
               + "; write "
               + form);
       return DesiredObjects.NONE;
@@ -96,14 +96,15 @@ public final class CollectionReader {
     } else if (defaults != null) {
       found.error(
           defaults.value().start(),
-          "defaults is " + defaults.value().what() + "; it must be an object");
+          "defaults is " + defaults.value().describe() + "; it must be an object");
     }
     for (JsonTree element : entries.elements()) {
       if (element instanceof JsonTree.Obj entry) {
         entry(entry, fields, shared);
-        found.about("");
+        found.setSubject("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
+        found.error(
+            element.start(), "an entry is " + element.describe() + "; it must be an object");
       }
     }
   }
@@ -111,7 +112,7 @@ public final class CollectionReader {
   private void entry(JsonTree.Obj entry, SchemaFields fields, SortedMap<String, Setting> defaults) {
     var reader = new FieldReader(found, fields, "");
     String id = reader.text(entry.find("id"));
-    found.about(id == null ? "" : row.subject(id));
+    found.setSubject(id == null ? "" : row.subject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
     var settings = new TreeMap<>(defaults);
     settings.putAll(settings(members));
@@ -173,7 +174,7 @@ public final class CollectionReader {
     String text = field.normal(json(value));
     String problem =
         !fits(field, value)
-            ? "is " + value.what() + ", which is not valid for this field"
+            ? "is " + value.describe() + ", which is not valid for this field"
             : !text.isEmpty()
                 ? field.problem(text)
                 : CollectionSchema.isNullable(row, field)
@@ -196,7 +197,7 @@ public final class CollectionReader {
               && json(object).asObject().members().values().stream()
                   .allMatch(one -> one.asText() != null);
       case JsonTree.Flag _ -> field.form() == CollectionField.Form.FLAG;
-      case JsonTree.Text _, JsonTree.Num _, JsonTree.Nothing _ -> true;
+      case JsonTree.Text _, JsonTree.Num _, JsonTree.Null _ -> true;
     };
   }
 
@@ -212,7 +213,7 @@ public final class CollectionReader {
         yield members.build();
       }
       case JsonTree.Flag flag -> Json.of(flag.value());
-      case JsonTree.Text _, JsonTree.Num _, JsonTree.Nothing _ -> Json.of(value.scalar());
+      case JsonTree.Text _, JsonTree.Num _, JsonTree.Null _ -> Json.of(value.scalar());
     };
   }
 }

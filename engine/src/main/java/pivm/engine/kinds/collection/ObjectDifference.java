@@ -78,7 +78,7 @@ public record ObjectDifference(
   }
 
   /** True if the object already has all the values to be written. */
-  public boolean isMade(ClusterCollection row) {
+  public boolean isApplied(ClusterCollection row) {
     return written.entrySet().stream()
         .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));
   }

@@ -32,10 +32,10 @@ public record ObjectFacts(
    * Returns the response to a call. If there is no response, this method blocks the change and
    * returns an empty value.
    */
-  Json answer(ApiCall call, String about, ObjectReview review) {
+  Json answer(ApiCall call, String subject, ObjectReview review) {
     Json answer = answers.get(call);
     if (answer == null) {
-      review.block(about + " can't be read (" + refusals.getOrDefault(call, "not asked") + ")");
+      review.block(subject + " can't be read (" + refusals.getOrDefault(call, "not asked") + ")");
     }
     return answer == null ? Json.Null.NULL : answer;
   }

@@ -14,12 +14,12 @@ import pivm.proxmox.json.Json;
 /**
  * The findings from reviewing a change to an object.
  *
- * @param hindrances the reasons why the change must not be made
+ * @param obstacles the reasons why the change must not be made
  * @param risks the consequences that a person has to approve
  * @param after the steps that must be done first
  */
 public record ObjectReview(
-    List<String> hindrances, List<ObjectOperation.Risk> risks, SortedSet<String> after) {
+    List<String> obstacles, List<ObjectOperation.Risk> risks, SortedSet<String> after) {
 
   /** Returns the API calls that must be made before a change can be reviewed. */
   public static List<ApiCall> reads(
@@ -50,7 +50,7 @@ public record ObjectReview(
   }
 
   void block(String reason) {
-    hindrances.add(reason);
+    obstacles.add(reason);
   }
 
   void risk(String effect, String affected) {

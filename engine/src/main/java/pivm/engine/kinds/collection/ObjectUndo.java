@@ -21,7 +21,7 @@ import pivm.proxmox.json.Json;
  * changed since the run is left alone. Free of side effects.
  */
 public final class ObjectUndo {
-  private final DoneToObject done;
+  private final ObjectRunChanges done;
   private final ClusterCollection row;
   private final @Nullable DesiredObject entry;
   private final List<UndoRemainder> remains = new ArrayList<>();
@@ -35,12 +35,12 @@ public final class ObjectUndo {
    * @param guests the guests whose entries may name the object
    */
   public ObjectUndo(
-      DoneToObject done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
+      ObjectRunChanges done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
     this.done = done;
     this.row = done.row();
     this.entry = declared.objects().get(done.id());
     boolean named = row.rules().isNamed(done.id(), guests);
-    if (done.made()) {
+    if (done.isCreated()) {
       remove(now, named);
     } else if (done.removed()) {
       create(now, declared.others());
@@ -149,8 +149,8 @@ public final class ObjectUndo {
     return value == null ? new Setting.Unset() : Setting.of(value);
   }
 
-  private void remain(String what, String way) {
-    remains.add(new UndoRemainder(done.subject(), what, way));
+  private void remain(String description, String remedy) {
+    remains.add(new UndoRemainder(done.subject(), description, remedy));
   }
 
   /** Returns the state that the undo should restore; null if the object is left unchanged. */

@@ -150,10 +150,11 @@ final class StorageRules implements CollectionRules {
 
   private static void narrowing(ObjectDifference change, Inventory inventory, ObjectReview review) {
     SortedMap<String, String> after = change.after();
-    List<String> kept = "1".equals(after.get("disable")) ? List.of() : nodes(after, inventory);
+    List<String> remainingNodes =
+        "1".equals(after.get("disable")) ? List.of() : nodes(after, inventory);
     if (!"1".equals(change.before().get("disable"))) {
       nodes(change.before(), inventory).stream()
-          .filter(node -> !kept.contains(node))
+          .filter(node -> !remainingNodes.contains(node))
           .forEach(node -> review.risk("make volumes unusable on {}", node));
     }
     Set<String> content = CollectionField.words(after.get("content"));

@@ -68,8 +68,8 @@ public final class ContainerPatching {
       Observer observer, AgentShell agent, ContainerUpdates manifest, PatchScope scope)
       throws InterruptedException {
     Inventory first = observer.observe(ObservationRequest.of(new TreeSet<>()));
-    List<ObservedGuest> meant =
-        scope.meant(manifest, first).stream()
+    List<ObservedGuest> selected =
+        scope.selectedGuests(manifest, first).stream()
             .filter(guest -> !guest.template())
             .filter(guest -> !GuestChoice.any(manifest.exclude(), guest))
             .toList();
@@ -77,11 +77,11 @@ public final class ContainerPatching {
     var found =
         new ContainerProbe(shell, agent)
             .ask(
-                meant.stream().filter(ObservedGuest::running).toList(),
+                selected.stream().filter(ObservedGuest::running).toList(),
                 first.rights(),
                 guest -> !took.containsKey(guest.vmid()));
     var guests = new TreeSet<Integer>();
-    meant.stream()
+    selected.stream()
         .filter(guest -> guest.power() != PowerState.STOPPED || manifest.startStopped())
         .forEach(guest -> guests.add(guest.vmid()));
     return new Prepared(manifest, scope, agent, guests, found, took, new TreeMap<>());
@@ -133,7 +133,7 @@ public final class ContainerPatching {
         .filter(vmid -> !planned.contains(vmid))
         .forEach(vmid -> reasons.putIfAbsent(vmid, "it appeared after the plan was made"));
     for (int vmid : overtaken) {
-      if (!(now.found.get(vmid) instanceof ContainerProbe.Found.Runs)) {
+      if (!(now.found.get(vmid) instanceof ContainerProbe.ProbeResult.Running)) {
         reasons.put(vmid, "another run has changed it in the meantime");
       } else if (patched(before.found.get(vmid), now.found.get(vmid))) {
         reasons.put(vmid, "another run has patched it in the meantime");
@@ -144,10 +144,10 @@ public final class ContainerPatching {
   }
 
   private static boolean patched(
-      ContainerProbe.@Nullable Found before, ContainerProbe.@Nullable Found now) {
-    return now instanceof ContainerProbe.Found.Runs(_, _, _, String last, _)
+      ContainerProbe.@Nullable ProbeResult before, ContainerProbe.@Nullable ProbeResult now) {
+    return now instanceof ContainerProbe.ProbeResult.Running(_, _, _, String last, _)
         && last != null
-        && !(before instanceof ContainerProbe.Found.Runs(_, _, _, String earlier, _)
+        && !(before instanceof ContainerProbe.ProbeResult.Running(_, _, _, String earlier, _)
             && last.equals(earlier));
   }
 
@@ -157,7 +157,7 @@ public final class ContainerPatching {
     private final PatchScope scope;
     private final AgentShell agent;
     private final SortedSet<Integer> guests;
-    private final SortedMap<Integer, ContainerProbe.Found> found;
+    private final SortedMap<Integer, ContainerProbe.ProbeResult> found;
     private final SortedMap<Integer, Long> took;
     private final SortedMap<Integer, String> settled;
     private SortedMap<Integer, String> left = new TreeMap<>();
@@ -171,7 +171,7 @@ public final class ContainerPatching {
         PatchScope scope,
         AgentShell agent,
         SortedSet<Integer> guests,
-        SortedMap<Integer, ContainerProbe.Found> found,
+        SortedMap<Integer, ContainerProbe.ProbeResult> found,
         SortedMap<Integer, Long> took,
         SortedMap<Integer, String> settled) {
       this.manifest = manifest;
@@ -189,10 +189,10 @@ public final class ContainerPatching {
     }
 
     public Plan plan(Inventory inventory, DesiredState entries) {
-      PatchPlan.Made made =
+      PatchPlan.Result result =
           new PatchPlan(manifest, scope, inventory, entries, found, took).make(settled);
-      left = made.left();
-      return made.plan();
+      left = result.left();
+      return result.plan();
     }
 
     /** Returns the guests that the last plan skipped, as a map from VMID to reason. */

@@ -35,22 +35,26 @@ final class ContainerProbe {
   }
 
   /** The result for one container. */
-  sealed interface Found {
+  sealed interface ProbeResult {
     /**
      * @param manager the package manager; {@code none} if the system is not supported
      * @param newer number of upgradable packages in its package lists; 0 if not known
-     * @param lately the id of an upgrade that completed within the last three hours; null if there
-     *     wasn't one
+     * @param recentUpgrade the id of an upgrade that completed within the last three hours; null if
+     *     there wasn't one
      * @param restart the reason why a restart is needed, for example because an earlier upgrade
      *     replaced libraries in use; null if not needed
      */
-    record Runs(
-        String name, String manager, int newer, @Nullable String lately, @Nullable String restart)
-        implements Found {}
+    record Running(
+        String name,
+        String manager,
+        int newer,
+        @Nullable String recentUpgrade,
+        @Nullable String restart)
+        implements ProbeResult {}
 
-    record Windows() implements Found {}
+    record Windows() implements ProbeResult {}
 
-    record Unknown(String reason) implements Found {}
+    record Unknown(String reason) implements ProbeResult {}
   }
 
   /**
@@ -61,10 +65,10 @@ final class ContainerProbe {
    * @return results by VMID, only for guests that PIVM may run commands in
    * @throws InterruptedException if the thread is interrupted
    */
-  SortedMap<Integer, Found> ask(
+  SortedMap<Integer, ProbeResult> ask(
       Iterable<ObservedGuest> running, AccessRights rights, Predicate<ObservedGuest> unknown)
       throws InterruptedException {
-    var found = new ConcurrentSkipListMap<Integer, Found>();
+    var found = new ConcurrentSkipListMap<Integer, ProbeResult>();
     Map<String, Semaphore> room = new TreeMap<>();
     var asking = new TreeMap<Integer, Thread>();
     try {
@@ -88,7 +92,7 @@ final class ContainerProbe {
     return found;
   }
 
-  private Found ask(ObservedGuest guest, Semaphore place, boolean lists) {
+  private ProbeResult ask(ObservedGuest guest, Semaphore place, boolean lists) {
     try {
       place.acquire();
       try {
@@ -97,7 +101,7 @@ final class ContainerProbe {
         if (vm
             && agent.isWindows(
                 new GuestLocation(guest.type(), guest.vmid(), guest.node()).path())) {
-          return new Found.Windows();
+          return new ProbeResult.Windows();
         }
         GuestScript inside = vm ? GuestScript.throughAgent(agent) : script;
         return parse(inside.run(guest.node(), guest.vmid(), null, words));
@@ -105,14 +109,14 @@ final class ContainerProbe {
         place.release();
       }
     } catch (IOException | ProxmoxException cannot) {
-      return new Found.Unknown(String.valueOf(cannot.getMessage()));
+      return new ProbeResult.Unknown(String.valueOf(cannot.getMessage()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return new Found.Unknown("it was not asked");
+      return new ProbeResult.Unknown("it was not asked");
     }
   }
 
-  static Found parse(String output) {
+  static ProbeResult parse(String output) {
     Map<String, String> words = new TreeMap<>();
     for (String line : output.split("\n")) {
       int space = line.indexOf(' ');
@@ -122,11 +126,11 @@ final class ContainerProbe {
     }
     String manager = words.getOrDefault("manager", "");
     if (manager.isEmpty()) {
-      return new Found.Unknown("its operating system is unknown");
+      return new ProbeResult.Unknown("its operating system is unknown");
     }
     String name = words.getOrDefault("name", "");
     String newer = words.getOrDefault("pending", "");
-    return new Found.Runs(
+    return new ProbeResult.Running(
         name.isEmpty() ? words.getOrDefault("os", "") : name,
         manager,
         newer.matches("\\d{1,6}") ? Integer.parseInt(newer) : 0,

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.containerupdate.ContainerProbe.Found;
+import pivm.engine.kinds.containerupdate.ContainerProbe.ProbeResult;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.GuestAgent;
@@ -43,7 +43,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Plans a patching run. Free of side effects. */
 final class PatchPlan {
-  private static final String LATELY = "it was already patched within the last three hours";
+  private static final String RECENTLY_PATCHED =
+      "it was already patched within the last three hours";
   private static final String WINDOWS = "Windows isn't supported: use Windows Update";
   private static final long SECONDS_AT_LEAST = 10;
   private static final long SECONDS_A_PACKAGE = 2;
@@ -51,7 +52,7 @@ final class PatchPlan {
   private final ContainerUpdates manifest;
   private final PatchScope scope;
   private final Inventory inventory;
-  private final SortedMap<Integer, Found> found;
+  private final SortedMap<Integer, ProbeResult> found;
   private final SortedMap<Integer, Long> took;
   private final GuestGroups groups;
   private final StartOrder order;
@@ -70,7 +71,7 @@ final class PatchPlan {
    *
    * @param left the skipped guests, as a map from VMID to reason
    */
-  record Made(Plan plan, SortedMap<Integer, String> left) {}
+  record Result(Plan plan, SortedMap<Integer, String> left) {}
 
   /**
    * @param found the results of the queries
@@ -81,7 +82,7 @@ final class PatchPlan {
       PatchScope scope,
       Inventory inventory,
       DesiredState entries,
-      SortedMap<Integer, Found> found,
+      SortedMap<Integer, ProbeResult> found,
       SortedMap<Integer, Long> took) {
     this.manifest = manifest;
     this.scope = scope;
@@ -102,26 +103,26 @@ final class PatchPlan {
    *
    * @param settled guests to skip regardless of their state, as a map from VMID to reason
    */
-  Made make(SortedMap<Integer, String> settled) {
+  Result make(SortedMap<Integer, String> settled) {
     left.putAll(settled);
     obstacles.addAll(scope.misnamed(inventory));
-    List<ObservedGuest> meant = scope.meant(manifest, inventory);
+    List<ObservedGuest> selected = scope.selectedGuests(manifest, inventory);
     List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
     if (scope.named().isEmpty()) {
       unknown.addAll(scope.unmatched(manifest, inventory));
-      PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, meant));
+      PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, selected));
     }
     // A guest has more dependencies than any guest it depends on, so sorting by that number places
     // each guest after its dependencies within a group.
-    meant.stream()
+    selected.stream()
         .sorted(Comparator.comparingInt(guest -> order.needs(guest.vmid()).size()))
         .forEach(this::guest);
     changes.sort(Comparator.comparing(change -> Objects.requireNonNull(change.vmid())));
     longestFirst();
     var counts = new TreeMap<ObjectKind, Integer>();
     scope.types().forEach(type -> counts.put(PatchOperation.kind(type), 0));
-    meant.forEach(guest -> counts.merge(PatchOperation.kind(guest.type()), 1, Integer::sum));
-    return new Made(
+    selected.forEach(guest -> counts.merge(PatchOperation.kind(guest.type()), 1, Integer::sum));
+    return new Result(
         Planner.assemble(changes, steps, obstacles, unknown, basis, List.of("patch " + manifest))
             .covering(new Coverage(false, counts, unseen)),
         left);
@@ -147,20 +148,20 @@ final class PatchPlan {
     if (before != null) {
       return before;
     }
-    return found.get(vmid) instanceof Found.Runs runs && runs.newer() > 0
+    return found.get(vmid) instanceof ProbeResult.Running runs && runs.newer() > 0
         ? SECONDS_AT_LEAST + SECONDS_A_PACKAGE * runs.newer()
         : Integer.MAX_VALUE;
   }
 
   /** An unknown name in the exclusions blocks the whole run, since it could mean any guest. */
-  private void blockAll(GuestSelector excluded, List<ObservedGuest> meant) {
+  private void blockAll(GuestSelector excluded, List<ObservedGuest> selected) {
     String why = "the manifest excludes " + excluded.word() + ", and no guest has that name";
     obstacles.add(
         new Obstacle(
             null,
             "exclude " + excluded.word(),
             "no guest has that name, so it is unclear which guest to exclude; correct or remove the name"));
-    meant.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
+    selected.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
   }
 
   private void guest(ObservedGuest guest) {
@@ -179,9 +180,9 @@ final class PatchPlan {
           vmid,
           "it wasn't patched before the nodes were updated; to patch it now: " + again(guest));
     } else if (scope.spare()
-        && found.get(vmid) instanceof Found.Runs runs
-        && runs.lately() != null) {
-      patchedAlready(guest, LATELY);
+        && found.get(vmid) instanceof ProbeResult.Running runs
+        && runs.recentUpgrade() != null) {
+      patchedAlready(guest, RECENTLY_PATCHED);
     } else {
       upgrade(guest);
     }
@@ -194,7 +195,7 @@ final class PatchPlan {
   private void upgrade(ObservedGuest guest) {
     int vmid = guest.vmid();
     boolean starts = guest.power() == PowerState.STOPPED;
-    Found.Runs runs = found.get(vmid) instanceof Found.Runs known ? known : null;
+    ProbeResult.Running runs = found.get(vmid) instanceof ProbeResult.Running known ? known : null;
     PatchOperation.Terms terms = terms(manifest.rollback());
     ChangeEffect effect = starts ? ChangeEffect.NONE : ChangeEffect.LIVE;
     add(
@@ -280,7 +281,8 @@ final class PatchPlan {
    * @param reason null if the earlier run is part of the same update and so reports the guest
    */
   private void patchedAlready(ObservedGuest guest, @Nullable String reason) {
-    String due = found.get(guest.vmid()) instanceof Found.Runs runs ? runs.restart() : null;
+    String due =
+        found.get(guest.vmid()) instanceof ProbeResult.Running runs ? runs.restart() : null;
     if (due != null && !due.isEmpty() && manifest.reboot()) {
       // This run has not taken a snapshot to roll back to.
       restart(guest, terms(false), turn(guest));
@@ -346,10 +348,12 @@ final class PatchPlan {
 
   /** All of Proxmox's Windows OS types start with a w: wxp, w2k8, wvista, win11. */
   private boolean isWindows(ObservedGuest guest) {
-    Found said = found.get(guest.vmid());
+    ProbeResult probeResult = found.get(guest.vmid());
     String declared = guest.config() == null ? null : guest.config().value("ostype");
-    return said instanceof Found.Windows
-        || (!(said instanceof Found.Runs) && declared != null && declared.startsWith("w"));
+    return probeResult instanceof ProbeResult.Windows
+        || (!(probeResult instanceof ProbeResult.Running)
+            && declared != null
+            && declared.startsWith("w"));
   }
 
   private @Nullable String unable(ObservedGuest guest) {
@@ -373,7 +377,7 @@ final class PatchPlan {
   private boolean isUnknown(ObservedGuest guest) {
     return !inventory.online(guest.node())
         || guest.power() == PowerState.UNKNOWN
-        || found.get(guest.vmid()) instanceof Found.Unknown;
+        || found.get(guest.vmid()) instanceof ProbeResult.Unknown;
   }
 
   private @Nullable String atRest(ObservedGuest guest) {
@@ -383,12 +387,12 @@ final class PatchPlan {
     return guest.ha() == null ? null : "it is stopped, and HA controls its power";
   }
 
-  private static @Nullable String unsupported(@Nullable Found found) {
+  private static @Nullable String unsupported(@Nullable ProbeResult found) {
     return switch (found) {
-      case Found.Runs runs ->
+      case ProbeResult.Running runs ->
           runs.manager().equals("none") ? "unsupported system: " + runs.name() : null;
-      case Found.Windows _ -> WINDOWS;
-      case Found.Unknown(String reason) -> "it can't be queried: " + reason;
+      case ProbeResult.Windows _ -> WINDOWS;
+      case ProbeResult.Unknown(String reason) -> "it can't be queried: " + reason;
       // If PIVM has no access to the guest, the permissions rail explains how to grant it.
       case null -> null;
     };

@@ -39,7 +39,7 @@ final class PatchRestart {
       // The guest may have restarted since its upgrade, for example when it moved to another node.
       due = result == null || (result.reboot() != null && !guest.ask("restart").isBlank());
       result = result == null ? earlierUpgrade() : result;
-    } catch (GuestSession.Silent silent) {
+    } catch (GuestSession.NoResponseException silent) {
       return WorkEnd.failed("PIVM can't tell whether it needs a restart: " + silent.getMessage());
     }
     if (result == null || result.reboot() == null) {
@@ -53,19 +53,19 @@ final class PatchRestart {
       }
     }
     PatchResult after = result.withDown(List.of(), null);
-    String sick = null;
+    String healthFailure = null;
     try {
       after = result.withDown(failedServices(result.services()), null);
-      sick = healthProblem();
-    } catch (GuestSession.Silent silent) {
-      sick = "it has not responded since its restart: " + silent.getMessage();
+      healthFailure = healthProblem();
+    } catch (GuestSession.NoResponseException silent) {
+      healthFailure = "it has not responded since its restart: " + silent.getMessage();
     }
-    if (sick != null) {
-      after = after.with(Outcome.UNHEALTHY, sick);
+    if (healthFailure != null) {
+      after = after.with(Outcome.UNHEALTHY, healthFailure);
     }
     if (!after.good() && reboot.terms().rollback()) {
-      String said = new PatchUndo(context, guest, run.start(), since).run(true);
-      after = after.with(Outcome.UNHEALTHY, after.message() + "; " + said);
+      String rollbackMessage = new PatchUndo(context, guest, run.start(), since).run(true);
+      after = after.with(Outcome.UNHEALTHY, after.message() + "; " + rollbackMessage);
     }
     run.keep(after, guest, since, context);
     String done = due ? "restarted for " + result.reboot() : "it has restarted in the meantime";
@@ -76,7 +76,8 @@ final class PatchRestart {
    * Returns a preliminary result if the guest still needs a restart from an earlier run; otherwise
    * null.
    */
-  private @Nullable PatchResult earlierUpgrade() throws GuestSession.Silent, InterruptedException {
+  private @Nullable PatchResult earlierUpgrade()
+      throws GuestSession.NoResponseException, InterruptedException {
     String reason = guest.ask("restart").strip();
     return reason.isEmpty()
         ? null
@@ -85,7 +86,7 @@ final class PatchRestart {
 
   /** Gives the services some time to start, then returns those that are still not running. */
   private List<String> failedServices(List<String> before)
-      throws GuestSession.Silent, InterruptedException {
+      throws GuestSession.NoResponseException, InterruptedException {
     var missing = new TreeSet<String>();
     for (int tries = 0; tries < HEALTH_TRIES; tries++) {
       missing.clear();
@@ -100,12 +101,13 @@ final class PatchRestart {
   }
 
   /** The reason why the health check fails; null if it passes. */
-  private @Nullable String healthProblem() throws GuestSession.Silent, InterruptedException {
+  private @Nullable String healthProblem()
+      throws GuestSession.NoResponseException, InterruptedException {
     String check = reboot.terms().healthCheck();
-    String said = "";
+    String problem = "";
     for (int tries = 0; check != null && tries < HEALTH_TRIES; tries++) {
-      said = guest.ask("health", check).strip();
-      if (said.startsWith("health 0")) {
+      problem = guest.ask("health", check).strip();
+      if (problem.startsWith("health 0")) {
         return null;
       }
       context.pause(HEALTH_PAUSE);
@@ -113,6 +115,6 @@ final class PatchRestart {
     return check == null
         ? null
         : "its health check has been failing since its restart, "
-            + said.replaceFirst("^health (\\d+) *", "ending with $1: ");
+            + problem.replaceFirst("^health (\\d+) *", "ending with $1: ");
   }
 }

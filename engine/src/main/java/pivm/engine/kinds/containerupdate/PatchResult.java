@@ -45,7 +45,7 @@ public record PatchResult(
   private static final RecordCodec CODEC =
       RecordCodec.COMMON
           .withNames(Map.of("dead", DEAD))
-          .with(RecordCodec.Spelling.word(Outcome.class, Outcome::word));
+          .with(RecordCodec.Adapter.word(Outcome.class, Outcome::word));
 
   public PatchResult {
     packages = List.copyOf(packages);
@@ -170,12 +170,12 @@ public record PatchResult(
 
   /** Parses the lines of a result. */
   public static PatchResult parse(List<String> lines) {
-    var read = new Reading();
+    var read = new Parser();
     lines.forEach(read::line);
     return read.result();
   }
 
-  private static final class Reading {
+  private static final class Parser {
     private Outcome outcome = Outcome.FAILED;
     private String message = "it ended without a result";
     private String system = "";
@@ -260,38 +260,38 @@ public record PatchResult(
 
   /** Summarizes the result in one sentence, without the container's name. */
   public String summary() {
-    var said = new ArrayList<String>();
+    var parts = new ArrayList<String>();
     switch (outcome) {
-      case CURRENT -> said.add(current());
+      case CURRENT -> parts.add(current());
       case UPGRADED -> {
-        said.add(CountedNouns.of(packages.size(), "package") + " changed");
+        parts.add(CountedNouns.of(packages.size(), "package") + " changed");
         if (security != null && !security.isEmpty()) {
-          said.add(CountedNouns.of(security.size(), "security fix", "security fixes"));
+          parts.add(CountedNouns.of(security.size(), "security fix", "security fixes"));
         }
       }
-      default -> said.add(message);
+      default -> parts.add(message);
     }
     if (!kept.isEmpty()) {
-      said.add(
+      parts.add(
           CountedNouns.of(kept.size(), "newer package")
               + " kept back by dependencies or a hold ("
               + String.join(", ", kept)
               + ")");
     }
     if (!dead.isEmpty()) {
-      said.add(
+      parts.add(
           CountedNouns.of(dead.size(), "package source")
               + " could not be read, so some updates may have been missed ("
               + String.join("; ", dead)
               + ")");
     }
     if (reboot != null) {
-      said.add(needed(reboot));
+      parts.add(needed(reboot));
     }
     if (!down.isEmpty()) {
-      said.add("down since: " + String.join(", ", down));
+      parts.add("down since: " + String.join(", ", down));
     }
-    return String.join("; ", said);
+    return String.join("; ", parts);
   }
 
   /** The result as JSON. */

@@ -54,7 +54,7 @@ public record PatchScope(
   }
 
   /** Returns the selected guests, including those to be skipped. */
-  List<ObservedGuest> meant(ContainerUpdates manifest, Inventory inventory) {
+  List<ObservedGuest> selectedGuests(ContainerUpdates manifest, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> types.contains(guest.type()) && !guest.rehearsalCopy())
         .filter(guest -> named.isEmpty() ? selects(manifest, guest) : named.contains(guest.vmid()))

@@ -53,7 +53,7 @@ final class PatchSettlement {
     try {
       Instant deadline = context.now().plus(Duration.ofMinutes(upgrade.terms().timeout()));
       return settled(guest.follow(id, deadline));
-    } catch (GuestSession.Silent silent) {
+    } catch (GuestSession.NoResponseException silent) {
       return new CallSettlement.OutOfReach(String.valueOf(silent.getMessage()));
     }
   }
@@ -87,10 +87,11 @@ final class PatchSettlement {
    * Handles a failed upgrade, including the rollback, just as if the run hadn't been interrupted.
    */
   private CallSettlement failed(PatchResult result) {
-    return told(upgrade.terms().rollback() && result.touched() ? afterRollback(result) : result);
+    return recordFailure(
+        upgrade.terms().rollback() && result.touched() ? afterRollback(result) : result);
   }
 
-  private CallSettlement told(PatchResult result) {
+  private CallSettlement recordFailure(PatchResult result) {
     keep(result);
     return new CallSettlement.Failed(result.summary(), result.outcome().word(), guest.log());
   }
@@ -100,14 +101,14 @@ final class PatchSettlement {
     Instant latest =
         cutOff.begun().plus(LATEST).plus(Duration.ofMinutes(upgrade.terms().timeout()));
     if (context.now().isAfter(latest)) {
-      return PatchUndo.told(
+      return PatchUndo.withRollback(
           result,
           "not rolled back, because later changes would be lost; to roll back anyway: pivm"
               + " rollback "
               + upgrade.vmid());
     }
     boolean start = !upgrade.starts() && guest.running();
-    return PatchUndo.told(
+    return PatchUndo.withRollback(
         result, new PatchUndo(context, guest, cutOff.runBegan(), cutOff.begun()).run(start));
   }
 
@@ -117,7 +118,7 @@ final class PatchSettlement {
     Upid begun = PatchUndo.begun(cutOff, guest, context);
     return begun == null
         ? failed(result)
-        : told(PatchUndo.told(result, PatchUndo.words(context.follow(begun))));
+        : recordFailure(PatchUndo.withRollback(result, PatchUndo.words(context.follow(begun))));
   }
 
   /** Shuts down a guest that was only started for the upgrade. */

@@ -66,9 +66,9 @@ final class PatchUndo {
   }
 
   /** Adds the outcome of the rollback to the result of a failed upgrade. */
-  static PatchResult told(PatchResult result, String said) {
+  static PatchResult withRollback(PatchResult result, String rollbackMessage) {
     Outcome outcome = result.outcome() == Outcome.UPGRADED ? Outcome.UNHEALTHY : result.outcome();
-    return result.with(outcome, result.message() + "; " + said);
+    return result.with(outcome, result.message() + "; " + rollbackMessage);
   }
 
   /**

@@ -58,7 +58,7 @@ final class PatchUpgrade {
                 "another upgrade (" + busy + ") is running in this guest; try again later"));
       }
       result = followed(id, deadline());
-    } catch (GuestSession.Silent silent) {
+    } catch (GuestSession.NoResponseException silent) {
       result = interrupted(silent);
       if (result == null) {
         return WorkEnd.unsettled(
@@ -75,7 +75,7 @@ final class PatchUpgrade {
   }
 
   private PatchResult followed(String id, Instant deadline)
-      throws GuestSession.Silent, InterruptedException {
+      throws GuestSession.NoResponseException, InterruptedException {
     ScriptAnswer answer = guest.follow(id, deadline);
     return switch (answer.state()) {
       case ENDED -> PatchResult.parse(answer.result());
@@ -97,7 +97,7 @@ final class PatchUpgrade {
    * Returns a failure if the guest has stopped during the upgrade and can therefore no longer
    * report a result.
    */
-  private @Nullable PatchResult interrupted(GuestSession.Silent silent) {
+  private @Nullable PatchResult interrupted(GuestSession.NoResponseException silent) {
     return guest.running()
         ? null
         : PatchResult.failed("it was interrupted: " + silent.getMessage());
@@ -108,8 +108,9 @@ final class PatchUpgrade {
     if (!may) {
       return result;
     }
-    String said = new PatchUndo(context, guest, run.start(), since).run(!upgrade.starts());
-    return PatchUndo.told(result, said);
+    String rollbackMessage =
+        new PatchUndo(context, guest, run.start(), since).run(!upgrade.starts());
+    return PatchUndo.withRollback(result, rollbackMessage);
   }
 
   /** Shuts the guest down if it was only started for the upgrade. */

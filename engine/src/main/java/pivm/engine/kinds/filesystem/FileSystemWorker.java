@@ -24,7 +24,7 @@ import pivm.proxmox.TimeSource;
 
 /** Enlarges a file system through the guest agent, and checks that it has grown. */
 public final class FileSystemWorker implements OperationWorker {
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int NOT_FOUND = 127;
 
   @Override
@@ -50,7 +50,7 @@ public final class FileSystemWorker implements OperationWorker {
               .run(
                   new GuestLocation(guest.type(), vmid, guest.node()).path(),
                   before.growScript(),
-                  PATIENCE)
+                  TIMEOUT)
               .exitCode();
       if (exit != 0) {
         return WorkEnd.failed(

@@ -25,7 +25,7 @@ import pivm.proxmox.config.HotplugFeatures;
  */
 final class CloudInit {
   /** The guest's operating system may install updates before it installs the guest agent. */
-  private static final Duration PATIENCE = Duration.ofMinutes(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -48,7 +48,7 @@ final class CloudInit {
    * @param answer null if not known
    * @param reason why the result is not known or why the setup didn't start; part of a sentence
    */
-  record End(@Nullable ScriptAnswer answer, boolean agent, String reason) {}
+  record Result(@Nullable ScriptAnswer answer, boolean agent, String reason) {}
 
   GuestSession inside(int vmid, String node, WorkContext context) {
     return new GuestSession(script, context, vmid, node);
@@ -94,7 +94,7 @@ final class CloudInit {
    * Waits for the setup to finish in a newly started VM, then removes all temporary files that are
    * stored outside the VM.
    */
-  End follow(int vmid, SetupSnippet given, String node, WorkContext context)
+  Result follow(int vmid, SetupSnippet given, String node, WorkContext context)
       throws InterruptedException {
     GuestConfig config = config(vmid, node, context);
     boolean agent = GuestAgent.on(config);
@@ -110,8 +110,8 @@ final class CloudInit {
         context.pause(PAUSE);
       }
     }
-    End end =
-        agent ? end(inside(vmid, node, context), given.id(), context) : new End(null, false, "");
+    Result end =
+        agent ? end(inside(vmid, node, context), given.id(), context) : new Result(null, false, "");
     if (later) {
       snippets.takeBack(given, vmid, node, context);
     }
@@ -121,29 +121,30 @@ final class CloudInit {
     return end;
   }
 
-  private static End end(GuestSession vm, String id, WorkContext context)
+  private static Result end(GuestSession vm, String id, WorkContext context)
       throws InterruptedException {
-    Instant until = context.now().plus(PATIENCE);
+    Instant until = context.now().plus(TIMEOUT);
     while (true) {
       String reason = "cloud-init has not run it yet";
       try {
         ScriptAnswer answer = vm.follow(id, context.now().plus(SetupWorker.LONGEST));
         if (answer.state() != ScriptAnswer.State.ABSENT) {
-          return new End(answer, true, "");
+          return new Result(answer, true, "");
         }
         String missed = vm.ask("missed", id).strip();
         if (!missed.isEmpty()) {
-          return new End(answer, true, missed);
+          return new Result(answer, true, missed);
         }
-      } catch (GuestSession.Silent silent) {
+      } catch (GuestSession.NoResponseException silent) {
         reason = String.valueOf(silent.getMessage());
         if (!vm.running()) {
-          return new End(new ScriptAnswer(ScriptAnswer.State.DIED, List.of(), List.of()), true, "");
+          return new Result(
+              new ScriptAnswer(ScriptAnswer.State.DIED, List.of(), List.of()), true, "");
         }
       }
       // Some operating systems don't allow the guest agent to run commands.
       if (reason.contains("has been disabled") || !context.now().isBefore(until)) {
-        return new End(null, true, reason);
+        return new Result(null, true, reason);
       }
       context.waiting(reason);
       context.pause(PAUSE);

@@ -16,7 +16,7 @@ final class SetupEnd {
   }
 
   /** Describes the result of a setup by cloud-init. */
-  static String done(CloudInit.End end, SetupOperation setup) {
+  static String done(CloudInit.Result end, SetupOperation setup) {
     return end.answer() == null
         ? "cloud-init runs the setup; the result is unknown because the guest agent is off"
         : done(setup);
@@ -41,7 +41,7 @@ final class SetupEnd {
    * The reason why a setup by cloud-init failed; null if it succeeded or if the result is not
    * known.
    */
-  static @Nullable String failure(CloudInit.End end, String id, SetupOperation setup) {
+  static @Nullable String failure(CloudInit.Result end, String id, SetupOperation setup) {
     if (end.answer() == null) {
       return end.agent()
           ? "PIVM can't tell whether its setup has finished: " + end.reason() + "; " + log(id)

@@ -81,26 +81,26 @@ public final class SetupWorker implements OperationWorker {
   }
 
   /** Reads the script and checks that it hasn't changed since the plan was made. */
-  private String text(@Nullable String path, String digest) throws Changed {
+  private String text(@Nullable String path, String digest) throws ScriptChangedException {
     if (path == null) {
       return "";
     }
     try {
       String text = scripts.text(path);
       if (!ScriptDigests.of(text).equals(digest)) {
-        throw new Changed(path + " has changed since the plan was made; plan again");
+        throw new ScriptChangedException(path + " has changed since the plan was made; plan again");
       }
       return text;
     } catch (IOException | PivmException unreadable) {
-      throw new Changed("its script can't be read: " + unreadable.getMessage());
+      throw new ScriptChangedException("its script can't be read: " + unreadable.getMessage());
     }
   }
 
   /** Thrown if the script has changed since the plan was made. */
-  private static final class Changed extends Exception {
+  private static final class ScriptChangedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    Changed(String message) {
+    ScriptChangedException(String message) {
       super(message);
     }
   }
@@ -111,7 +111,7 @@ public final class SetupWorker implements OperationWorker {
       String text = text(setup.script(), setup.digest());
       cloudInit.give(setup, name(setup.vmid(), context), text, node, context);
       return WorkEnd.done("passed to cloud-init, which runs it at the first start");
-    } catch (Changed changed) {
+    } catch (ScriptChangedException changed) {
       return WorkEnd.refused(String.valueOf(changed.getMessage()));
     } catch (IOException failed) {
       return WorkEnd.failed(
@@ -133,7 +133,7 @@ public final class SetupWorker implements OperationWorker {
       if (given != null) {
         context.mark(FIRST + given.volume());
         due.begun(setup.vmid());
-        CloudInit.End end = cloudInit.follow(setup.vmid(), given, node, context);
+        CloudInit.Result end = cloudInit.follow(setup.vmid(), given, node, context);
         String failure = SetupEnd.failure(end, given.id(), setup);
         return failure == null ? WorkEnd.done(SetupEnd.done(end, setup)) : WorkEnd.failed(failure);
       }
@@ -147,7 +147,7 @@ public final class SetupWorker implements OperationWorker {
     try {
       return run(
           setup, text(setup.script(), setup.digest()), inside(setup, node, context), context);
-    } catch (Changed changed) {
+    } catch (ScriptChangedException changed) {
       return WorkEnd.refused(String.valueOf(changed.getMessage()));
     }
   }
@@ -164,14 +164,14 @@ public final class SetupWorker implements OperationWorker {
     String id = name(setup.vmid(), context);
     context.mark(MARK + id);
     try {
-      String said = begin(id, setup, text, guest);
-      if (said.startsWith("busy ")) {
+      String output = begin(id, setup, text, guest);
+      if (output.startsWith("busy ")) {
         return WorkEnd.skipped("another setup is running in this guest; try again later");
       }
       due.begun(setup.vmid());
       String failure = SetupEnd.failure(guest.follow(id, began.plus(LONGEST)), id, setup);
       return failure == null ? WorkEnd.done(SetupEnd.done(setup)) : WorkEnd.failed(failure);
-    } catch (GuestSession.Silent silent) {
+    } catch (GuestSession.NoResponseException silent) {
       if (guest.running()) {
         return WorkEnd.unsettled(
             silent.getMessage() + "; its setup may still be running: check with `pivm resume`");
@@ -182,7 +182,7 @@ public final class SetupWorker implements OperationWorker {
   }
 
   private String begin(String id, SetupOperation setup, String text, GuestSession guest)
-      throws GuestSession.Silent, InterruptedException {
+      throws GuestSession.NoResponseException, InterruptedException {
     String bytes = Integer.toString(text.getBytes(StandardCharsets.UTF_8).length);
     String packages = String.join(" ", setup.packages());
     // Passes the script on standard input, because other users can see a command's arguments.
@@ -224,7 +224,7 @@ public final class SetupWorker implements OperationWorker {
               : null;
       if (given != null) {
         due.begun(setup.vmid());
-        CloudInit.End end = cloudInit.follow(setup.vmid(), given, cutOff.node(), context);
+        CloudInit.Result end = cloudInit.follow(setup.vmid(), given, cutOff.node(), context);
         String failure = SetupEnd.failure(end, given.id(), setup);
         return failure == null
             ? new CallSettlement.Done(SetupEnd.done(end, setup), context.logged())
@@ -257,7 +257,7 @@ public final class SetupWorker implements OperationWorker {
       return failure == null
           ? new CallSettlement.Done(SetupEnd.done(setup), guest.log())
           : failed(failure, guest);
-    } catch (GuestSession.Silent silent) {
+    } catch (GuestSession.NoResponseException silent) {
       return new CallSettlement.OutOfReach(String.valueOf(silent.getMessage()));
     }
   }

@@ -89,8 +89,9 @@ final class Snippets {
     command.addAll(List.of(words));
     NodeShell.Result result = shell.run(node, new NodeShell.Task(command, input, LONGEST));
     if (!result.ok()) {
-      String said = result.errors().strip();
-      throw new IOException(said.isEmpty() ? "it ended with " + result.exitCode() : said);
+      String errorOutput = result.errors().strip();
+      throw new IOException(
+          errorOutput.isEmpty() ? "it ended with " + result.exitCode() : errorOutput);
     }
   }
 

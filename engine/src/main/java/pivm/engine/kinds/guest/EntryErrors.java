@@ -40,8 +40,8 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
       GuestSetup setup = guest.setup();
       if (changed
           && (guest.ha() != null
-              || !guest.doubtsSince(old).isEmpty()
-              || (setup != null && setup.lacksScript()))) {
+              || !guest.warningsSince(old).isEmpty()
+              || (setup != null && setup.isScriptMissing()))) {
         possible.add(guest.vmid());
       }
     }
@@ -61,13 +61,13 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
       DesiredGuest entry = Objects.requireNonNull(now.guest(vmid));
       ObservedGuest observed = inventory.guest(vmid);
       DesiredGuest guest = observed == null ? entry : entry.compared();
-      var doubts = guest.doubtsSince(before == null ? null : before.guest(vmid));
+      var warnings = guest.warningsSince(before == null ? null : before.guest(vmid));
       if (guest.power() != DesiredGuest.Power.ABSENT) {
         found.contradiction(guest, observed);
         if (observed == null) {
-          found.checkNewGuest(guest, doubts, inventory);
+          found.checkNewGuest(guest, warnings, inventory);
         } else if (observed.type() == guest.type()) {
-          found.unmet(guest, doubts, observed, inventory);
+          found.unmet(guest, warnings, observed, inventory);
         }
       }
     }
@@ -82,29 +82,29 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
 
   private void unmet(
       DesiredGuest guest,
-      SortedMap<String, Finding> doubts,
+      SortedMap<String, Finding> warnings,
       ObservedGuest observed,
       Inventory inventory) {
     GuestConfig config = observed.config();
-    if (doubts.isEmpty()) {
+    if (warnings.isEmpty()) {
       return;
     }
     if (config == null) {
       unseen.add(new UnreadPart(guest.subject(), "its configuration can't be read"));
     } else {
-      errors.addAll(UnknownValueGuard.unmet(guest, doubts, config, inventory));
+      errors.addAll(UnknownValueGuard.unmet(guest, warnings, config, inventory));
     }
   }
 
   private void checkNewGuest(
-      DesiredGuest guest, SortedMap<String, Finding> doubts, Inventory inventory) {
-    if (!doubts.isEmpty() && !inventory.wouldShow(guest.vmid())) {
+      DesiredGuest guest, SortedMap<String, Finding> warnings, Inventory inventory) {
+    if (!warnings.isEmpty() && !inventory.wouldShow(guest.vmid())) {
       unseen.add(new UnreadPart(guest.subject(), "PIVM can't tell whether it exists"));
       return;
     }
-    errors.addAll(doubts.values());
+    errors.addAll(warnings.values());
     GuestSetup setup = guest.setup();
-    if (setup != null && setup.lacksScript()) {
+    if (setup != null && setup.isScriptMissing()) {
       error(guest, "its setup.script " + setup.script() + " can't be read");
     }
   }

@@ -38,7 +38,7 @@ final class GuestActionProblems {
       case GuestActionPlanner.SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->
           "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
               + " 1}, and install qemu-guest-agent in the VM";
-      case GuestActionPlanner.SetUp(GuestSetup setup) when setup.lacksScript() ->
+      case GuestActionPlanner.SetUp(GuestSetup setup) when setup.isScriptMissing() ->
           "its setup.script " + setup.script() + " can't be read";
       case GuestActionPlanner.Reboot _ when guest.power() == PowerState.STOPPED ->
           "it is stopped, so there is nothing to restart";
@@ -62,10 +62,10 @@ final class GuestActionProblems {
           + String.join(", ", inventory.nodes().keySet());
     }
     GuestConfig config = guest.config();
-    List<MigrationObstacles.Hindrance> found =
+    List<MigrationObstacles.MigrationObstacle> found =
         config == null
             ? List.of()
-            : MigrationObstacles.hindrances(guest, config, guest.running(), target, inventory);
+            : MigrationObstacles.obstacles(guest, config, guest.running(), target, inventory);
     return found.isEmpty()
         ? null
         : "it can't be moved to "

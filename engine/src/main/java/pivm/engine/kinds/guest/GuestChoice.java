@@ -20,32 +20,32 @@ import pivm.engine.model.manifest.Setting;
  */
 public final class GuestChoice {
   /** The known properties of an existing or declared guest. */
-  private record Known(
+  private record GuestProperties(
       String name, SortedSet<String> tags, @Nullable String pool, @Nullable String node) {}
 
-  private final SortedMap<Integer, Known> guests = new TreeMap<>();
+  private final SortedMap<Integer, GuestProperties> guests = new TreeMap<>();
 
   private final DesiredState desired;
 
-  private GuestChoice(DesiredState desired, Collection<ObservedGuest> there) {
+  private GuestChoice(DesiredState desired, Collection<ObservedGuest> existing) {
     this.desired = desired;
     for (DesiredGuest one : desired.guests()) {
       String name = one.hostname() == null ? "" : one.hostname();
-      guests.put(one.vmid(), new Known(name, tags(one), one.pool(), null));
+      guests.put(one.vmid(), new GuestProperties(name, tags(one), one.pool(), null));
     }
-    for (ObservedGuest one : there) {
+    for (ObservedGuest one : existing) {
       if (one.rehearsalCopy()) {
         // A rehearsal copy has the same name as its original.
         continue;
       }
-      Known declared = guests.get(one.vmid());
+      GuestProperties declared = guests.get(one.vmid());
       var tags = new TreeSet<>(one.tags());
       if (declared != null) {
         tags.addAll(declared.tags());
       }
       // If a new guest's config can't be read, the cluster may not know its name yet.
       String name = one.name().isEmpty() && declared != null ? declared.name() : one.name();
-      guests.put(one.vmid(), new Known(name, tags, one.pool(), one.node()));
+      guests.put(one.vmid(), new GuestProperties(name, tags, one.pool(), one.node()));
     }
   }
 
@@ -72,13 +72,13 @@ public final class GuestChoice {
   /**
    * Returns all guests that the arguments select.
    *
-   * @param there the guests of the cluster
+   * @param existing the guests of the cluster
    * @throws IllegalArgumentException if an argument matches no guest, or is a name that several
    *     guests share
    */
   public static SortedSet<Integer> of(
-      List<String> words, DesiredState desired, Collection<ObservedGuest> there) {
-    var choice = new GuestChoice(desired, there);
+      List<String> words, DesiredState desired, Collection<ObservedGuest> existing) {
+    var choice = new GuestChoice(desired, existing);
     var vmids = new TreeSet<Integer>();
     words.forEach(word -> vmids.addAll(choice.of(word)));
     return vmids;

@@ -59,7 +59,7 @@ public final class GuestPlanner implements KindPlanner {
     desired.guests().forEach(guest -> declared.put(guest.vmid(), guest));
     List<DesiredGuest> order = sourcesFirst(desired.guests(), declared);
     Map<Integer, ObservedGuest> keepers = new HashMap<>();
-    inventory.guests().values().forEach(guest -> keepers.put(DiskKeeper.ward(guest), guest));
+    inventory.guests().values().forEach(guest -> keepers.put(DiskKeeper.ownerVmid(guest), guest));
     List<GuestDraft> sketches = drafts(order, inventory, options);
     for (int i = 0; i < order.size(); i++) {
       DesiredGuest guest = order.get(i);
@@ -179,8 +179,8 @@ public final class GuestPlanner implements KindPlanner {
   private static GuestPlan unverified(DesiredGuest guest) {
     List<Obstacle> obstacles =
         guest.doubts().values().stream()
-            .map(doubt ->
-                new Obstacle(guest.vmid(), guest.subject(), UnknownValueGuard.sentence(doubt)))
+            .map(warning ->
+                new Obstacle(guest.vmid(), guest.subject(), UnknownValueGuard.sentence(warning)))
             .toList();
     return new GuestPlan(null, List.of(), obstacles, null);
   }
@@ -190,7 +190,7 @@ public final class GuestPlanner implements KindPlanner {
    * entry doesn't declare a root disk either.
    */
   private static boolean adoptedWithoutRootDisk(DesiredGuest guest, ObservedGuest observed) {
-    return !observed.beingMade()
+    return !observed.isBeingCreated()
         && guest.origin() instanceof Origin.Existing
         && !(guest.settings().get("rootfs") instanceof Setting.Value);
   }
@@ -198,7 +198,7 @@ public final class GuestPlanner implements KindPlanner {
   private static String unfinished(ObservedGuest guest) {
     String lock = guest.lock();
     String command = guest.type().command();
-    return (guest.beingMade() ? "it has the lock \"" + lock + "\"" : "it has no root disk")
+    return (guest.isBeingCreated() ? "it has the lock \"" + lock + "\"" : "it has no root disk")
         + " on "
         + guest.node()
         + ", so it is still being created, or its creation was interrupted. If a task is running, wait for it and plan again; otherwise, remove the guest: `"
@@ -243,7 +243,7 @@ public final class GuestPlanner implements KindPlanner {
   private static List<String> undeclaredGuests(Set<Integer> declared, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> !declared.contains(guest.vmid()))
-        .filter(guest -> !declared.contains(DiskKeeper.ward(guest)) && !guest.rehearsalCopy())
+        .filter(guest -> !declared.contains(DiskKeeper.ownerVmid(guest)) && !guest.rehearsalCopy())
         .map(guest -> guest.subject() + " on " + guest.node())
         .toList();
   }
@@ -280,7 +280,7 @@ public final class GuestPlanner implements KindPlanner {
     for (DesiredGuest guest : desired.guests()) {
       ObservedGuest observed = inventory.guest(guest.vmid());
       creates |= observed == null && guest.power() != DesiredGuest.Power.ABSENT;
-      if (observed != null && inventory.online(observed.node()) && powerInDoubt(observed)) {
+      if (observed != null && inventory.online(observed.node()) && isPowerUncertain(observed)) {
         fresh.add(guest.vmid());
       }
     }
@@ -303,7 +303,7 @@ public final class GuestPlanner implements KindPlanner {
    * Proxmox applies pending changes when a guest stops. If a guest is listed as stopped but has
    * pending changes, it must therefore have been started recently.
    */
-  private static boolean powerInDoubt(ObservedGuest guest) {
+  private static boolean isPowerUncertain(ObservedGuest guest) {
     return guest.power() == PowerState.UNKNOWN
         || (!guest.running() && guest.config() != null && !guest.config().pending().isEmpty());
   }

@@ -44,25 +44,25 @@ public final class GuestHealthChecks {
       Collection<Integer> vmids, DesiredState declared, Inventory seen)
       throws InterruptedException {
     var found = new ConcurrentSkipListMap<Integer, HealthDiagnosis>();
-    List<Thread> looks = new ArrayList<>();
+    List<Thread> threads = new ArrayList<>();
     for (int vmid : new TreeSet<>(vmids)) {
       ObservedGuest guest = seen.guest(vmid);
       DesiredGuest entry = declared.guest(vmid);
       GuestHealth health = entry == null || !staysUp(entry) ? null : entry.health();
       if (guest != null && guest.running() && health != null) {
-        looks.add(
+        threads.add(
             Thread.ofVirtual()
                 .start(() -> {
                   try {
-                    found.put(vmid, check.look(guest, health));
+                    found.put(vmid, check.diagnose(guest, health));
                   } catch (InterruptedException ended) {
                     Thread.currentThread().interrupt();
                   }
                 }));
       }
     }
-    for (Thread look : looks) {
-      look.join();
+    for (Thread thread : threads) {
+      thread.join();
     }
     return found;
   }
@@ -116,7 +116,7 @@ public final class GuestHealthChecks {
   private HealthDiagnosis after(int vmid, GuestHealth health, Instant since)
       throws InterruptedException {
     while (true) {
-      HealthDiagnosis now = look(vmid, health);
+      HealthDiagnosis now = diagnose(vmid, health);
       if (now.works() || !time.now().isBefore(since.plus(health.within()))) {
         return now;
       }
@@ -124,14 +124,14 @@ public final class GuestHealthChecks {
     }
   }
 
-  private HealthDiagnosis look(int vmid, GuestHealth health) throws InterruptedException {
+  private HealthDiagnosis diagnose(int vmid, GuestHealth health) throws InterruptedException {
     try {
       ObservedGuest guest = observer.guest(vmid);
       if (guest == null) {
         return HealthDiagnosis.GOOD;
       }
       return guest.running()
-          ? check.look(guest, health)
+          ? check.diagnose(guest, health)
           : new HealthDiagnosis(
               HealthDiagnosis.State.FAILS,
               "it is " + guest.power().name().toLowerCase(Locale.ROOT));

@@ -88,8 +88,8 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
    * refused}.
    */
   private static String reason(NodeShell.Result result) {
-    String said = result.errors().strip();
-    String last = said.substring(said.lastIndexOf('\n') + 1);
+    String errorOutput = result.errors().strip();
+    String last = errorOutput.substring(errorOutput.lastIndexOf('\n') + 1);
     return last.isEmpty()
         ? "nothing answers within 5 s"
         : last.startsWith("pivm-reach: ") ? last.substring(last.lastIndexOf(": ") + 2) : last;

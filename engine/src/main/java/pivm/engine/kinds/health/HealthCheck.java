@@ -52,7 +52,8 @@ public final class HealthCheck {
     this.networks = networks;
   }
 
-  public HealthDiagnosis look(ObservedGuest guest, GuestHealth health) throws InterruptedException {
+  public HealthDiagnosis diagnose(ObservedGuest guest, GuestHealth health)
+      throws InterruptedException {
     try {
       if (health.agent()) {
         proxmox.call(ApiCall.post(path(guest) + "/agent/ping"));

@@ -28,21 +28,24 @@ public final class HealthWorker implements OperationWorker {
 
   @Override
   public WorkEnd work(Step step, WorkContext context) {
-    if (!(step.operation() instanceof HealthOperation look)) {
+    if (!(step.operation() instanceof HealthOperation healthOperation)) {
       return WorkEnd.failed("not a health check");
     }
     var check =
         new HealthCheck(context.proxmox(), ContainerShell.over(nodes), TimeSource.system(), nodes);
-    Instant until = context.now().plus(look.health().within());
+    Instant until = context.now().plus(healthOperation.health().within());
     try {
       while (true) {
-        String fault = fault(look, check, context);
+        String fault = fault(healthOperation, check, context);
         if (fault == null) {
-          return WorkEnd.done(look.health().words());
+          return WorkEnd.done(healthOperation.health().words());
         }
         if (!context.now().isBefore(until)) {
           return WorkEnd.failed(
-              "it is not healthy after " + look.health().within().toSeconds() + " s: " + fault);
+              "it is not healthy after "
+                  + healthOperation.health().within().toSeconds()
+                  + " s: "
+                  + fault);
         }
         context.waiting(fault);
         context.pause(PAUSE);
@@ -54,12 +57,13 @@ public final class HealthWorker implements OperationWorker {
   }
 
   private static @Nullable String fault(
-      HealthOperation look, HealthCheck check, WorkContext context) throws InterruptedException {
-    ObservedGuest guest = context.observer().guest(look.vmid());
+      HealthOperation healthOperation, HealthCheck check, WorkContext context)
+      throws InterruptedException {
+    ObservedGuest guest = context.observer().guest(healthOperation.vmid());
     if (guest == null || !guest.running()) {
       return "it is no longer running";
     }
-    HealthDiagnosis found = check.look(guest, look.health());
+    HealthDiagnosis found = check.diagnose(guest, healthOperation.health());
     return found.works() ? null : found.reason();
   }
 

@@ -23,7 +23,7 @@ public final class ChecksumList {
       Pattern.compile(
           "(?i)(?:MD5|SHA-?1|SHA-?(?:2-)?(?:224|256|384|512)) ?\\((.+)\\) ?= ?([0-9a-f]{32,128})");
 
-  private static final Pattern ALONE = Pattern.compile("[0-9A-Fa-f]{32,128}");
+  private static final Pattern BARE_CHECKSUM = Pattern.compile("[0-9A-Fa-f]{32,128}");
 
   /**
    * Matches the suffix of a checksum list that covers a single file and is named after that file.
@@ -90,28 +90,28 @@ public final class ChecksumList {
   /** Returns the strongest checksum listed under the file's name; null if not found. */
   static @Nullable Checksum find(String text, String name) {
     var found = new ArrayList<Checksum>();
-    var alone = new ArrayList<Checksum>();
+    var unnamed = new ArrayList<Checksum>();
     text.replace("\uFEFF", "")
         .lines()
         .map(String::strip)
-        .forEach(line -> read(line, name, found, alone));
-    if (found.isEmpty() && alone.size() == 1) {
-      return alone.getFirst();
+        .forEach(line -> read(line, name, found, unnamed));
+    if (found.isEmpty() && unnamed.size() == 1) {
+      return unnamed.getFirst();
     }
     return strongest(found);
   }
 
-  private static void read(String line, String name, List<Checksum> found, List<Checksum> alone) {
+  private static void read(String line, String name, List<Checksum> found, List<Checksum> unnamed) {
     Matcher gnu = GNU.matcher(line);
     Matcher bsd = BSD.matcher(line);
     if (gnu.matches()) {
       keep(gnu.group(1), gnu.group(2), name, found);
     } else if (bsd.matches()) {
       keep(bsd.group(2), bsd.group(1), name, found);
-    } else if (ALONE.matcher(line).matches()) {
+    } else if (BARE_CHECKSUM.matcher(line).matches()) {
       Checksum checksum = Checksum.ofDigits(line);
       if (checksum != null) {
-        alone.add(checksum);
+        unnamed.add(checksum);
       }
     }
   }
@@ -130,7 +130,7 @@ public final class ChecksumList {
    *
    * @param listed the files in the image's folder; null if not known
    */
-  public static List<URI> beside(URI image, @Nullable List<OfferedFile> listed) {
+  public static List<URI> candidateUrls(URI image, @Nullable List<OfferedFile> listed) {
     String name = WebListing.name(image);
     if (listed == null) {
       return List.of(image.resolve("SHA256SUMS"), image.resolve(escaped(name) + ".sha256"));

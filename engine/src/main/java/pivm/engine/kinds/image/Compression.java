@@ -13,7 +13,7 @@ public enum Compression {
   public static Compression of(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     for (Compression one : values()) {
-      if (one != NONE && lower.endsWith(one.ending())) {
+      if (one != NONE && lower.endsWith(one.extension())) {
         return one;
       }
     }
@@ -21,7 +21,7 @@ public enum Compression {
   }
 
   /** The file extension including the dot; empty for no compression. */
-  public String ending() {
+  public String extension() {
     return this == NONE ? "" : "." + word();
   }
 
@@ -32,7 +32,7 @@ public enum Compression {
 
   /** Removes the extension from a file name. */
   public String without(String name) {
-    return of(name) == this ? name.substring(0, name.length() - ending().length()) : name;
+    return of(name) == this ? name.substring(0, name.length() - extension().length()) : name;
   }
 
   /**

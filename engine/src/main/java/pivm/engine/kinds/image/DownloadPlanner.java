@@ -52,13 +52,13 @@ final class DownloadPlanner {
   }
 
   /** Creates the step that downloads the file under an unused name. */
-  Step bring() {
+  Step fetchStep() {
     return step(operation(), "fetch");
   }
 
   /** Creates the step that replaces an older file with the source's current content. */
-  Step replace(boolean agreed) {
-    return step(transfer(true, agreed), "replace");
+  Step replace(boolean approved) {
+    return step(transfer(true, approved), "replace");
   }
 
   private Step step(ImageOperation operation, String word) {
@@ -87,9 +87,9 @@ final class DownloadPlanner {
     };
   }
 
-  private ImageOperation transfer(boolean replaces, boolean agreed) {
+  private ImageOperation transfer(boolean replaces, boolean approved) {
     return new ImageOperation.Transfer(
-        place.storage(), file.content(), file.name(), origin(), replaces, agreed);
+        place.storage(), file.content(), file.name(), origin(), replaces, approved);
   }
 
   /**
@@ -169,7 +169,7 @@ final class DownloadPlanner {
     }
     fields.add(field("checksum", null, offer.checksum() == null ? "none known" : known()));
     List<String> notes = new ArrayList<>();
-    notes.add(way());
+    notes.add(describeMethod());
     return new Change(
         ImageOperation.KIND, "image " + volume(), null, shown(), action, "declared", fields, notes);
   }
@@ -185,7 +185,7 @@ final class DownloadPlanner {
         : checksum.algorithm() + ":" + checksum.hex().substring(0, 12) + "…";
   }
 
-  private String way() {
+  private String describeMethod() {
     return switch (operation()) {
       case ImageOperation.Transfer _ ->
           file.packed() == Compression.NONE

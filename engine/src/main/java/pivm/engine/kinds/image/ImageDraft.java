@@ -42,7 +42,7 @@ final class ImageDraft {
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<UnreadPart> unknown = new ArrayList<>();
   private final Set<String> rested = new LinkedHashSet<>();
-  private final Set<ImagePlace> endangered = new LinkedHashSet<>();
+  private final Set<ImagePlace> placesAtRisk = new LinkedHashSet<>();
   private final List<ImageState> states = new ArrayList<>();
   private final List<IncomingImages.File> incoming = new ArrayList<>();
   private final SortedMap<String, String> awaited = new TreeMap<>();
@@ -77,8 +77,8 @@ final class ImageDraft {
         new IncomingImages(incoming, awaited));
   }
 
-  Set<ImagePlace> endangered() {
-    return endangered;
+  Set<ImagePlace> placesAtRisk() {
+    return placesAtRisk;
   }
 
   List<ImageState> states() {
@@ -95,7 +95,7 @@ final class ImageDraft {
         ImageFile file = file(image, offer);
         places.places().forEach(place -> at(place, entry, offer, file));
       }
-      case ImageObservation.Source.Silent(String reason) ->
+      case ImageObservation.Source.Unavailable(String reason) ->
           places.places().forEach(place -> sourceUnavailable(place, entry, reason));
       case null ->
           places.places().forEach(place -> sourceUnavailable(place, entry, "it was not asked"));
@@ -109,7 +109,7 @@ final class ImageDraft {
   private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
     try {
       return ImageFile.of(offer.name(), image.filename(), image.content());
-    } catch (ImageFile.Unfit unfit) {
+    } catch (ImageFile.InvalidNameException unfit) {
       impossible(image, "", null, String.valueOf(unfit.getMessage()));
       return null;
     }
@@ -138,10 +138,10 @@ final class ImageDraft {
   /** The files on a storage; null if the storage can't be read. */
   private @Nullable PlaceFiles files(ImagePlace place) {
     return switch (observation.places().get(place)) {
-      case ImageObservation.Held.Files(var volumes) ->
+      case ImageObservation.StorageContent.Files(var volumes) ->
           files.computeIfAbsent(
               place, _ -> new PlaceFiles(place, volumes, observation, declared.strict()));
-      case ImageObservation.Held.Hidden(String reason) -> {
+      case ImageObservation.StorageContent.Hidden(String reason) -> {
         unknown.add(new UnreadPart("images of storage " + place, reason));
         yield null;
       }
@@ -160,8 +160,8 @@ final class ImageDraft {
       held.unsure(entry);
     }
     String volume = pinnedVolume(image, place);
-    Storage.Volume there = held == null || volume == null ? null : held.find(volume);
-    if (there == null) {
+    Storage.Volume existing = held == null || volume == null ? null : held.find(volume);
+    if (existing == null) {
       unknown.add(new UnreadPart(image.subject(), reason));
     }
     if (held != null) {
@@ -177,8 +177,8 @@ final class ImageDraft {
             place,
             version(image),
             "",
-            there == null ? null : (Long) there.size(),
-            there == null ? ImageState.State.UNKNOWN : ImageState.State.PRESENT,
+            existing == null ? null : (Long) existing.size(),
+            existing == null ? ImageState.State.UNKNOWN : ImageState.State.PRESENT,
             volume == null ? List.of() : uses.of(place, volume),
             reason));
   }
@@ -193,7 +193,7 @@ final class ImageDraft {
       return name == null
           ? null
           : place.storage() + ":" + ImageFile.of(name, image.filename(), image.content()).volume();
-    } catch (ImageFile.Unfit | IllegalArgumentException unfit) {
+    } catch (ImageFile.InvalidNameException | IllegalArgumentException unfit) {
       return null;
     }
   }
@@ -224,11 +224,11 @@ final class ImageDraft {
     if (!held.isClaimedBy(fetching.volume(), entry)) {
       return;
     }
-    Storage.Volume there = held.find(fetching.volume());
-    if (there == null) {
+    Storage.Volume existing = held.find(fetching.volume());
+    if (existing == null) {
       missing(place, entry, offer, fetching);
     } else {
-      present(place, entry, offer, fetching, there);
+      present(place, entry, offer, fetching, existing);
     }
   }
 
@@ -243,7 +243,7 @@ final class ImageDraft {
       return;
     }
     coming.merge(place, offer.size() == null ? 0 : offer.size(), Long::sum);
-    step(place, entry, fetching, fetching.bring());
+    step(place, entry, fetching, fetching.fetchStep());
     changes.add(fetching.change(ChangeAction.CREATE, null));
     state(place, entry, offer, fetching, null, ImageState.State.MISSING, "");
   }
@@ -253,35 +253,37 @@ final class ImageDraft {
       ImageVersions entry,
       OfferedFile offer,
       DownloadPlanner fetching,
-      Storage.Volume there) {
-    ImageRecord kept = observation.find(place, there.id());
-    if (kept == null || !changed(kept, offer)) {
-      String note = kept == null ? "not downloaded by PIVM" : "";
-      state(place, entry, offer, fetching, there, ImageState.State.PRESENT, note);
+      Storage.Volume existing) {
+    ImageRecord imageRecord = observation.find(place, existing.id());
+    if (imageRecord == null || !changed(imageRecord, offer)) {
+      String note = imageRecord == null ? "not downloaded by PIVM" : "";
+      state(place, entry, offer, fetching, existing, ImageState.State.PRESENT, note);
       return;
     }
-    endangered.add(place);
-    List<String> guests = uses.guests(place, there.id());
+    placesAtRisk.add(place);
+    List<String> guests = uses.guests(place, existing.id());
     String why = guests.isEmpty() ? uses.unread() : "used by " + String.join(", ", guests);
     if (why == null) {
       step(place, entry, fetching, fetching.replace(declared.deletesObsolete()));
-      changes.add(fetching.change(ChangeAction.CHANGE, kept.version()));
+      changes.add(fetching.change(ChangeAction.CHANGE, imageRecord.version()));
     }
     String note = "the source has changed" + (why == null ? "" : "; " + why);
-    state(place, entry, offer, fetching, there, ImageState.State.OUTDATED, note);
+    state(place, entry, offer, fetching, existing, ImageState.State.OUTDATED, note);
     if (why != null) {
-      changes.add(kept(place, there.id(), note));
+      changes.add(pendingRemoval(place, existing.id(), note));
     }
   }
 
   /** Compares the checksums if both are known; otherwise compares the source's ETag or date. */
-  private static boolean changed(ImageRecord kept, OfferedFile offer) {
-    if (kept.source() != null
+  private static boolean changed(ImageRecord imageRecord, OfferedFile offer) {
+    if (imageRecord.source() != null
         && offer.checksum() != null
-        && kept.source().algorithm().equals(offer.checksum().algorithm())) {
-      return !kept.source().equals(offer.checksum());
+        && imageRecord.source().algorithm().equals(offer.checksum().algorithm())) {
+      return !imageRecord.source().equals(offer.checksum());
     }
-    return kept.mark() != null && offer.mark() != null && !kept.mark().equals(offer.mark());
+    return imageRecord.mark() != null
+        && offer.mark() != null
+        && !imageRecord.mark().equals(offer.mark());
   }
 
   private void step(ImagePlace place, ImageVersions entry, DownloadPlanner fetching, Step step) {
@@ -300,18 +302,20 @@ final class ImageDraft {
       ImageVersions entry,
       OfferedFile offer,
       DownloadPlanner fetching,
-      Storage.@Nullable Volume there,
+      Storage.@Nullable Volume existing,
       ImageState.State state,
       String note) {
-    ImageRecord kept = observation.find(place, fetching.volume());
+    ImageRecord imageRecord = observation.find(place, fetching.volume());
     states.add(
         new ImageState(
             entry.image().os(),
             fetching.volume(),
             place,
-            kept != null && !kept.version().isEmpty() ? kept.version() : offer.version(),
+            imageRecord != null && !imageRecord.version().isEmpty()
+                ? imageRecord.version()
+                : offer.version(),
             offer.version(),
-            there == null ? null : (Long) there.size(),
+            existing == null ? null : (Long) existing.size(),
             state,
             uses.of(place, fetching.volume()),
             note));
@@ -322,11 +326,11 @@ final class ImageDraft {
    * deleted.
    */
   private void obsolete(ImagePlace place, PlaceFiles held) {
-    for (PlaceFiles.Old old : held.old()) {
-      endangered.add(place);
+    for (PlaceFiles.ObsoleteFile old : held.old()) {
+      placesAtRisk.add(place);
       List<String> users = uses.of(place, old.volume());
       String why = users.isEmpty() ? uses.unread() : "used by " + String.join(", ", users);
-      Storage.Volume there = held.find(old.volume());
+      Storage.Volume existing = held.find(old.volume());
       ImageRecord record = observation.find(place, old.volume());
       String note = old.since() + (why == null ? "" : "; " + why);
       states.add(
@@ -336,7 +340,7 @@ final class ImageDraft {
               place,
               record == null ? "" : record.version(),
               "",
-              there == null ? null : (Long) there.size(),
+              existing == null ? null : (Long) existing.size(),
               ImageState.State.OBSOLETE,
               users,
               note));
@@ -346,12 +350,13 @@ final class ImageDraft {
       if (declared.deletesObsolete()) {
         delete(place, old);
       } else {
-        changes.add(kept(place, old.volume(), note + "; \"obsolete\": \"delete\" deletes it"));
+        changes.add(
+            pendingRemoval(place, old.volume(), note + "; \"obsolete\": \"delete\" deletes it"));
       }
     }
   }
 
-  private void delete(ImagePlace place, PlaceFiles.Old old) {
+  private void delete(ImagePlace place, PlaceFiles.ObsoleteFile old) {
     Set<String> after =
         old.entry() == null ? Set.of() : fetches.getOrDefault(key(place, old.entry()), Set.of());
     steps.add(
@@ -376,7 +381,7 @@ final class ImageDraft {
     rested.add("obsolete " + old.volume());
   }
 
-  private static Change kept(ImagePlace place, String volume, String note) {
+  private static Change pendingRemoval(ImagePlace place, String volume, String note) {
     return new Change(
         ImageOperation.KIND,
         "image " + volume,

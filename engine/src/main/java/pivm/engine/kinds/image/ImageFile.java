@@ -32,8 +32,8 @@ public record ImageFile(String name, String content, Compression packed) {
   private static final int WHILE_DOWNLOADING = ".tmp_dwnl.4194304".length();
 
   /** Thrown if the file name doesn't match the content type. */
-  public static final class Unfit extends RuntimeException {
-    Unfit(String message) {
+  public static final class InvalidNameException extends RuntimeException {
+    InvalidNameException(String message) {
       super(message);
     }
   }
@@ -43,7 +43,7 @@ public record ImageFile(String name, String content, Compression packed) {
    *
    * @param filename the name set in the manifest; null for the source's name
    * @param content the content type set in the manifest; null to detect it from the name
-   * @throws Unfit if Proxmox would reject the name
+   * @throws InvalidNameException if Proxmox would reject the name
    */
   public static ImageFile of(
       String sourceName, @Nullable String filename, @Nullable String content) {
@@ -53,7 +53,7 @@ public record ImageFile(String name, String content, Compression packed) {
     String used =
         content != null ? content : contentOf(TEMPLATE.matcher(name).matches() ? name : bare);
     if (used == null) {
-      throw new Unfit(
+      throw new InvalidNameException(
           "unknown file type: "
               + name
               + "; set a filename that ends in .iso or .img, .tar.zst or another archive,"
@@ -67,13 +67,13 @@ public record ImageFile(String name, String content, Compression packed) {
 
   private static ImageFile checked(ImageFile file) {
     if (file.name.startsWith(".")) {
-      throw new Unfit(
+      throw new InvalidNameException(
           file.name
               + " starts with a dot, and storages don't list such files (pve-storage,"
               + " src/PVE/Storage/Plugin.pm); set another filename");
     }
     if (file.name.length() > LONGEST) {
-      throw new Unfit(
+      throw new InvalidNameException(
           file.name.substring(0, 40)
               + "… is longer than the "
               + LONGEST
@@ -87,7 +87,7 @@ public record ImageFile(String name, String content, Compression packed) {
           default -> DISK.matcher(file.name).matches();
         };
     if (!fits) {
-      throw new Unfit(
+      throw new InvalidNameException(
           file.name
               + " can't be stored as "
               + file.content

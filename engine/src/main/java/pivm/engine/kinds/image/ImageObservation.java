@@ -23,7 +23,7 @@ import pivm.engine.model.manifest.DesiredImage;
 public record ImageObservation(
     String cluster,
     Map<DesiredImage, Source> sources,
-    SortedMap<ImagePlace, Held> places,
+    SortedMap<ImagePlace, StorageContent> places,
     List<ImageRecord> records,
     @Nullable Uses uses) {
 
@@ -34,20 +34,20 @@ public record ImageObservation(
     record Offers(OfferedFile offer) implements Source {}
 
     /** The source can't be reached or has no matching file. */
-    record Silent(String reason) implements Source {}
+    record Unavailable(String reason) implements Source {}
   }
 
   /** The content of a storage. */
-  public sealed interface Held {
+  public sealed interface StorageContent {
 
     /** The files by volume id. */
-    record Files(SortedMap<String, Storage.Volume> volumes) implements Held {
+    record Files(SortedMap<String, Storage.Volume> volumes) implements StorageContent {
       public Files {
         volumes = Collections.unmodifiableSortedMap(new TreeMap<>(volumes));
       }
     }
 
-    record Hidden(String reason) implements Held {}
+    record Hidden(String reason) implements StorageContent {}
   }
 
   /**
@@ -78,9 +78,9 @@ public record ImageObservation(
 
   /** Returns the record of a file; null if PIVM didn't store it. */
   public @Nullable ImageRecord find(ImagePlace place, String volume) {
-    for (ImageRecord kept : records) {
-      if (kept.volume().equals(volume) && kept.node().equals(place.owner())) {
-        return kept;
+    for (ImageRecord imageRecord : records) {
+      if (imageRecord.volume().equals(volume) && imageRecord.node().equals(place.owner())) {
+        return imageRecord;
       }
     }
     return null;

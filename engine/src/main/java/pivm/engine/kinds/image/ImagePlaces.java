@@ -77,10 +77,10 @@ public record ImagePlaces(
             List.of(new ImagePlace(storage.id(), node, true)), List.of(), List.of());
       }
     }
-    var nowhere =
+    var offline =
         new UnreadPart(
             image.subject() + " on storage " + storage.id(), "no node with this storage is online");
-    return new ImagePlaces(List.of(), List.of(), List.of(nowhere));
+    return new ImagePlaces(List.of(), List.of(), List.of(offline));
   }
 
   private static List<String> candidates(DesiredImage image, Storage storage, Inventory inventory) {

@@ -59,11 +59,11 @@ public final class ImagePlanner implements KindPlanner {
    * Returns the storages that hold files which will be deleted or replaced if no guest uses them.
    * To make an exact plan, PIVM needs to know which guests use these files.
    */
-  public Set<ImagePlace> endangered(Inventory inventory) {
+  public Set<ImagePlace> placesAtRisk(Inventory inventory) {
     var draft =
         new ImageDraft(declared, storage, observation, new DesiredState(List.of()), inventory);
     draft.fragment();
-    return new HashSet<>(draft.endangered());
+    return new HashSet<>(draft.placesAtRisk());
   }
 
   /** Returns the state of each declared image on each of its storages, for display. */

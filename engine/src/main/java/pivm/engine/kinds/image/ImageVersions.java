@@ -25,10 +25,10 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
   /**
    * True if a stored file is a version of the image.
    *
-   * @param kept the file's record; null if PIVM didn't store it
+   * @param imageRecord the file's record; null if PIVM didn't store it
    */
-  boolean has(String name, @Nullable ImageRecord kept) {
-    return kept != null ? kept.os().equals(image.os()) : fits(name);
+  boolean has(String name, @Nullable ImageRecord imageRecord) {
+    return imageRecord != null ? imageRecord.os().equals(image.os()) : fits(name);
   }
 
   /**
@@ -40,7 +40,7 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
       return false;
     }
     for (Compression packed : Compression.values()) {
-      if (pattern.fits(name + packed.ending())) {
+      if (pattern.fits(name + packed.extension())) {
         return true;
       }
     }

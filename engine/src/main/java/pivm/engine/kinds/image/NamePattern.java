@@ -38,7 +38,7 @@ public final class NamePattern {
   }
 
   private Matcher matcher(String name) {
-    return pattern.matcher(new Patient(name));
+    return pattern.matcher(new LimitedCharSequence(name));
   }
 
   /**
@@ -110,19 +110,19 @@ public final class NamePattern {
    * A character sequence that aborts a match after too many steps, to protect against catastrophic
    * backtracking.
    */
-  private static final class Patient implements CharSequence {
+  private static final class LimitedCharSequence implements CharSequence {
     private static final int MOST = 2_000_000;
     private final String text;
-    private int looks;
+    private int reads;
 
-    Patient(String text) {
+    LimitedCharSequence(String text) {
       this.text = text;
     }
 
     @Override
     public char charAt(int index) {
-      if (++looks > MOST) {
-        throw new ImageFile.Unfit(
+      if (++reads > MOST) {
+        throw new ImageFile.InvalidNameException(
             "the pattern takes too long to match against " + text + "; simplify it");
       }
       return text.charAt(index);

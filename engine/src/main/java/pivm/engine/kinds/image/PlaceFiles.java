@@ -31,7 +31,7 @@ final class PlaceFiles {
    * @param since the reason, as part of a sentence
    * @param entry the entry that declares a newer version; null if the file is not declared at all
    */
-  record Old(String volume, String since, @Nullable ImageVersions entry) {}
+  record ObsoleteFile(String volume, String since, @Nullable ImageVersions entry) {}
 
   PlaceFiles(
       ImagePlace place,
@@ -75,22 +75,22 @@ final class PlaceFiles {
   }
 
   /** Returns the obsolete files. */
-  List<Old> old() {
-    List<Old> old = new ArrayList<>();
+  List<ObsoleteFile> old() {
+    List<ObsoleteFile> old = new ArrayList<>();
     Set<String> seen = new HashSet<>(claims.keySet());
     for (ImageVersions entry : entries) {
       versions(entry, seen, old);
     }
     for (Storage.Volume volume : volumes.values()) {
       if (seen.add(volume.id()) && mayGo(volume) && !isUnsure(volume)) {
-        old.add(new Old(volume.id(), "no entry declares it", null));
+        old.add(new ObsoleteFile(volume.id(), "no entry declares it", null));
       }
     }
     return old;
   }
 
   /** Finds the old versions of an entry's image that fall outside the retention limit. */
-  private void versions(ImageVersions entry, Set<String> seen, List<Old> old) {
+  private void versions(ImageVersions entry, Set<String> seen, List<ObsoleteFile> old) {
     List<Storage.Volume> others =
         volumes.values().stream()
             .filter(volume -> !claims.containsKey(volume.id()))
@@ -98,19 +98,19 @@ final class PlaceFiles {
             .filter(volume -> CONTENT.contains(volume.content()))
             .sorted((one, other) -> entry.order().compare(name(other.id()), name(one.id())))
             .toList();
-    int kept = 1;
+    int keptCount = 1;
     for (Storage.Volume volume : others) {
       if (!seen.add(volume.id())) {
         continue;
       }
-      if (kept < entry.image().keep()) {
-        kept++;
+      if (keptCount < entry.image().keep()) {
+        keptCount++;
       } else if (mayGo(volume) && !isUnsure(volume)) {
         String since =
             "an older version of "
                 + entry.image().os()
                 + (entry.image().keep() > 1 ? " than the " + entry.image().keep() + " kept" : "");
-        old.add(new Old(volume.id(), since, entry));
+        old.add(new ObsoleteFile(volume.id(), since, entry));
       }
     }
   }

@@ -43,16 +43,16 @@ public final class VersionOrder implements Comparator<String> {
     NUMBER
   }
 
-  private record Piece(Kind kind, String text) {}
+  private record Token(Kind kind, String text) {}
 
-  private static final Piece END = new Piece(Kind.END, "");
+  private static final Token END = new Token(Kind.END, "");
 
   private VersionOrder() {}
 
   @Override
   public int compare(String one, String other) {
-    List<Piece> left = pieces(one);
-    List<Piece> right = pieces(other);
+    List<Token> left = pieces(one);
+    List<Token> right = pieces(other);
     for (int i = 0; i < Math.max(left.size(), right.size()); i++) {
       int order = compare(piece(left, i), piece(right, i));
       if (order != 0) {
@@ -62,11 +62,11 @@ public final class VersionOrder implements Comparator<String> {
     return one.compareTo(other);
   }
 
-  private static Piece piece(List<Piece> pieces, int index) {
+  private static Token piece(List<Token> pieces, int index) {
     return index < pieces.size() ? pieces.get(index) : END;
   }
 
-  private static int compare(Piece one, Piece other) {
+  private static int compare(Token one, Token other) {
     if (one.kind() != other.kind()) {
       return one.kind().compareTo(other.kind());
     }
@@ -83,8 +83,8 @@ public final class VersionOrder implements Comparator<String> {
     };
   }
 
-  private static List<Piece> pieces(String text) {
-    var pieces = new ArrayList<Piece>();
+  private static List<Token> pieces(String text) {
+    var pieces = new ArrayList<Token>();
     int at = 0;
     while (at < text.length()) {
       char c = text.charAt(at);
@@ -93,42 +93,42 @@ public final class VersionOrder implements Comparator<String> {
         while (end < text.length() && digit(text.charAt(end))) {
           end++;
         }
-        pieces.add(new Piece(Kind.NUMBER, withoutZeros(text.substring(at, end))));
+        pieces.add(new Token(Kind.NUMBER, withoutZeros(text.substring(at, end))));
       } else if (Character.isLetter(c)) {
         while (end < text.length() && Character.isLetter(text.charAt(end))) {
           end++;
         }
         word(text.substring(at, end).toLowerCase(Locale.ROOT), end, text, pieces);
       } else if (c == '~') {
-        pieces.add(new Piece(Kind.TILDE, ""));
+        pieces.add(new Token(Kind.TILDE, ""));
       } else if (c != '.' && !pieces.isEmpty() && pieces.getLast().kind() != Kind.PART_END) {
-        pieces.add(new Piece(Kind.PART_END, ""));
+        pieces.add(new Token(Kind.PART_END, ""));
       }
       at = end;
     }
     return announcingFirst(pieces);
   }
 
-  private static void word(String word, int end, String text, List<Piece> pieces) {
+  private static void word(String word, int end, String text, List<Token> pieces) {
     boolean marksVersion = word.equals("v") && end < text.length() && digit(text.charAt(end));
     if (!marksVersion) {
-      pieces.add(new Piece(ANNOUNCING.containsKey(word) ? Kind.ANNOUNCING : Kind.WORD, word));
+      pieces.add(new Token(ANNOUNCING.containsKey(word) ? Kind.ANNOUNCING : Kind.WORD, word));
     }
   }
 
   /**
    * Treats {@code 9.10-rc1} like {@code 9.10rc1}: the dash before a pre-release word is ignored.
    */
-  private static List<Piece> announcingFirst(List<Piece> pieces) {
-    var kept = new ArrayList<Piece>();
+  private static List<Token> announcingFirst(List<Token> pieces) {
+    var reordered = new ArrayList<Token>();
     for (int i = 0; i < pieces.size(); i++) {
       boolean last = i + 1 == pieces.size();
       boolean before = !last && pieces.get(i + 1).kind() == Kind.ANNOUNCING;
       if (pieces.get(i).kind() != Kind.PART_END || !(last || before)) {
-        kept.add(pieces.get(i));
+        reordered.add(pieces.get(i));
       }
     }
-    return kept;
+    return reordered;
   }
 
   private static boolean digit(char c) {

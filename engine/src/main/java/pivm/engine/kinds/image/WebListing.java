@@ -65,8 +65,8 @@ public final class WebListing {
   /** The file name in a URL; empty for a folder. */
   public static String name(URI link) {
     String path = link.getRawPath() == null ? "" : link.getRawPath();
-    String whole = path.endsWith("/download") ? path.substring(0, path.length() - 9) : path;
-    String last = PercentEscapes.decode(whole.substring(whole.lastIndexOf('/') + 1));
+    String filePath = path.endsWith("/download") ? path.substring(0, path.length() - 9) : path;
+    String last = PercentEscapes.decode(filePath.substring(filePath.lastIndexOf('/') + 1));
     if (link.getRawQuery() == null
         || ImageFile.contentOf(Compression.of(last).without(last)) != null) {
       return last;

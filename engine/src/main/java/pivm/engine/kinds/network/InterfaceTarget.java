@@ -85,7 +85,7 @@ final class InterfaceTarget {
 
   /** Autostart is on by default, as in the Proxmox web interface. */
   private static NetworkInterface newInterface(String name, String type) {
-    return NetworkInterface.made(name, type).with(new TreeMap<>(Map.of("autostart", "1")));
+    return NetworkInterface.create(name, type).with(new TreeMap<>(Map.of("autostart", "1")));
   }
 
   private SortedMap<String, @Nullable String> changes(DesiredInterface desired) {

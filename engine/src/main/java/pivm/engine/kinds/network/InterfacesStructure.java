@@ -104,9 +104,9 @@ final class InterfacesStructure {
     if (raw == null) {
       return port;
     }
-    NetworkInterface made = NetworkInterface.made(name, "vlan");
+    NetworkInterface created = NetworkInterface.create(name, "vlan");
     String mtu = raw.setting("mtu");
-    return mtu == null ? made : made.with(new TreeMap<>(Map.of("mtu", mtu)));
+    return mtu == null ? created : created.with(new TreeMap<>(Map.of("mtu", mtu)));
   }
 
   private void bond(NetworkInterface bond) {

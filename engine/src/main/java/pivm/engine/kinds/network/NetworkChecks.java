@@ -54,7 +54,7 @@ final class NetworkChecks {
     checks.problems.addAll(InterfacesStructure.problems(after));
     checks.after.values().forEach(checks::one);
     checks.addresses();
-    facts.needed().forEach(checks::checkKept);
+    facts.needed().forEach(checks::checkAddressPreserved);
     checks.guests();
     checks.corosync();
     return new Result(checks.problems, checks.notes);
@@ -109,8 +109,9 @@ final class NetworkChecks {
 
   private void lostRoute(NetworkInterface one, String gateway, String route) {
     NetworkInterface now = before.get(one.name());
-    boolean had = now != null && now.settings().containsKey(gateway);
-    if (had && after.values().stream().noneMatch(any -> any.settings().containsKey(gateway))) {
+    boolean hadGateway = now != null && now.settings().containsKey(gateway);
+    if (hadGateway
+        && after.values().stream().noneMatch(any -> any.settings().containsKey(gateway))) {
       notes.add(node + " is left without a default gateway (" + route + ")");
     }
   }
@@ -128,15 +129,22 @@ final class NetworkChecks {
 
   private void overlap(NetworkInterface one, NetworkInterface other, String key) {
     Subnet here = one.subnet(key);
-    Subnet there = other.subnet(key);
-    if (here == null || there == null) {
+    Subnet otherSubnet = other.subnet(key);
+    if (here == null || otherSubnet == null) {
       return;
     }
-    if (here.address().equals(there.address())) {
+    if (here.address().equals(otherSubnet.address())) {
       problems.add(one.name() + " and " + other.name() + " both have " + here.address());
-    } else if (here.overlaps(there) && (isNew(one, key) || isNew(other, key))) {
+    } else if (here.overlaps(otherSubnet) && (isNew(one, key) || isNew(other, key))) {
       notes.add(
-          one.name() + " (" + here + ") and " + other.name() + " (" + there + ") share addresses");
+          one.name()
+              + " ("
+              + here
+              + ") and "
+              + other.name()
+              + " ("
+              + otherSubnet
+              + ") share addresses");
     }
   }
 
@@ -149,35 +157,35 @@ final class NetworkChecks {
    * Checks that an address in use stays on an interface that is brought up and connected to a
    * network card.
    */
-  private void checkKept(String address, String use) {
-    NetworkInterface had = holder(before, address);
-    if (had == null) {
+  private void checkAddressPreserved(String address, String use) {
+    NetworkInterface previous = holder(before, address);
+    if (previous == null) {
       return;
     }
     NetworkInterface has = holder(after, address);
     String subject = node + " would lose " + address + ": " + use;
     if (has == null) {
       problems.add(subject + "; keep this address on one of the interfaces");
-    } else if (had.startsAtBoot() && !has.startsAtBoot()) {
+    } else if (previous.startsAtBoot() && !has.startsAtBoot()) {
       problems.add(subject + ", and " + has.name() + " would not be brought up; set autostart");
-    } else if (reachesCard(before, had.name(), new HashSet<>())
+    } else if (reachesCard(before, previous.name(), new HashSet<>())
         && !reachesCard(after, has.name(), new HashSet<>())) {
       problems.add(
           subject + ", and " + has.name() + " would have no physical network card; add one to it");
     } else {
-      sameNetwork(address, had, has);
+      sameNetwork(address, previous, has);
     }
   }
 
-  private void sameNetwork(String address, NetworkInterface had, NetworkInterface has) {
+  private void sameNetwork(String address, NetworkInterface previous, NetworkInterface has) {
     String key = address.indexOf(':') < 0 ? "cidr" : "cidr6";
-    if (!had.name().equals(has.name())) {
-      notes.add(address + " moves from " + had.name() + " to " + has.name());
-    } else if (!Objects.equals(had.setting(key), has.setting(key))) {
+    if (!previous.name().equals(has.name())) {
+      notes.add(address + " moves from " + previous.name() + " to " + has.name());
+    } else if (!Objects.equals(previous.setting(key), has.setting(key))) {
       notes.add(
           address
               + " stays where it is, with another prefix: "
-              + had.setting(key)
+              + previous.setting(key)
               + " → "
               + has.setting(key));
     }

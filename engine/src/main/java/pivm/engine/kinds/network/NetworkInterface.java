@@ -68,7 +68,7 @@ public record NetworkInterface(
   }
 
   /** Creates an interface that doesn't exist yet. */
-  static NetworkInterface made(String name, String type) {
+  static NetworkInterface create(String name, String type) {
     return new NetworkInterface(
         name, type, new TreeMap<>(), "manual", "manual", false, List.of(), List.of());
   }

@@ -39,30 +39,32 @@ public final class NetworkPlanner implements KindPlanner {
   private static final ObjectKind KIND = NetworkOperation.KIND;
 
   private final DesiredNetwork desired;
-  private final SortedMap<String, Look> looks;
+  private final SortedMap<String, NodeObservation> observations;
   private final NetworkOptions options;
 
   /** The result of reading a node. */
-  public sealed interface Look {
+  public sealed interface NodeObservation {
 
-    record Seen(ObservedNetwork network) implements Look {}
+    record Observed(ObservedNetwork network) implements NodeObservation {}
 
     /**
      * @param reason why the node could not be read
      */
-    record Unseen(String reason) implements Look {}
+    record Unreadable(String reason) implements NodeObservation {}
 
     /** The node is offline. */
-    record Offline() implements Look {}
+    record Offline() implements NodeObservation {}
   }
 
   /**
-   * @param looks the result of reading each node that has a network declaration, by node
+   * @param observations the result of reading each node that has a network declaration, by node
    */
   public NetworkPlanner(
-      DesiredNetwork desired, SortedMap<String, Look> looks, NetworkOptions options) {
+      DesiredNetwork desired,
+      SortedMap<String, NodeObservation> observations,
+      NetworkOptions options) {
     this.desired = desired;
-    this.looks = Collections.unmodifiableSortedMap(new TreeMap<>(looks));
+    this.observations = Collections.unmodifiableSortedMap(new TreeMap<>(observations));
     this.options = options;
   }
 
@@ -97,7 +99,7 @@ public final class NetworkPlanner implements KindPlanner {
    */
   public static Plan returning(
       String node, ObservedNetwork network, NodeNetwork earlier, NetworkOptions options) {
-    NodePlan plan = NodePlan.whole(node, network, earlier.interfaces());
+    NodePlan plan = NodePlan.forReplacement(node, network, earlier.interfaces());
     String basis = network.network().fingerprint();
     String stage = KIND + "/" + node + "/restage";
     var locks = new TreeSet<>(List.of("network of " + node));
@@ -169,10 +171,10 @@ public final class NetworkPlanner implements KindPlanner {
 
   @Override
   public Fragment plan(DesiredState guests, Inventory inventory, PlanOptions planOptions) {
-    var making = new Making(options.with(activeHa(inventory)));
-    noSuchNodes(inventory, making);
-    declared(desired, inventory).forEach(making::node);
-    return making.fragment();
+    var builder = new FragmentBuilder(options.with(activeHa(inventory)));
+    noSuchNodes(inventory, builder);
+    declared(desired, inventory).forEach(builder::node);
+    return builder.fragment();
   }
 
   /** True if the cluster has HA services, which means that nodes may be fenced. */
@@ -184,12 +186,12 @@ public final class NetworkPlanner implements KindPlanner {
         });
   }
 
-  private void noSuchNodes(Inventory inventory, Making making) {
+  private void noSuchNodes(Inventory inventory, FragmentBuilder builder) {
     var known = inventory.nodes().keySet();
     for (String node : desired.nodes().keySet()) {
       if (!known.contains(node)) {
         String near = NearestName.find(node, known);
-        making.obstacles.add(
+        builder.obstacles.add(
             new Obstacle(
                 null,
                 "network of " + node,
@@ -201,7 +203,7 @@ public final class NetworkPlanner implements KindPlanner {
       }
     }
     if (desired.single() != null && known.size() != 1) {
-      making.obstacles.add(
+      builder.obstacles.add(
           new Obstacle(
               null,
               "network",
@@ -211,7 +213,7 @@ public final class NetworkPlanner implements KindPlanner {
     }
   }
 
-  private final class Making {
+  private final class FragmentBuilder {
     private final NetworkOptions apply;
     private final List<Change> changes = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -220,7 +222,7 @@ public final class NetworkPlanner implements KindPlanner {
     private final List<String> declared = new ArrayList<>();
     private @Nullable String last;
 
-    Making(NetworkOptions apply) {
+    FragmentBuilder(NetworkOptions apply) {
       this.apply = apply;
     }
 
@@ -229,12 +231,13 @@ public final class NetworkPlanner implements KindPlanner {
     }
 
     void node(String node, DesiredNetwork.OfNode of) {
-      switch (looks.getOrDefault(node, new Look.Unseen("it was not checked"))) {
-        case Look.Offline() ->
+      switch (observations.getOrDefault(
+          node, new NodeObservation.Unreadable("it was not checked"))) {
+        case NodeObservation.Offline() ->
             unknown.add(UnreadPart.offline("network of " + node, "the node is offline"));
-        case Look.Unseen(String reason) ->
+        case NodeObservation.Unreadable(String reason) ->
             unknown.add(new UnreadPart("network of " + node, reason));
-        case Look.Seen(ObservedNetwork network) -> seen(node, of, network);
+        case NodeObservation.Observed(ObservedNetwork network) -> seen(node, of, network);
       }
     }
 
@@ -257,9 +260,9 @@ public final class NetworkPlanner implements KindPlanner {
         takeBack(node, network);
       }
       var others = apply.stageOnly() ? new TreeMap<String, ApiCall>() : plan.others();
-      others.forEach((what, call) -> {
-        var write = new NetworkOperation.Write(node, what, call);
-        steps.add(step(node + "/" + what, write, new TreeSet<>()));
+      others.forEach((resource, call) -> {
+        var write = new NetworkOperation.Write(node, resource, call);
+        steps.add(step(node + "/" + resource, write, new TreeSet<>()));
       });
       if (!plan.changes().isEmpty()) {
         declared.add(canonical(node, of));

@@ -25,7 +25,7 @@ public record NodeNetwork(
   }
 
   /** Parses the response to {@code GET /nodes/N/network}. */
-  public static NodeNetwork of(Proxmox.Answer answer) {
+  public static NodeNetwork of(Proxmox.Response answer) {
     return of(answer.data(), answer.whole().text("changes"));
   }
 

@@ -51,23 +51,23 @@ record NodePlan(
   }
 
   static NodePlan of(String node, DesiredNetwork.OfNode desired, ObservedNetwork observed) {
-    return new Making(node, desired, observed).make();
+    return new Builder(node, desired, observed).make();
   }
 
   /**
    * Returns the differences that result from replacing all of a node's interfaces. This plan
    * contains no API calls.
    */
-  static NodePlan whole(
+  static NodePlan forReplacement(
       String node, ObservedNetwork observed, SortedMap<String, NetworkInterface> after) {
     var nothing = new DesiredNetwork.OfNode(new Place("", 0, 0), List.of(), null, List.of());
-    var making = new Making(node, nothing, observed);
-    making.after.clear();
-    making.after.putAll(after);
-    return making.whole();
+    var builder = new Builder(node, nothing, observed);
+    builder.after.clear();
+    builder.after.putAll(after);
+    return builder.buildReplacement();
   }
 
-  private static final class Making {
+  private static final class Builder {
     private final String node;
     private final DesiredNetwork.OfNode desired;
     private final ObservedNetwork observed;
@@ -78,7 +78,7 @@ record NodePlan(
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final SortedMap<String, ApiCall> others = new TreeMap<>();
 
-    Making(String node, DesiredNetwork.OfNode desired, ObservedNetwork observed) {
+    Builder(String node, DesiredNetwork.OfNode desired, ObservedNetwork observed) {
       this.node = node;
       this.desired = desired;
       this.observed = observed;
@@ -101,7 +101,7 @@ record NodePlan(
       return new NodePlan(node, changes, otherChanges, calls, others, bridges(), obstacles);
     }
 
-    NodePlan whole() {
+    NodePlan buildReplacement() {
       NetworkChecks.Result checks = NetworkChecks.of(node, before, after, observed.facts());
       differences(checks.notes());
       checks.problems().forEach(problem -> obstacles.add(obstacle("network", problem)));
@@ -259,11 +259,11 @@ record NodePlan(
      * address, and its services don't start if that fails.
      */
     private void ownName(HostsFile now, HostsFile next) {
-      List<String> had = now.byName().getOrDefault(node, List.of());
+      List<String> currentAddresses = now.byName().getOrDefault(node, List.of());
       List<String> has = next.byName().getOrDefault(node, List.of());
       boolean here =
           has.stream().anyMatch(one -> after.values().stream().anyMatch(each -> each.has(one)));
-      if (!had.isEmpty() && !here && !had.equals(has)) {
+      if (!currentAddresses.isEmpty() && !here && !currentAddresses.equals(has)) {
         obstacles.add(
             obstacle(
                 "hosts",
@@ -271,7 +271,7 @@ record NodePlan(
                     + node
                     + " would no longer resolve to one of the node's own addresses, which Proxmox"
                     + " needs; keep "
-                    + String.join(", ", had)));
+                    + String.join(", ", currentAddresses)));
       }
     }
   }

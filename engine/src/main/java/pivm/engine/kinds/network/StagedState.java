@@ -43,9 +43,9 @@ public final class StagedState {
       case DELETE -> all.remove(name);
       case PUT -> all.computeIfPresent(name, (_, now) -> now.with(changes(call)));
       case POST -> {
-        String made = call.parameters().getOrDefault("iface", "");
+        String iface = call.parameters().getOrDefault("iface", "");
         String type = call.parameters().getOrDefault("type", "unknown");
-        all.put(made, NetworkInterface.made(made, type).with(changes(call)));
+        all.put(iface, NetworkInterface.create(iface, type).with(changes(call)));
       }
       case GET -> {}
     }

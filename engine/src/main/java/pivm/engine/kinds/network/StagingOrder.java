@@ -101,9 +101,9 @@ final class StagingOrder {
     var changes = new TreeMap<String, @Nullable String>();
     for (String key : List.of("bridge_ports", "slaves")) {
       if (here.settings().containsKey(key)) {
-        var kept = new ArrayList<>(NetworkKeys.names(here.setting(key)));
-        kept.retainAll(NetworkKeys.names(wanted == null ? null : wanted.setting(key)));
-        changes.put(key, String.join(" ", kept));
+        var remaining = new ArrayList<>(NetworkKeys.names(here.setting(key)));
+        remaining.retainAll(NetworkKeys.names(wanted == null ? null : wanted.setting(key)));
+        changes.put(key, String.join(" ", remaining));
       }
     }
     for (String key : List.of("gateway", "gateway6", "mtu", "cidr", "cidr6", "bond-primary")) {

@@ -47,23 +47,23 @@ record CephDaemons(Proxmox proxmox, String node) {
    * @param status Ceph's status
    * @return Ceph's objections
    */
-  List<String> objections(Json.Obj status) {
-    List<String> objections = new ArrayList<>();
+  List<String> stopObstacles(Json.Obj status) {
+    List<String> obstacles = new ArrayList<>();
     for (Json.Obj osd : osds()) {
-      ask("osd", Long.toString(osd.integer("id", 0)), objections);
+      ask("osd", Long.toString(osd.integer("id", 0)), obstacles);
     }
     if (status.list("quorum_names").contains(Json.of(node))) {
-      ask("mon", node, objections);
+      ask("mon", node, obstacles);
     }
     for (Json.Obj mds : get("mds").objects()) {
       if (node.equals(mds.text("host")) && mds.text("state", "").startsWith("up:")) {
-        ask("mds", mds.text("name", node), objections);
+        ask("mds", mds.text("name", node), obstacles);
       }
     }
-    return objections;
+    return obstacles;
   }
 
-  private void ask(String service, String id, List<String> objections) {
+  private void ask(String service, String id, List<String> obstacles) {
     Json.Obj answer =
         proxmox
             .call(
@@ -73,7 +73,7 @@ record CephDaemons(Proxmox proxmox, String node) {
                     .with("action", "stop"))
             .asObject();
     if (!answer.flag("safe")) {
-      objections.add(
+      obstacles.add(
           service + "." + id + " (" + answer.text("status", "no reason given").strip() + ")");
     }
   }

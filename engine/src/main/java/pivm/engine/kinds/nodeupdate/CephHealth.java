@@ -84,8 +84,8 @@ public final class CephHealth {
       String problem = problem(status);
       // In a single-node cluster, Ceph stops entirely when the guests do.
       if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
-        List<String> objections = new CephDaemons(proxmox, node).objections(status);
-        problem = objections.isEmpty() ? null : "Ceph depends on " + String.join(", ", objections);
+        List<String> obstacles = new CephDaemons(proxmox, node).stopObstacles(status);
+        problem = obstacles.isEmpty() ? null : "Ceph depends on " + String.join(", ", obstacles);
       }
       return recovery(problem, status.get("pgmap").asObject());
     } catch (ProxmoxException refused) {
@@ -117,10 +117,10 @@ public final class CephHealth {
     if (!groups.has("num_pgs")) {
       problems.add("the states of its placement groups weren't reported");
     }
-    long told = 0;
+    long counted = 0;
     for (Json.Obj one : groups.get("pgs_by_state").objects()) {
       String state = one.text("state_name", "unknown");
-      told += one.integer("count", 0);
+      counted += one.integer("count", 0);
       if (!isComplete(state)) {
         problems.add(
             CountedNouns.of(one.integer("count", 0), "placement group")
@@ -128,14 +128,14 @@ public final class CephHealth {
                 + state.replace("active+", "").replace("+", ", "));
       }
     }
-    if (told < groups.integer("num_pgs", 0)) {
+    if (counted < groups.integer("num_pgs", 0)) {
       problems.add("the state of some placement groups is unknown");
     }
     for (Map.Entry<String, Json> check :
         status.get("health").asObject().get("checks").asObject().members().entrySet()) {
-      Json.Obj said = check.getValue().asObject();
-      if (CHECKS.matcher(check.getKey()).matches() && !said.flag("muted")) {
-        problems.add(said.get("summary").asObject().text("message", check.getKey()));
+      Json.Obj details = check.getValue().asObject();
+      if (CHECKS.matcher(check.getKey()).matches() && !details.flag("muted")) {
+        problems.add(details.get("summary").asObject().text("message", check.getKey()));
       }
     }
     return problems.isEmpty() ? null : "Ceph has not recovered: " + String.join("; ", problems);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import pivm.engine.rails.move.Evacuation;
-import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -38,8 +38,8 @@ public record DrainEstimate(Duration takes, String basis) {
    */
   static DrainEstimate of(
       Proxmox proxmox, Evacuation guests, GuestGroups groups, String verb, int parallel) {
-    List<Fate> moving = guests.fates().stream().filter(Fate::moves).toList();
-    List<Fate> switched = guests.of(Evacuation.Way.SHUT_DOWN);
+    List<GuestMove> moving = guests.fates().stream().filter(GuestMove::moves).toList();
+    List<GuestMove> switched = guests.of(Evacuation.MoveMethod.SHUT_DOWN);
     int all = moving.size() + switched.size();
     if (all == 0) {
       return NONE;
@@ -47,29 +47,29 @@ public record DrainEstimate(Duration takes, String basis) {
     Map<Integer, Long> moves = measured(proxmox, guests.node(), moving, "qmigrate", "vzmigrate");
     Map<Integer, Long> switches =
         measured(proxmox, guests.node(), switched, "qm" + verb, "vz" + verb);
-    ToLongFunction<Fate> each = fate -> moves.getOrDefault(fate.guest().vmid(), SECONDS_EACH);
+    ToLongFunction<GuestMove> each = move -> moves.getOrDefault(move.guest().vmid(), SECONDS_EACH);
     // Migrations share the network.
     long copying =
         moving.stream()
-                .filter(fate -> !moves.containsKey(fate.guest().vmid()))
-                .mapToLong(Fate::copied)
+                .filter(move -> !moves.containsKey(move.guest().vmid()))
+                .mapToLong(GuestMove::copied)
                 .sum()
             / SPEED;
     long together = Math.ceilDiv(moving.stream().mapToLong(each).sum(), parallel);
     long longest =
         moving.stream()
-            .mapToLong(fate ->
+            .mapToLong(move ->
                 moving.stream()
                     .filter(other ->
-                        other.guest().vmid() == fate.guest().vmid()
-                            || takeTurns(fate, other, groups))
+                        other.guest().vmid() == move.guest().vmid()
+                            || takeTurns(move, other, groups))
                     .mapToLong(each)
                     .sum())
             .max()
             .orElse(0);
     long switching =
         switched.stream()
-            .mapToLong(fate -> switches.getOrDefault(fate.guest().vmid(), SECONDS_EACH))
+            .mapToLong(move -> switches.getOrDefault(move.guest().vmid(), SECONDS_EACH))
             .sum();
     int known = moves.size() + switches.size();
     return new DrainEstimate(
@@ -79,23 +79,23 @@ public record DrainEstimate(Duration takes, String basis) {
             : "The time is " + TaskTimes.basis(known, all));
   }
 
-  private static boolean takeTurns(Fate one, Fate other, GuestGroups groups) {
+  private static boolean takeTurns(GuestMove one, GuestMove other, GuestGroups groups) {
     return one.restarts()
         && other.restarts()
         && groups.together(one.guest().vmid(), other.guest().vmid());
   }
 
   private static Map<Integer, Long> measured(
-      Proxmox proxmox, String node, List<Fate> fates, String ofVm, String ofContainer) {
+      Proxmox proxmox, String node, List<GuestMove> moves, String ofVm, String ofContainer) {
     var seconds =
         new HashMap<>(
             TaskTimes.read(
                 proxmox,
-                fates.stream()
-                    .map(fate ->
+                moves.stream()
+                    .map(move ->
                         new TaskTimes.Source(
-                            node, fate.guest().type() == GuestType.QEMU ? ofVm : ofContainer))));
-    seconds.keySet().retainAll(fates.stream().map(fate -> fate.guest().vmid()).toList());
+                            node, move.guest().type() == GuestType.QEMU ? ofVm : ofContainer))));
+    seconds.keySet().retainAll(moves.stream().map(move -> move.guest().vmid()).toList());
     return seconds;
   }
 }

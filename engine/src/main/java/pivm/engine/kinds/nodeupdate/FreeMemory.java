@@ -44,7 +44,7 @@ final class FreeMemory {
    * @param guest the guest's current state with its configuration and snapshots; null if it no
    *     longer exists
    */
-  record Found(
+  record Placement(
       @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
 
   /**
@@ -64,15 +64,15 @@ final class FreeMemory {
     Inventory seen = observe(vmids, context);
     MoveTargets targets = targets(seen, declared.groupsIn(seen), begun);
     var assigned = new TreeMap<Integer, String>();
-    for (boolean anywhere : List.of(false, true)) {
+    for (boolean anyNode : List.of(false, true)) {
       for (int vmid : vmids) {
         ObservedGuest guest = seen.guest(vmid);
         String wanted = planned.get(Integer.toString(vmid));
         if (guest != null
             && !assigned.containsKey(vmid)
-            && (anywhere || wanted != null)
+            && (anyNode || wanted != null)
             && targets.choose(guest, wanted) instanceof NodePlacement.Chosen(String node, _)
-            && (anywhere || node.equals(wanted))) {
+            && (anyNode || node.equals(wanted))) {
           targets.take(guest, node);
           assigned.put(vmid, node);
         }
@@ -85,29 +85,29 @@ final class FreeMemory {
    * Reserves a guest's memory on another node.
    *
    * @param assigned the node to take if it still has room; null for none
-   * @param anywhere true to choose another node if the assigned one has no room
+   * @param anyNode true to choose another node if the assigned one has no room
    */
-  Found away(
+  Placement away(
       int vmid,
       @Nullable String assigned,
-      boolean anywhere,
+      boolean anyNode,
       GuestGroups groups,
       WorkContext context) {
     Instant begun = context.now();
     Inventory seen = observe(List.of(vmid), context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
-      return new Found(null, "it is gone", null, seen);
+      return new Placement(null, "it is gone", null, seen);
     }
     return switch (targets(seen, groups, begun).choose(guest, assigned)) {
-      case NodePlacement.None(String reason) ->
-          new Found(null, "there is no room on other nodes: " + reason, guest, seen);
+      case NodePlacement.NoneSuitable(String reason) ->
+          new Placement(null, "there is no room on other nodes: " + reason, guest, seen);
       case NodePlacement.Chosen(String node, _) when guest.power() == PowerState.STOPPED ->
-          new Found(node, "", guest, seen);
+          new Placement(node, "", guest, seen);
       case NodePlacement.Chosen(String node, _) ->
-          anywhere || node.equals(assigned)
+          anyNode || node.equals(assigned)
               ? reserve(guest, node, seen, begun)
-              : new Found(null, "there is no room on the planned target node", guest, seen);
+              : new Placement(null, "there is no room on the planned target node", guest, seen);
     };
   }
 
@@ -127,26 +127,27 @@ final class FreeMemory {
    *
    * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
    */
-  Found home(int vmid, String node, boolean checked, WorkContext context) {
+  Placement home(int vmid, String node, boolean checked, WorkContext context) {
     Instant begun = context.now();
     Inventory seen = observe(List.of(vmid), context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
-      return new Found(null, "it is gone", null, seen);
+      return new Placement(null, "it is gone", null, seen);
     }
     release(vmid);
     boolean takes = checked && guest.running() != guest.node().equals(node);
-    return takes ? reserve(guest, node, seen, begun) : new Found(node, "", guest, seen);
+    return takes ? reserve(guest, node, seen, begun) : new Placement(node, "", guest, seen);
   }
 
-  private Found reserve(ObservedGuest guest, String node, Inventory seen, Instant begun) {
+  private Placement reserve(ObservedGuest guest, String node, Inventory seen, Instant begun) {
     if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
-      return new Found(null, "its memory is unknown", guest, seen);
+      return new Placement(null, "its memory is unknown", guest, seen);
     }
     long memory = GuestMovability.need(guest).memory();
     var claim = new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory);
     String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
-    return new Found(refused == null ? node : null, refused == null ? "" : refused, guest, seen);
+    return new Placement(
+        refused == null ? node : null, refused == null ? "" : refused, guest, seen);
   }
 
   /** The memory of a node; null if it is unknown. */

@@ -57,15 +57,17 @@ final class GuestMoves {
    * Checks the guest before a migration, and removes PIVM's own snapshots if they would prevent the
    * migration.
    */
-  @Nullable String prepare(Guest guest, GuestMovability judged) {
-    if (!judged.hindrances().isEmpty()) {
-      return guest.subject() + " can't be moved: " + String.join(". Also, ", judged.hindrances());
+  @Nullable String prepare(Guest guest, GuestMovability movability) {
+    if (!movability.obstacles().isEmpty()) {
+      return guest.subject()
+          + " can't be moved: "
+          + String.join(". Also, ", movability.obstacles());
     }
     String loss = guest.vm() ? null : loss(guest);
     if (loss != null) {
       return loss;
     }
-    for (String name : judged.own()) {
+    for (String name : movability.own()) {
       String snapshot = "the snapshot " + name + " of " + guest.subject();
       context.log(snapshot + " is removed because it can't be migrated with the guest");
       TaskEnd end = tried(ApiCall.delete(guest.path() + "/snapshot/" + name));
@@ -123,14 +125,14 @@ final class GuestMoves {
    * HA carries out the request in one of its next cycles.
    */
   private boolean await(Guest guest, Predicate<Guest> goal, String words) {
-    Duration patience = guest.ha() ? STUCK : DELAYED;
-    Instant until = context.now().plus(patience);
+    Duration timeout = guest.ha() ? STUCK : DELAYED;
+    Instant until = context.now().plus(timeout);
     while (true) {
       Guest now = node.find(guest.vmid());
       if (now == null || goal.test(now)) {
         return now != null;
       }
-      until = now.migrates() ? context.now().plus(patience) : until;
+      until = now.migrates() ? context.now().plus(timeout) : until;
       if (!context.now().isBefore(deadline) || !context.now().isBefore(until)) {
         return false;
       }

@@ -55,12 +55,12 @@ record HostFacts(
   }
 
   static HostFacts parse(String output) {
-    var read = new Reading();
+    var read = new Parser();
     output.lines().forEach(read::line);
     return read.facts();
   }
 
-  private static final class Reading {
+  private static final class Parser {
     private String boot = "";
     private Duration uptime = Duration.ZERO;
     private String kernel = "";

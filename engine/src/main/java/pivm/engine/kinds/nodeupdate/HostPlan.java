@@ -35,13 +35,13 @@ final class HostPlan {
 
   private final HostUpdates manifest;
   private final List<String> nodes;
-  private final Seen seen;
+  private final Observation seen;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private @Nullable String before;
 
-  private HostPlan(HostUpdates manifest, List<String> nodes, Seen seen) {
+  private HostPlan(HostUpdates manifest, List<String> nodes, Observation seen) {
     this.manifest = manifest;
     this.nodes = nodes;
     this.seen = seen;
@@ -56,7 +56,7 @@ final class HostPlan {
    * @param evacuations the evacuation of each node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
    */
-  record Seen(
+  record Observation(
       Inventory inventory,
       SortedMap<String, HostReader.Report> told,
       SortedMap<String, HostPreflight> preflights,
@@ -70,7 +70,7 @@ final class HostPlan {
    *
    * @param nodes the nodes, in the order of their updates
    */
-  static Plan of(HostUpdates manifest, List<String> nodes, Seen seen) {
+  static Plan of(HostUpdates manifest, List<String> nodes, Observation seen) {
     var plan = new HostPlan(manifest, nodes, seen);
     WindowState window = seen.window();
     if (manifest.window() && !window.open() && !seen.restarted().containsAll(nodes)) {
@@ -103,20 +103,20 @@ final class HostPlan {
       return;
     }
     int known = obstacles.size();
-    HostReader.Report said = seen.told().get(node);
-    HostFacts facts = said == null ? null : said.facts();
-    if (said == null || facts == null) {
+    HostReader.Report report = seen.told().get(node);
+    HostFacts facts = report == null ? null : report.facts();
+    if (report == null || facts == null) {
       // If PIVM has no shell access to the node, the permissions rail reports this and explains how
       // to fix it.
-      if (said != null && !said.noShell() && !said.reason().isEmpty()) {
-        obstacle(node, "it can't be queried: " + said.reason());
+      if (report != null && !report.noShell() && !report.reason().isEmpty()) {
+        obstacle(node, "it can't be queried: " + report.reason());
       }
     } else {
-      sources(node, said, facts);
-      hindrances(node, facts);
+      sources(node, report, facts);
+      checkObstacles(node, facts);
     }
     if (obstacles.size() == known) {
-      change(node, said);
+      change(node, report);
       chain(node);
     }
   }
@@ -148,43 +148,43 @@ final class HostPlan {
   /** A node isn't restarted if any guest has to keep running on it. */
   private boolean restarts(String node) {
     return manifest.reboot() != HostUpdates.Reboot.NEVER
-        && guests(node, fate -> fate.way() == Evacuation.Way.STAYS).isEmpty();
+        && guests(node, move -> move.way() == Evacuation.MoveMethod.STAYS).isEmpty();
   }
 
-  private List<ObservedGuest> guests(String node, Predicate<Evacuation.Fate> which) {
+  private List<ObservedGuest> guests(String node, Predicate<Evacuation.GuestMove> which) {
     Evacuation evacuation = seen.evacuations().get(node);
     return evacuation == null
         ? List.of()
-        : evacuation.fates().stream().filter(which).map(Evacuation.Fate::guest).toList();
+        : evacuation.fates().stream().filter(which).map(Evacuation.GuestMove::guest).toList();
   }
 
   private List<ObservedGuest> shutDown(String node) {
-    return guests(node, fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
+    return guests(node, move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
   }
 
   /** An upgrade starts by updating the package lists, so it fails if the lists can't be updated. */
-  private void sources(String node, HostReader.Report said, HostFacts facts) {
-    if (said.stale() != null) {
+  private void sources(String node, HostReader.Report report, HostFacts facts) {
+    if (report.stale() != null) {
       obstacle(
           node,
           "its package lists can't be read: "
-              + said.stale()
-              + (lacksSubscription(said, facts)
+              + report.stale()
+              + (lacksSubscription(report, facts)
                   ? "; they come from the enterprise repository, but the node has no active"
                       + " subscription ("
-                      + said.subscription()
+                      + report.subscription()
                       + "): add one, or use the no-subscription repository"
                   : ""));
     }
   }
 
-  private static boolean lacksSubscription(HostReader.Report said, HostFacts facts) {
+  private static boolean lacksSubscription(HostReader.Report report, HostFacts facts) {
     return facts.enterprise()
-        && said.subscription() != null
-        && !said.subscription().equals("active");
+        && report.subscription() != null
+        && !report.subscription().equals("active");
   }
 
-  private void hindrances(String node, HostFacts facts) {
+  private void checkObstacles(String node, HostFacts facts) {
     if (facts.unfinished()) {
       obstacle(node, "dpkg was interrupted on it; first run: dpkg --configure -a");
     }
@@ -224,7 +224,7 @@ final class HostPlan {
   private StoppedGuests stopped(String node) {
     return new StoppedGuests(
         moves(manifest)
-            ? guests(node, fate -> fate.restarts() || fate.way() == Evacuation.Way.SHUT_DOWN)
+            ? guests(node, move -> move.restarts() || move.way() == Evacuation.MoveMethod.SHUT_DOWN)
             : EvacuationPlanner.active(node, seen.inventory()));
   }
 
@@ -249,7 +249,7 @@ final class HostPlan {
     }
   }
 
-  private @Nullable String agreed(String node) {
+  private @Nullable String rebootPermission(String node) {
     HostPreflight preflight = seen.preflights().get(node);
     return manifest.rebootSaid() && preflight != null && preflight.complete()
         ? ManifestPermission.rebootNode(manifest.reboot().word())
@@ -273,14 +273,14 @@ final class HostPlan {
             node, manifest.securityOnly(), manifest.hold(), manifest.minFreeMib(), timeout),
         ChangeEffect.LIVE);
     if (restarts(node)) {
-      String agreed = agreed(node);
+      String permission = rebootPermission(node);
       if (manifest.drain() != HostUpdates.Drain.NONE) {
         List<Integer> shutDown = shutDown(node).stream().map(ObservedGuest::vmid).toList();
         add(
             node,
             "drain",
             new HostOperation.Drain(
-                node, drain, always, agreed, timeout, manifest.window(), shutDown),
+                node, drain, always, permission, timeout, manifest.window(), shutDown),
             ChangeEffect.LIVE);
       }
       add(
@@ -289,7 +289,7 @@ final class HostPlan {
           new HostOperation.Reboot(
               node,
               always,
-              agreed,
+              permission,
               manifest.healthChecks(),
               timeout,
               manifest.window() && manifest.drain() == HostUpdates.Drain.NONE),
@@ -329,15 +329,15 @@ final class HostPlan {
     return warnings;
   }
 
-  private void change(String node, HostReader.@Nullable Report said) {
-    HostFacts facts = said == null ? null : said.facts();
+  private void change(String node, HostReader.@Nullable Report report) {
+    HostFacts facts = report == null ? null : report.facts();
     List<String> notes = new ArrayList<>();
     HostPreflight preflight = seen.preflights().get(node);
     if (preflight != null) {
       notes.addAll(preflight.lines());
     }
     if (restarts(node)) {
-      note(notes, "moving restarts containers", guests(node, Evacuation.Fate::restarts));
+      note(notes, "moving restarts containers", guests(node, Evacuation.GuestMove::restarts));
       note(notes, "shut down until it is back", shutDown(node));
       notes.addAll(stopped(node).notes());
       notes.addAll(warnings(node));
@@ -345,12 +345,12 @@ final class HostPlan {
       note(
           notes,
           "it is not restarted, since these keep running on it",
-          guests(node, fate -> fate.way() == Evacuation.Way.STAYS));
+          guests(node, move -> move.way() == Evacuation.MoveMethod.STAYS));
     }
-    if (facts != null && said != null && lacksSubscription(said, facts)) {
+    if (facts != null && report != null && lacksSubscription(report, facts)) {
       notes.add(
           "warning: its package sources name the enterprise repository, and it has no active subscription ("
-              + said.subscription()
+              + report.subscription()
               + ")");
     }
     if (facts != null && facts.zfsRoot() != null) {

@@ -92,8 +92,8 @@ public final class HostReader {
   }
 
   static HostPreflight preflight(
-      String node, Report told, ClusterVotes votes, Inventory inventory, Instant now) {
-    HostFacts facts = told.facts();
+      String node, Report report, ClusterVotes votes, Inventory inventory, Instant now) {
+    HostFacts facts = report.facts();
     ClusterVotes all = votes.configured(facts == null ? null : facts.quorumDevice());
     List<String> guests = new ArrayList<>();
     List<String> failover = new ArrayList<>();
@@ -108,14 +108,14 @@ public final class HostReader {
     return new HostPreflight(
         node,
         now,
-        facts == null ? Reading.unreadable(told.reason()) : Reading.of(facts.uptime()),
-        facts == null ? Reading.unreadable(told.reason()) : Reading.of(facts.services()),
+        facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.uptime()),
+        facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.services()),
         guests,
         failover,
         all.words(node, inventory),
         all.without(node, inventory),
-        facts == null ? Reading.unreadable(told.reason()) : Reading.of(facts.held()),
-        facts == null ? Reading.unreadable(told.reason()) : Reading.of(facts.pendingNetwork()));
+        facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.held()),
+        facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.pendingNetwork()));
   }
 
   private static String others(String node, Inventory inventory) {

@@ -53,11 +53,11 @@ final class HostScript {
       throw new IOException(node + " did not respond within " + limit.toSeconds() + " s");
     }
     if (!result.ok()) {
-      String said = (result.output() + result.errors()).strip();
+      String output = (result.output() + result.errors()).strip();
       throw new IOException(
-          said.isEmpty()
+          output.isEmpty()
               ? words[0] + " failed on " + node
-              : said.substring(said.lastIndexOf('\n') + 1));
+              : output.substring(output.lastIndexOf('\n') + 1));
     }
     return result.output();
   }

@@ -128,7 +128,7 @@ public final class HostUpdate {
    * Updates the package lists and asks the nodes for available upgrades.
    *
    * @param named nodes named on the command line; empty for every node
-   * @param goesOn true to resume an interrupted run. If a node has restarted in the meantime, PIVM
+   * @param resume true to resume an interrupted run. If a node has restarted in the meantime, PIVM
    *     only brings its guests back
    * @param policy limits the memory used by guests on other nodes
    * @throws InterruptedException if the thread is interrupted
@@ -138,7 +138,7 @@ public final class HostUpdate {
       Proxmox proxmox,
       HostUpdates manifest,
       List<String> named,
-      boolean goesOn,
+      boolean resume,
       WindowState window,
       RailPolicy policy,
       Instant now)
@@ -147,7 +147,7 @@ public final class HostUpdate {
     List<String> nodes = order(named.isEmpty() ? List.copyOf(inventory.nodes().keySet()) : named);
     var reader = new HostReader(proxmox, shell);
     ClusterVotes votes = VoteReader.read(proxmox);
-    var told = new TreeMap<String, HostReader.Report>();
+    var reports = new TreeMap<String, HostReader.Report>();
     var preflights = new TreeMap<String, HostPreflight>();
     var restarted = new TreeSet<String>();
     for (String node : nodes) {
@@ -155,23 +155,23 @@ public final class HostUpdate {
         continue;
       }
       String stale = refreshed(node);
-      told.put(node, reader.facts(node).with(stale, reader.subscription(node)));
-      preflights.put(node, HostReader.preflight(node, told.get(node), votes, inventory, now));
-      if (goesOn && hasRestarted(node, told.get(node))) {
+      reports.put(node, reader.facts(node).with(stale, reader.subscription(node)));
+      preflights.put(node, HostReader.preflight(node, reports.get(node), votes, inventory, now));
+      if (resume && hasRestarted(node, reports.get(node))) {
         restarted.add(node);
       }
     }
     var seen =
-        new HostPlan.Seen(
+        new HostPlan.Observation(
             inventory,
-            told,
+            reports,
             preflights,
             restarted,
             window,
             evacuations(inventory, manifest, nodes, policy),
             declared.get());
     Plan plan = HostPlan.of(manifest, nodes, seen);
-    return new Prepared(manifest, nodes, preflights, plan, packages(told));
+    return new Prepared(manifest, nodes, preflights, plan, packages(reports));
   }
 
   /**
@@ -179,14 +179,14 @@ public final class HostUpdate {
    *
    * @param named empty for every node
    */
-  public List<Evacuation.Fate> undecided(
+  public List<Evacuation.GuestMove> undecided(
       Observer observer, HostUpdates manifest, List<String> named, RailPolicy policy) {
     Inventory inventory = inventory(observer, manifest);
     return evacuations(
             inventory, manifest, named.isEmpty() ? inventory.nodes().keySet() : named, policy)
         .values()
         .stream()
-        .flatMap(one -> one.of(Evacuation.Way.UNDECIDED).stream())
+        .flatMap(one -> one.of(Evacuation.MoveMethod.UNDECIDED).stream())
         .toList();
   }
 
@@ -201,7 +201,7 @@ public final class HostUpdate {
       for (String node : nodes) {
         // If one guest has to stay on the node, the node isn't drained, so its other guests aren't
         // affected.
-        List<Evacuation.Fate> staying = withoutHa.plan(node).of(Evacuation.Way.STAYS);
+        List<Evacuation.GuestMove> staying = withoutHa.plan(node).of(Evacuation.MoveMethod.STAYS);
         evacuations.put(
             node, staying.isEmpty() ? planner.plan(node) : new Evacuation(node, staying));
       }
@@ -209,8 +209,8 @@ public final class HostUpdate {
     return evacuations;
   }
 
-  private boolean hasRestarted(String node, HostReader.@Nullable Report told) {
-    HostFacts facts = told == null ? null : told.facts();
+  private boolean hasRestarted(String node, HostReader.@Nullable Report report) {
+    HostFacts facts = report == null ? null : report.facts();
     String from = records.restartedFrom(node);
     return from != null && facts != null && !from.equals(facts.boot());
   }
@@ -229,13 +229,13 @@ public final class HostUpdate {
     seen.guests().values().stream()
         .filter(guest -> guest.power() != PowerState.STOPPED)
         .forEach(guest -> running.add(guest.vmid()));
-    Inventory whole = observer.observe(ObservationRequest.of(running));
+    Inventory detailed = observer.observe(ObservationRequest.of(running));
     if (!HostPlan.moves(manifest)) {
-      return whole;
+      return detailed;
     }
-    var nodes = new TreeSet<>(whole.nodes().keySet());
+    var nodes = new TreeSet<>(detailed.nodes().keySet());
     return observer.details(
-        whole, new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes));
+        detailed, new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes));
   }
 
   /** The reason why a node's package lists could not be updated; null on success. */
@@ -263,9 +263,9 @@ public final class HostUpdate {
     return order;
   }
 
-  private static TextTable packages(SortedMap<String, HostReader.Report> told) {
+  private static TextTable packages(SortedMap<String, HostReader.Report> reports) {
     var table = TextTable.of("Node", "Package", "From", "To", "Security");
-    told.forEach((node, one) -> {
+    reports.forEach((node, one) -> {
       HostFacts facts = one.facts();
       if (facts != null) {
         facts

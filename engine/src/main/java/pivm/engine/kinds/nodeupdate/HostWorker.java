@@ -86,11 +86,11 @@ final class HostWorker implements OperationWorker {
     records.open(archive.ahead());
     records.restarted(node.name());
     String name = STAMP.format(node.context().now());
-    String said = node.once(ARCHIVING, "archive", ARCHIVES, name);
-    said.lines().forEach(node.context()::log);
-    long kept = said.lines().filter(line -> line.startsWith("kept ")).count();
+    String output = node.once(ARCHIVING, "archive", ARCHIVES, name);
+    output.lines().forEach(node.context()::log);
+    long archived = output.lines().filter(line -> line.startsWith("kept ")).count();
     return WorkEnd.done(
-        CountedNouns.of(kept, "file is", "files are")
+        CountedNouns.of(archived, "file is", "files are")
             + " kept in "
             + ARCHIVES
             + "/"
@@ -104,7 +104,7 @@ final class HostWorker implements OperationWorker {
     Instant since = node.context().now();
     String id = node.name() + "-" + since.getEpochSecond();
     node.context().mark(ID + id);
-    String said =
+    String output =
         node.patch(
                 "begin",
                 id,
@@ -115,9 +115,9 @@ final class HostWorker implements OperationWorker {
                 Integer.toString(upgrade.minFreeMib()),
                 String.join(" ", upgrade.hold()))
             .strip();
-    if (said.startsWith("busy ")) {
+    if (output.startsWith("busy ")) {
       return WorkEnd.skipped(
-          "another upgrade (" + said.substring(5) + ") is running on " + node.name());
+          "another upgrade (" + output.substring(5) + ") is running on " + node.name());
     }
     ScriptAnswer answer = node.follow(id, since.plus(Duration.ofMinutes(upgrade.timeout())));
     PatchResult result =
@@ -157,7 +157,7 @@ final class HostWorker implements OperationWorker {
 
   private boolean required(NodeUpdate node, boolean always)
       throws IOException, InterruptedException {
-    return always || records.needsRestart(node.name()) || node.look().reboot() != null;
+    return always || records.needsRestart(node.name()) || node.readFacts().reboot() != null;
   }
 
   private WorkEnd drain(NodeUpdate node, HostOperation.Drain drain)
@@ -179,7 +179,7 @@ final class HostWorker implements OperationWorker {
                 settings.get(),
                 deadline(node, drain.timeout()))
             .drain(
-                new NodeDrain.Terms(
+                new NodeDrain.Parameters(
                     vmid -> all || shutDown.contains(vmid),
                     NodeUpdate.Guest::active,
                     Map.of(),
@@ -329,7 +329,7 @@ final class HostWorker implements OperationWorker {
       return new CallSettlement.NotDone("it was not restarted");
     }
     var restarting = new NodeRestart(node, reboot.healthChecks(), reboot.timeout());
-    if (!restarting.goesDown(boot)) {
+    if (!restarting.isGoingDown(boot)) {
       records.restarted(node.name());
       return new CallSettlement.NotDone(node.name() + " was not restarted");
     }

@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.move.Evacuation;
-import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestMovability;
 
@@ -23,28 +23,29 @@ record LoadAfterMoves(Evacuation guests, Inventory inventory) {
    * on the same node.
    */
   List<String> sentences(GuestGroups groups) {
-    List<Fate> moving =
-        guests.fates().stream().filter(fate -> fate.moves() && !fate.isStopped()).toList();
+    List<GuestMove> moving =
+        guests.fates().stream().filter(move -> move.moves() && !move.isStopped()).toList();
     // HA chooses its own targets.
-    List<Fate> placed = moving.stream().filter(fate -> fate.way() == Evacuation.Way.MOVES).toList();
+    List<GuestMove> placed =
+        moving.stream().filter(move -> move.way() == Evacuation.MoveMethod.MOVES).toList();
     List<String> lines = new ArrayList<>(memory(placed, placed.size() < moving.size()));
     var nodes = new TreeMap<Integer, String>();
     inventory.guests().values().stream()
         .filter(ObservedGuest::running)
         .forEach(guest -> nodes.put(guest.vmid(), guest.node()));
-    placed.forEach(fate -> nodes.put(fate.guest().vmid(), fate.target()));
+    placed.forEach(move -> nodes.put(move.guest().vmid(), move.target()));
     placed.stream()
-        .map(fate -> together(fate, groups, nodes))
+        .map(move -> together(move, groups, nodes))
         .filter(Objects::nonNull)
         .distinct()
         .forEach(lines::add);
     return lines;
   }
 
-  private List<String> memory(List<Fate> placed, boolean withoutHa) {
+  private List<String> memory(List<GuestMove> placed, boolean withoutHa) {
     var added = new TreeMap<String, Long>();
     placed.forEach(
-        fate -> added.merge(fate.target(), GuestMovability.need(fate.guest()).memory(), Long::sum));
+        move -> added.merge(move.target(), GuestMovability.need(move.guest()).memory(), Long::sum));
     List<String> shares = new ArrayList<>();
     added.forEach((node, more) -> {
       NodeMemory.Known memory = NodeMemory.of(inventory, node).known();
@@ -66,20 +67,21 @@ record LoadAfterMoves(Evacuation guests, Inventory inventory) {
                 + String.join(", ", shares));
   }
 
-  private @Nullable String together(Fate fate, GuestGroups groups, Map<Integer, String> nodes) {
-    SortedSet<Integer> members = groups.others(fate.guest().vmid());
-    members.add(fate.guest().vmid());
-    List<ObservedGuest> there =
+  private @Nullable String together(
+      GuestMove move, GuestGroups groups, Map<Integer, String> nodes) {
+    SortedSet<Integer> members = groups.others(move.guest().vmid());
+    members.add(move.guest().vmid());
+    List<ObservedGuest> onTarget =
         members.stream()
-            .filter(vmid -> fate.target().equals(nodes.get(vmid)))
+            .filter(vmid -> move.target().equals(nodes.get(vmid)))
             .map(inventory::guest)
             .filter(Objects::nonNull)
             .toList();
-    return there.size() < 2
+    return onTarget.size() < 2
         ? null
         : "warning: guests of one group will share "
-            + fate.target()
+            + move.target()
             + ", and fail together if it does: "
-            + StoppedGuests.names(there);
+            + StoppedGuests.names(onTarget);
   }
 }

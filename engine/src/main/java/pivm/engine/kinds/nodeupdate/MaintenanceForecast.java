@@ -10,8 +10,8 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.move.Evacuation;
-import pivm.engine.rails.move.Evacuation.Fate;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 
 /**
  * The predicted effects of emptying a node or bringing it back, together with the corresponding
@@ -43,9 +43,17 @@ public record MaintenanceForecast(
 
   /** Returns the forecast for a node that can't be emptied because it is offline or unknown. */
   static MaintenanceForecast offline(
-      Inventory inventory, @Nullable OutOfService out, Evacuation nobody, Plan plan) {
+      Inventory inventory, @Nullable OutOfService out, Evacuation emptyEvacuation, Plan plan) {
     return new MaintenanceForecast(
-        inventory, out, false, nobody, DrainEstimate.NONE, List.of(), List.of(), List.of(), plan);
+        inventory,
+        out,
+        false,
+        emptyEvacuation,
+        DrainEstimate.NONE,
+        List.of(),
+        List.of(),
+        List.of(),
+        plan);
   }
 
   /**
@@ -54,10 +62,10 @@ public record MaintenanceForecast(
    */
   public List<String> obstaclesBeyondChoices() {
     List<String> open =
-        new ArrayList<>(new Evacuation(guests.node(), guests.of(Way.UNDECIDED)).obstacles());
+        new ArrayList<>(new Evacuation(guests.node(), guests.of(MoveMethod.UNDECIDED)).obstacles());
     guests.fates().stream()
-        .filter(fate -> returns && fate.way() == Way.UNDECIDED)
-        .forEach(fate -> open.add(MaintenancePlan.cannotReturn(fate)));
+        .filter(move -> returns && move.way() == MoveMethod.UNDECIDED)
+        .forEach(move -> open.add(MaintenancePlan.cannotReturn(move)));
     return plan.obstacles().stream()
         .map(Obstacle::message)
         .filter(one -> !open.contains(one))
@@ -89,19 +97,21 @@ public record MaintenanceForecast(
           + (isSafe() ? "You can switch it off." : "Don't switch it off yet.");
     }
     List<String> costs = new ArrayList<>();
-    count(costs, Fate::restarts, "container restarts", "containers restart");
+    count(costs, GuestMove::restarts, "container restarts", "containers restart");
     if (returns) {
-      count(costs, fate -> fate.way() == Way.SHUT_DOWN, "guest starts", "guests start");
+      count(costs, move -> move.way() == MoveMethod.SHUT_DOWN, "guest starts", "guests start");
     }
     count(
         costs,
-        fate -> !fate.moves() && !fate.reason().isEmpty(),
+        move -> !move.moves() && !move.reason().isEmpty(),
         "guest can't move",
         "guests can't move");
     return node
         + (returns
             ? " can be back in "
-            : guests.of(Way.STAYS).isEmpty() ? " can be empty in " : " can be out of service in ")
+            : guests.of(MoveMethod.STAYS).isEmpty()
+                ? " can be empty in "
+                : " can be out of service in ")
         + time()
         + "."
         + (costs.isEmpty() ? "" : " " + String.join(", ", costs) + ".");
@@ -113,7 +123,7 @@ public record MaintenanceForecast(
         + CountedNouns.of(Math.max(1, Math.ceilDiv(estimate.takes().toSeconds(), 60)), "minute");
   }
 
-  private void count(List<String> costs, Predicate<Fate> which, String one, String several) {
+  private void count(List<String> costs, Predicate<GuestMove> which, String one, String several) {
     int count = guests.vmids(which).size();
     if (count > 0) {
       costs.add(CountedNouns.of(count, one, several));
@@ -129,17 +139,18 @@ public record MaintenanceForecast(
     List<String> lines = new ArrayList<>();
     lines.add(headline().replaceFirst("\\.$", ""));
     var routes = new TreeMap<String, List<String>>();
-    for (Fate fate : guests.fates()) {
-      if (fate.moves()) {
-        routes.computeIfAbsent(route(fate), _ -> new ArrayList<>()).add(fate.guest().subject());
+    for (GuestMove move : guests.fates()) {
+      if (move.moves()) {
+        routes.computeIfAbsent(route(move), _ -> new ArrayList<>()).add(move.guest().subject());
       }
     }
     routes.forEach((route, names) -> lines.add(route + ": " + String.join(", ", names)));
     lines.addAll(afterwards);
     guests.fates().stream()
-        .filter(fate ->
-            (fate.way() == Way.SHUT_DOWN || fate.way() == Way.STAYS) && !fate.reason().isEmpty())
-        .forEach(fate -> lines.add(fate.guest().subject() + " can't move: " + fate.reason()));
+        .filter(move ->
+            (move.way() == MoveMethod.SHUT_DOWN || move.way() == MoveMethod.STAYS)
+                && !move.reason().isEmpty())
+        .forEach(move -> lines.add(move.guest().subject() + " can't move: " + move.reason()));
     if (!plan.steps().isEmpty() && !estimate.basis().isEmpty()) {
       lines.add(estimate.basis());
     }
@@ -148,10 +159,10 @@ public record MaintenanceForecast(
   }
 
   /** Returns the heading under which a guest's move is listed: {@code To pve-1}. */
-  public String route(Fate fate) {
+  public String route(GuestMove move) {
     if (returns) {
-      return "From " + fate.guest().node();
+      return "From " + move.guest().node();
     }
-    return fate.way() == Way.BY_HA ? "To a node that HA chooses" : "To " + fate.target();
+    return move.way() == MoveMethod.BY_HA ? "To a node that HA chooses" : "To " + move.target();
   }
 }

@@ -18,8 +18,8 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.move.Evacuation;
-import pivm.engine.rails.move.Evacuation.Fate;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 
 /**
  * Builds a single-step plan from the decisions about what happens to each guest on a node. Free of
@@ -56,8 +56,8 @@ final class MaintenancePlan {
   void held(Set<Integer> vmids) {
     List<ObservedGuest> held =
         guests.fates().stream()
-            .filter(fate -> fate.way() != Way.STAYS && vmids.contains(fate.guest().vmid()))
-            .map(Fate::guest)
+            .filter(move -> move.way() != MoveMethod.STAYS && vmids.contains(move.guest().vmid()))
+            .map(GuestMove::guest)
             .toList();
     if (!held.isEmpty()) {
       note("on hold, but moved or shut down too: " + StoppedGuests.names(held));
@@ -77,27 +77,27 @@ final class MaintenancePlan {
     guests.obstacles().forEach(this::obstacle);
     list(
         "keep running while they move",
-        fate -> fate.moves() && !fate.restarts() && !fate.isStopped());
-    list("move and stay stopped", fate -> fate.moves() && fate.isStopped());
-    interruptions(fate -> fate.restarts() || fate.way() == Way.SHUT_DOWN);
-    list("restart on another node", Fate::restarts);
-    list("shut down until it is back", fate -> fate.way() == Way.SHUT_DOWN);
-    list("keep running on it", fate -> fate.way() == Way.STAYS);
+        move -> move.moves() && !move.restarts() && !move.isStopped());
+    list("move and stay stopped", move -> move.moves() && move.isStopped());
+    interruptions(move -> move.restarts() || move.way() == MoveMethod.SHUT_DOWN);
+    list("restart on another node", GuestMove::restarts);
+    list("shut down until it is back", move -> move.way() == MoveMethod.SHUT_DOWN);
+    list("keep running on it", move -> move.way() == MoveMethod.STAYS);
     if (ceph) {
       note("Ceph's noout is set until it is back");
     }
     var targets = new TreeMap<String, String>();
     guests.fates().stream()
-        .filter(Fate::moves)
-        .forEach(fate -> targets.put(key(fate), fate.target()));
+        .filter(GuestMove::moves)
+        .forEach(move -> targets.put(key(move), move.target()));
     return with(
         new MaintenanceOperation.Empty(
             node,
             reason,
             targets,
-            guests.vmids(Fate::restarts),
-            guests.vmids(fate -> fate.way() == Way.SHUT_DOWN),
-            guests.vmids(fate -> fate.way() == Way.STAYS),
+            guests.vmids(GuestMove::restarts),
+            guests.vmids(move -> move.way() == MoveMethod.SHUT_DOWN),
+            guests.vmids(move -> move.way() == MoveMethod.STAYS),
             ha,
             ceph,
             parallel,
@@ -108,26 +108,26 @@ final class MaintenancePlan {
 
   Plan bringBack(boolean ha, boolean ceph, int parallel, boolean windowed) {
     guests.fates().stream()
-        .filter(fate -> fate.way() == Way.REFUSES || fate.way() == Way.UNDECIDED)
-        .forEach(fate -> obstacle(cannotReturn(fate)));
+        .filter(move -> move.way() == MoveMethod.REFUSES || move.way() == MoveMethod.UNDECIDED)
+        .forEach(move -> obstacle(cannotReturn(move)));
     list(
         "keep running while they return",
-        fate -> fate.moves() && !fate.restarts() && !fate.isStopped());
-    list("return and stay stopped", fate -> fate.moves() && fate.isStopped());
-    interruptions(Fate::restarts);
-    list("restart when they return", Fate::restarts);
-    list("start again", fate -> fate.way() == Way.SHUT_DOWN);
-    list("stay where they are", fate -> fate.way() == Way.STAYS);
+        move -> move.moves() && !move.restarts() && !move.isStopped());
+    list("return and stay stopped", move -> move.moves() && move.isStopped());
+    interruptions(GuestMove::restarts);
+    list("restart when they return", GuestMove::restarts);
+    list("start again", move -> move.way() == MoveMethod.SHUT_DOWN);
+    list("stay where they are", move -> move.way() == MoveMethod.STAYS);
     var sources = new TreeMap<String, String>();
     guests.fates().stream()
-        .filter(Fate::moves)
-        .forEach(fate -> sources.put(key(fate), fate.guest().node()));
+        .filter(GuestMove::moves)
+        .forEach(move -> sources.put(key(move), move.guest().node()));
     return with(
         new MaintenanceOperation.BringBack(
             node,
             sources,
-            guests.vmids(Fate::restarts),
-            guests.vmids(fate -> fate.way() == Way.SHUT_DOWN),
+            guests.vmids(GuestMove::restarts),
+            guests.vmids(move -> move.way() == MoveMethod.SHUT_DOWN),
             ha,
             ceph,
             parallel,
@@ -136,29 +136,29 @@ final class MaintenancePlan {
         "in service");
   }
 
-  static String cannotReturn(Fate fate) {
-    return fate.guest().subject()
+  static String cannotReturn(GuestMove move) {
+    return move.guest().subject()
         + " can't return: "
-        + fate.reason()
-        + (fate.way() == Way.UNDECIDED
-            ? ". To leave it where it is: --stay " + fate.guest().vmid()
+        + move.reason()
+        + (move.way() == MoveMethod.UNDECIDED
+            ? ". To leave it where it is: --stay " + move.guest().vmid()
             : "");
   }
 
-  private static String key(Fate fate) {
-    return Integer.toString(fate.guest().vmid());
+  private static String key(GuestMove move) {
+    return Integer.toString(move.guest().vmid());
   }
 
-  private void interruptions(Predicate<Fate> which) {
+  private void interruptions(Predicate<GuestMove> which) {
     var stopped =
-        new StoppedGuests(guests.fates().stream().filter(which).map(Fate::guest).toList());
+        new StoppedGuests(guests.fates().stream().filter(which).map(GuestMove::guest).toList());
     obstacles.addAll(stopped.losses(node));
     stopped.notes().forEach(this::note);
   }
 
-  private void list(String heading, Predicate<Fate> which) {
+  private void list(String heading, Predicate<GuestMove> which) {
     List<String> names =
-        guests.fates().stream().filter(which).map(fate -> fate.guest().subject()).toList();
+        guests.fates().stream().filter(which).map(move -> move.guest().subject()).toList();
     if (!names.isEmpty()) {
       notes.add(heading + ": " + String.join(", ", names));
     }

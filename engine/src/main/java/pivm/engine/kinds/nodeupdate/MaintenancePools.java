@@ -14,7 +14,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.nodeupdate.DrainRecord.GuestList;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
@@ -33,9 +33,9 @@ record MaintenancePools(Proxmox proxmox) {
       RecordCodec.COMMON
           .withFlat(DrainRecord.class)
           .with(
-              Spelling.TEXT_OR_EMPTY,
-              Spelling.text(Instant.class, MaintenancePools::instant),
-              new Spelling<>(Integer.class, vmid -> Json.of(vmid), MaintenancePools::vmid));
+              Adapter.TEXT_OR_EMPTY,
+              Adapter.text(Instant.class, MaintenancePools::instant),
+              new Adapter<>(Integer.class, vmid -> Json.of(vmid), MaintenancePools::vmid));
 
   /** The record of a node whose details are unknown. */
   static final MaintenanceRecord BLANK = CODEC.read(MaintenanceRecord.class, Json.object().build());

@@ -85,7 +85,7 @@ final class MaintenanceWorker implements OperationWorker {
         new NodeDrain(node, drainLog, settings(empty.parallel()), context.now().plus(LIMIT));
     List<String> problems =
         drain.drain(
-            new NodeDrain.Terms(
+            new NodeDrain.Parameters(
                 empty.shutDown()::contains,
                 // A guest that was started after the plan was made is not moved without approval.
                 guest ->

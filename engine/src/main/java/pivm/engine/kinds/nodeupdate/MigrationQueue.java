@@ -42,7 +42,7 @@ final class MigrationQueue {
      * @param last true if this is the last attempt for the guest
      * @return null if the guest doesn't need to be migrated
      */
-    FreeMemory.@Nullable Found find(Guest guest, boolean last);
+    FreeMemory.@Nullable Placement find(Guest guest, boolean last);
 
     /** Called right before the migration. */
     default void begins(Guest guest) {}
@@ -78,10 +78,10 @@ final class MigrationQueue {
    */
   List<String> migrate(List<Guest> guests, boolean persists) {
     List<String> problems = new ArrayList<>();
-    List<Guest> crowded = round(guests, false, persists, problems);
+    List<Guest> deferred = round(guests, false, persists, problems);
     int settled = -1;
-    for (Guest guest : crowded) {
-      if (settled != ended && goesOn(persists, problems)) {
+    for (Guest guest : deferred) {
+      if (settled != ended && shouldContinue(persists, problems)) {
         context.waiting("for the nodes to report their free memory");
         context.pause(SETTLING);
         settled = ended;
@@ -91,7 +91,7 @@ final class MigrationQueue {
     return problems;
   }
 
-  private boolean goesOn(boolean persists, List<String> problems) {
+  private boolean shouldContinue(boolean persists, List<String> problems) {
     return (persists || problems.isEmpty()) && !context.stopping();
   }
 
@@ -99,14 +99,16 @@ final class MigrationQueue {
   private List<Guest> round(
       List<Guest> guests, boolean last, boolean persists, List<String> problems) {
     List<Guest> waiting = new ArrayList<>(guests);
-    List<Guest> crowded = new ArrayList<>();
-    while (!moving.isEmpty() || (!waiting.isEmpty() && goesOn(persists, problems))) {
+    List<Guest> deferred = new ArrayList<>();
+    while (!moving.isEmpty() || (!waiting.isEmpty() && shouldContinue(persists, problems))) {
       Guest next =
-          moving.size() < settings.parallel() && goesOn(persists, problems) ? next(waiting) : null;
+          moving.size() < settings.parallel() && shouldContinue(persists, problems)
+              ? next(waiting)
+              : null;
       String problem;
       if (next != null) {
         waiting.remove(next);
-        problem = begin(next, last, crowded);
+        problem = begin(next, last, deferred);
       } else {
         SentMigration move = firstToEnd();
         moving.remove(move);
@@ -122,7 +124,7 @@ final class MigrationQueue {
       problems.add(
           "the run was stopped before " + CountedNouns.of(waiting.size(), "guest") + " had moved");
     }
-    return crowded;
+    return deferred;
   }
 
   private @Nullable Guest next(List<Guest> waiting) {
@@ -136,12 +138,12 @@ final class MigrationQueue {
         .orElse(null);
   }
 
-  private @Nullable String begin(Guest listed, boolean last, List<Guest> crowded) {
+  private @Nullable String begin(Guest listed, boolean last, List<Guest> deferred) {
     Guest guest = moves.unlocked(listed);
     if (guest != null && guest.lock() != null) {
       return guest.subject() + " is locked (" + guest.lock() + ")";
     }
-    FreeMemory.Found found = guest == null ? null : route.find(guest, last);
+    FreeMemory.Placement found = guest == null ? null : route.find(guest, last);
     ObservedGuest seen = found == null ? null : found.guest();
     if (guest == null || found == null || seen == null) {
       ended++;
@@ -149,7 +151,7 @@ final class MigrationQueue {
     }
     String target = found.node();
     if (target == null && !last) {
-      crowded.add(guest);
+      deferred.add(guest);
       return null;
     }
     if (target == null) {

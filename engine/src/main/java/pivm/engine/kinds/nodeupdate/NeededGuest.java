@@ -42,7 +42,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
     while (true) {
       String problem;
       try {
-        HealthDiagnosis found = check.look(guest, health);
+        HealthDiagnosis found = check.diagnose(guest, health);
         if (found.works()) {
           return;
         }

@@ -44,7 +44,7 @@ final class NodeDrain {
    * @param ha true to use HA's maintenance mode
    * @param persists true to continue with the other guests after a problem
    */
-  record Terms(
+  record Parameters(
       Predicate<Integer> shutDown,
       Predicate<Guest> moves,
       Map<String, String> targets,
@@ -62,7 +62,7 @@ final class NodeDrain {
   }
 
   /** Empties the node; returns the problems. */
-  List<String> drain(Terms terms) throws InterruptedException {
+  List<String> drain(Parameters terms) throws InterruptedException {
     recordMemory();
     Set<Integer> early = shutDownEarly(terms);
     List<String> problems = shutDown(guest -> early.contains(guest.vmid()), terms);
@@ -95,7 +95,7 @@ final class NodeDrain {
    * to move, and those that depend on a guest that will be stopped during the migrations. All other
    * guests are shut down later, to keep their downtime short.
    */
-  private Set<Integer> shutDownEarly(Terms terms) {
+  private Set<Integer> shutDownEarly(Parameters terms) {
     var early = new TreeSet<Integer>();
     var needsInterrupted = new TreeSet<Integer>();
     for (Guest guest : node.running()) {
@@ -120,7 +120,7 @@ final class NodeDrain {
     }
   }
 
-  private List<String> leaveToHa(Terms terms) throws InterruptedException {
+  private List<String> leaveToHa(Parameters terms) throws InterruptedException {
     var ha = new HaMaintenance(node, drainLog);
     try {
       String problem = ha.inUse() ? ha.enable(terms.stay(), deadline) : null;
@@ -132,7 +132,7 @@ final class NodeDrain {
   }
 
   /** Large guests move first, but a container only moves after the containers it depends on. */
-  private List<String> migrate(Terms terms) throws InterruptedException {
+  private List<String> migrate(Parameters terms) throws InterruptedException {
     List<Guest> guests =
         node.present().stream()
             .filter(guest -> terms.moves().test(guest) && !terms.shutDown().test(guest.vmid()))
@@ -156,7 +156,7 @@ final class NodeDrain {
     var route =
         new MigrationQueue.Route() {
           @Override
-          public FreeMemory.@Nullable Found find(Guest guest, boolean last) {
+          public FreeMemory.@Nullable Placement find(Guest guest, boolean last) {
             boolean started =
                 stopped.contains(guest.vmid())
                     && !guest.vm()
@@ -187,7 +187,7 @@ final class NodeDrain {
     return problems;
   }
 
-  private List<String> shutDown(Predicate<Guest> which, Terms terms) {
+  private List<String> shutDown(Predicate<Guest> which, Parameters terms) {
     List<String> problems = new ArrayList<>();
     var guests = new TreeMap<Integer, Guest>();
     node.running().stream().filter(which).forEach(guest -> guests.put(guest.vmid(), guest));

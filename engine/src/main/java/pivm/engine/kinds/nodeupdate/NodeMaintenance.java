@@ -23,8 +23,8 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
-import pivm.engine.rails.move.Evacuation.Fate;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.engine.rails.move.EvacuationPlanner;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MigrationObstacles;
@@ -57,7 +57,7 @@ public record NodeMaintenance(
    * @param held the guests that are on hold
    * @param windowed true if the plan is for the maintenance window
    */
-  public record Terms(
+  public record Parameters(
       String node,
       GuestRelations declared,
       StayingGuests chosen,
@@ -97,7 +97,7 @@ public record NodeMaintenance(
    *
    * @param stopped true to move its stopped guests too
    */
-  public MaintenanceForecast emptying(Terms terms, String reason, boolean stopped)
+  public MaintenanceForecast emptying(Parameters terms, String reason, boolean stopped)
       throws InterruptedException {
     String node = terms.node();
     MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
@@ -112,12 +112,12 @@ public record NodeMaintenance(
                     && (out != null || stopped || guest.power() != PowerState.STOPPED),
             out != null || stopped);
     if (!inventory.online(node)) {
-      var nobody = new Evacuation(node, List.of());
-      var plan = new MaintenancePlan(inventory, nobody);
+      var emptyEvacuation = new Evacuation(node, List.of());
+      var plan = new MaintenancePlan(inventory, emptyEvacuation);
       if (out == null) {
         plan.obstacle(absent(node, inventory));
       }
-      return MaintenanceForecast.offline(inventory, out, nobody, plan.withoutStep());
+      return MaintenanceForecast.offline(inventory, out, emptyEvacuation, plan.withoutStep());
     }
     boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
     boolean ha = usesHa && shell.reaches(node);
@@ -139,13 +139,13 @@ public record NodeMaintenance(
     boolean done =
         out != null
             && out.emptied()
-            && guests.fates().stream().allMatch(fate -> fate.way() == Way.STAYS);
+            && guests.fates().stream().allMatch(move -> move.way() == MoveMethod.STAYS);
     if (usesHa && !ha) {
       plan.note(
           "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
     }
     checkWindow(terms, plan);
-    Plan made =
+    Plan result =
         done
             ? plan.withoutStep()
             : plan.empty(reason, ha, hasOsds(node, inventory, plan), parallel, terms.windowed());
@@ -159,7 +159,7 @@ public record NodeMaintenance(
         risks(guests, inventory, terms.now()),
         plan.remarks(),
         new LoadAfterMoves(guests, inventory).sentences(terms.declared().groupsIn(inventory)),
-        made);
+        result);
   }
 
   private static String absent(String node, Inventory inventory) {
@@ -187,7 +187,7 @@ public record NodeMaintenance(
   /**
    * Returns the guests that must not be restarted or shut down at the moment, each with the reason.
    */
-  private Map<Integer, String> bound(Terms terms, Inventory inventory) {
+  private Map<Integer, String> bound(Parameters terms, Inventory inventory) {
     var bound = new TreeMap<Integer, String>();
     for (ObservedGuest guest : inventory.guests().values()) {
       DesiredGuest entry = terms.declared().entries().guest(guest.vmid());
@@ -206,7 +206,7 @@ public record NodeMaintenance(
 
   /** Reports an error if the user has chosen an action for a guest that isn't on this node. */
   private static void checkNamed(
-      Terms terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
+      Parameters terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
     var named = new TreeSet<>(terms.chosen().shutDown());
     named.addAll(terms.chosen().running());
     for (int vmid : named) {
@@ -218,7 +218,7 @@ public record NodeMaintenance(
     }
   }
 
-  private static void checkWindow(Terms terms, MaintenancePlan plan) {
+  private static void checkWindow(Parameters terms, MaintenancePlan plan) {
     if (terms.windowed() && !terms.window().open() && terms.window().opens() == null) {
       plan.obstacle("there is no maintenance window to wait for; set rails.maintenanceWindow");
     }
@@ -256,8 +256,8 @@ public record NodeMaintenance(
       throws InterruptedException {
     String node = guests.node();
     List<String> risks = new ArrayList<>();
-    for (Fate fate : guests.of(Way.STAYS)) {
-      risks.add(fate.guest().subject() + " keeps running on it");
+    for (GuestMove move : guests.of(MoveMethod.STAYS)) {
+      risks.add(move.guest().subject() + " keeps running on it");
     }
     if (!inventory.rights().has("/vms", "VM.Audit")) {
       risks.add("it may be running guests that PIVM can't see");
@@ -283,7 +283,7 @@ public record NodeMaintenance(
    *
    * @param terms the request, including the guests that the user has chosen to leave where they are
    */
-  public MaintenanceForecast returning(Terms terms) {
+  public MaintenanceForecast returning(Parameters terms) {
     String node = terms.node();
     MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : known.outOfService(node);
@@ -296,16 +296,17 @@ public record NodeMaintenance(
     boolean exists = inventory.node(node) != null;
     var guests =
         new Evacuation(
-            node, known != null && exists ? fates(terms, known.drain(), inventory) : List.of());
+            node,
+            known != null && exists ? guestMoves(terms, known.drain(), inventory) : List.of());
     var plan = new MaintenancePlan(inventory, guests);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
     }
-    Plan made = plan.withoutStep();
-    if (known != null && out != null && made.isEmpty()) {
+    Plan result = plan.withoutStep();
+    if (known != null && out != null && result.isEmpty()) {
       checkNamed(terms, plan, inventory, out);
       checkWindow(terms, plan);
-      made =
+      result =
           plan.bringBack(
               exists && known.drain().maintenance(),
               known.drain().noout(),
@@ -321,18 +322,18 @@ public record NodeMaintenance(
         List.of(),
         plan.remarks(),
         List.of(),
-        made);
+        result);
   }
 
-  private List<Fate> fates(Terms terms, DrainRecord drain, Inventory inventory) {
-    List<Fate> fates = new ArrayList<>();
+  private List<GuestMove> guestMoves(Parameters terms, DrainRecord drain, Inventory inventory) {
+    List<GuestMove> moves = new ArrayList<>();
     Map<Integer, String> bound = bound(terms, inventory);
     SortedSet<Integer> away = drain.away();
     for (ObservedGuest guest : inventory.guests().values()) {
       int vmid = guest.vmid();
       if (away.contains(vmid)
           && (!guest.node().equals(terms.node()) || "migrate".equals(guest.lock()))) {
-        fates.add(
+        moves.add(
             back(
                 guest,
                 terms,
@@ -340,40 +341,49 @@ public record NodeMaintenance(
                 bound.get(vmid),
                 inventory));
       } else if (drain.stopped().contains(vmid) && !guest.running()) {
-        fates.add(new Fate(guest, Way.SHUT_DOWN, "", "", 0));
+        moves.add(new GuestMove(guest, MoveMethod.SHUT_DOWN, "", "", 0));
       }
     }
-    return fates;
+    return moves;
   }
 
-  private static Fate back(
-      ObservedGuest guest, Terms terms, boolean byHa, @Nullable String bound, Inventory inventory) {
+  private static GuestMove back(
+      ObservedGuest guest,
+      Parameters terms,
+      boolean byHa,
+      @Nullable String bound,
+      Inventory inventory) {
     if (terms.chosen().has(guest.vmid())) {
       return byHa
-          ? new Fate(
+          ? new GuestMove(
               guest,
-              Way.REFUSES,
+              MoveMethod.REFUSES,
               "",
               "HA moves it back automatically, so it can't stay where it is",
               0)
-          : new Fate(guest, Way.STAYS, "", "", 0);
+          : new GuestMove(guest, MoveMethod.STAYS, "", "", 0);
     }
     List<String> found = new ArrayList<>();
     GuestConfig config = guest.config();
     if (!inventory.online(guest.node())) {
       found.add("its node " + guest.node() + " is offline");
     } else if (config != null) {
-      MigrationObstacles.hindrances(guest, config, guest.running(), terms.node(), inventory)
+      MigrationObstacles.obstacles(guest, config, guest.running(), terms.node(), inventory)
           .forEach(one -> found.add(one.sentence()));
     }
     if (bound != null && guest.type() == GuestType.LXC && guest.running()) {
       found.add("moving restarts it, and " + bound);
     }
     if (found.isEmpty()) {
-      return Evacuation.move(guest, byHa ? Way.BY_HA : Way.MOVES, terms.node(), inventory);
+      return Evacuation.move(
+          guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, terms.node(), inventory);
     }
-    return new Fate(
-        guest, byHa ? Way.REFUSES : Way.UNDECIDED, "", String.join(". Also, ", found), 0);
+    return new GuestMove(
+        guest,
+        byHa ? MoveMethod.REFUSES : MoveMethod.UNDECIDED,
+        "",
+        String.join(". Also, ", found),
+        0);
   }
 
   /**

@@ -46,7 +46,7 @@ final class NodeRestart {
    */
   WorkEnd run(@Nullable String goOn, Consumer<HostFacts> record)
       throws IOException, InterruptedException {
-    HostFacts before = node.look();
+    HostFacts before = node.readFacts();
     if (goOn != null) {
       node.once(LIMIT, "onboot", goOn);
     }
@@ -63,7 +63,7 @@ final class NodeRestart {
   }
 
   /** True if the node is shutting down, or has restarted and no longer has the given boot id. */
-  boolean goesDown(String boot) throws InterruptedException {
+  boolean isGoingDown(String boot) throws InterruptedException {
     Instant until = node.context().now().plus(GRACE);
     while (true) {
       try {
@@ -131,8 +131,8 @@ final class NodeRestart {
       for (String check : healthChecks) {
         try {
           node.once(LIMIT, "check", check);
-        } catch (IOException sick) {
-          return "its health check is failing (" + sick.getMessage() + ")";
+        } catch (IOException failure) {
+          return "its health check is failing (" + failure.getMessage() + ")";
         }
       }
       return null;

@@ -104,7 +104,7 @@ final class NodeReturn {
     return problems;
   }
 
-  private FreeMemory.@Nullable Found home(
+  private FreeMemory.@Nullable Placement home(
       Guest guest, boolean checked, Predicate<Integer> restarts) {
     if (guest.node().equals(node.name())) {
       return null;
@@ -169,7 +169,7 @@ final class NodeReturn {
     }
     // HA may not yet have carried out the request to shut the guest down.
     if (guest != null && (guest.ha() || !node.runs(guest))) {
-      FreeMemory.Found found =
+      FreeMemory.Placement found =
           room.home(
               vmid, guest.node(), checked || !guest.node().equals(node.name()), node.context());
       problem =

@@ -58,7 +58,7 @@ final class NodeUpdate {
   }
 
   /** Reads the node's state, retrying until the node responds. */
-  HostFacts look() throws IOException, InterruptedException {
+  HostFacts readFacts() throws IOException, InterruptedException {
     return HostFacts.parse(repeated(() -> script.run(node, LIMIT, "look")));
   }
 
@@ -75,11 +75,11 @@ final class NodeUpdate {
         () -> script.other(node, LIMIT, GuestScript.upgradeText(), GuestScript.NAME, words));
   }
 
-  private interface Asking {
+  private interface Query {
     String ask() throws IOException, InterruptedException;
   }
 
-  private String repeated(Asking asking) throws IOException, InterruptedException {
+  private String repeated(Query asking) throws IOException, InterruptedException {
     Instant until = context.now().plus(SILENCE);
     while (true) {
       try {

@@ -91,11 +91,11 @@ final class StoppedGuests {
 
   /** Warns about guests that keep running while a guest they need is shut down. */
   static List<String> missed(Evacuation guests, Inventory inventory, StartOrder order) {
-    List<Integer> off = guests.vmids(fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
+    List<Integer> off = guests.vmids(move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
     List<String> warnings = new ArrayList<>();
-    for (Evacuation.Fate fate : guests.of(Evacuation.Way.SHUT_DOWN)) {
+    for (Evacuation.GuestMove move : guests.of(Evacuation.MoveMethod.SHUT_DOWN)) {
       List<ObservedGuest> left =
-          order.neededBy(fate.guest().vmid()).stream()
+          order.neededBy(move.guest().vmid()).stream()
               .filter(vmid -> !off.contains(vmid))
               .map(inventory::guest)
               .filter(Objects::nonNull)
@@ -104,7 +104,7 @@ final class StoppedGuests {
       if (!left.isEmpty()) {
         warnings.add(
             "warning: "
-                + fate.guest().subject()
+                + move.guest().subject()
                 + " is shut down, but is needed by "
                 + names(left));
       }

@@ -24,7 +24,7 @@ record ClusterSwitches(Proxmox proxmox) {
     DISARMING,
     DISARMED;
 
-    boolean leavesGuestsAlone() {
+    boolean isHaInactive() {
       return this == DISARMING || this == DISARMED;
     }
   }

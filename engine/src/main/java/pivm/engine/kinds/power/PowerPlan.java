@@ -154,7 +154,7 @@ final class PowerPlan {
 
   /** During a power cut, problems with HA must not prevent the shutdown. */
   private void describe(Arming arming, boolean quorate, boolean unattended) {
-    if (!quorate && !arming.leavesGuestsAlone()) {
+    if (!quorate && !arming.isHaInactive()) {
       notes.add(
           "warning: HA can't be disarmed without quorum; nodes that have HA guests will be reset within a minute");
       return;

@@ -44,7 +44,7 @@ final class PowerWorker implements OperationWorker {
 
   private static final Duration CEPH = Duration.ofMinutes(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
-  private static final String TOLD = "powering off the nodes";
+  private static final String POWER_OFF_MARK = "powering off the nodes";
 
   private final Store store;
   private final NodeShell shell;
@@ -114,7 +114,7 @@ final class PowerWorker implements OperationWorker {
           await(
               context,
               begin.unattended() ? HA_IN_A_HURRY : HA,
-              () -> switches.arming().leavesGuestsAlone() ? null : "HA is still armed");
+              () -> switches.arming().isHaInactive() ? null : "HA is still armed");
     } catch (ProxmoxException refused) {
       problem = "HA could not be disarmed (" + String.valueOf(refused.getMessage()).strip() + ")";
     }
@@ -164,7 +164,7 @@ final class PowerWorker implements OperationWorker {
     }
     String problem =
         task(context, call(guest, "shutdown").with("timeout", seconds).with("forceStop", true));
-    if (problem != null || arming.leavesGuestsAlone()) {
+    if (problem != null || arming.isHaInactive()) {
       return problem;
     }
     return await(
@@ -210,7 +210,7 @@ final class PowerWorker implements OperationWorker {
     if (off.noout()) {
       attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
     }
-    context.mark(TOLD);
+    context.mark(POWER_OFF_MARK);
     // The nodes are powered off at the same time, since PIVM can't hold its lock once quorum is
     // lost.
     List<Thread> calls =
@@ -329,7 +329,7 @@ final class PowerWorker implements OperationWorker {
 
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    return cutOff.marks().contains(TOLD)
+    return cutOff.marks().contains(POWER_OFF_MARK)
         ? new CallSettlement.Unclear(
             "PIVM can't tell which nodes received the request to power off")
         : new CallSettlement.NotDone(

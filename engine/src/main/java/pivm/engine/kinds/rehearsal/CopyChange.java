@@ -32,14 +32,14 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
    */
   InsideCheck.Result make(RehearsalOperation.Trial trial, int original, GuestConfig config)
       throws IOException, InterruptedException {
-    var made = new InsideCheck.Result(HealthDiagnosis.State.WORKS, "", List.of());
+    var result = new InsideCheck.Result(HealthDiagnosis.State.WORKS, "", List.of());
     if (trial.upgrade()) {
-      made =
+      result =
           BooleanText.isOn(config.value("unprivileged"))
               ? upgrade(original)
               : InsideCheck.Result.unknown("upgrades can't be tested in a privileged container");
-      if (made.state() != HealthDiagnosis.State.WORKS) {
-        return made;
+      if (result.state() != HealthDiagnosis.State.WORKS) {
+        return result;
       }
     }
     if (!send(new Operation.Shutdown(copy.type(), copy.vmid(), SHUTDOWN_SECONDS)).ok()) {
@@ -58,12 +58,12 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
     var delete = new TreeSet<>(trial.delete());
     delete.retainAll(config.values().keySet());
     if (set.isEmpty() && delete.isEmpty()) {
-      return made;
+      return result;
     }
     network.open();
     TaskEnd end = send(new Operation.Configure(copy.type(), copy.vmid(), set, delete));
     return end.ok()
-        ? made
+        ? result
         : new InsideCheck.Result(
             HealthDiagnosis.State.FAILS, "Proxmox rejected the change", List.of(end.exitStatus()));
   }

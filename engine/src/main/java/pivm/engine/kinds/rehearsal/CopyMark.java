@@ -47,7 +47,7 @@ final class CopyMark {
    * Returns the reason why a guest must not be removed during the cleanup of copies; null if it may
    * be removed.
    */
-  static @Nullable String kept(ObservedGuest guest) {
+  static @Nullable String reasonToKeep(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !isOn(guest)) {
       return "it is not a copy that PIVM created";

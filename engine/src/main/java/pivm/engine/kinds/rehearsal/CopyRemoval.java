@@ -70,8 +70,8 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
           ? remove(guest)
           : guest.subject() + " is left over from an interrupted restore and can't be unlocked";
     }
-    String kept = CopyMark.kept(guest);
-    return kept == null ? remove(guest) : guest.subject() + " is left alone, because " + kept;
+    String reason = CopyMark.reasonToKeep(guest);
+    return reason == null ? remove(guest) : guest.subject() + " is left alone, because " + reason;
   }
 
   /**
@@ -116,7 +116,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
       ObservedGuest guest = context.observer().guest(copy);
       if (guest == null
           || !(busy || "backup".equals(guest.lock()))
-          || (!context.now().isBefore(until) && !guest.beingMade())) {
+          || (!context.now().isBefore(until) && !guest.isBeingCreated())) {
         return guest;
       }
       context.waiting("a task is running on " + guest.subject());

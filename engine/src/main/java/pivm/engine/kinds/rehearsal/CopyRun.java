@@ -55,7 +55,7 @@ final class CopyRun {
   private Duration restoring = Duration.ZERO;
   private Duration starting = Duration.ZERO;
   private List<String> lacking = List.of();
-  private @Nullable GuestCopy made;
+  private @Nullable GuestCopy guestCopy;
   private RehearsedCopy.CopyPhase phase = RehearsedCopy.CopyPhase.NEEDS;
 
   /** The original guest; null if it no longer exists or its node is offline. */
@@ -101,32 +101,33 @@ final class CopyRun {
               + ", which used to have this VMID; create a new backup: pivm guest backup "
               + member.vmid());
     }
-    made = new GuestCopy(saved, storage);
-    lacking = made.lacking();
-    String lack = room.lackNow(context.observer(), copy.node(), made, member.trial());
-    if (lack != null) {
-      throw new NotTried(lack);
+    guestCopy = new GuestCopy(saved, storage);
+    lacking = guestCopy.lacking();
+    String shortage =
+        room.currentShortage(context.observer(), copy.node(), guestCopy, member.trial());
+    if (shortage != null) {
+      throw new NotTried(shortage);
     }
-    var parameters = new TreeMap<>(made.parameters(member.backup(), network::isolated));
+    var parameters = new TreeMap<>(guestCopy.parameters(member.backup(), network::isolated));
     parameters.putAll(CopyMark.parameters(member.copy(), member.vmid()));
     goOn("restoring " + member.backup() + " as " + member.copy());
     Instant began = context.now();
     TaskEnd restored = send(new Operation.Create(member.type(), member.copy(), parameters), null);
     restoring = Duration.between(began, context.now());
     if (!restored.ok()) {
-      return failed("its backup can't be restored", said(restored));
+      return failed("its backup can't be restored", taskOutput(restored));
     }
     began = context.now();
-    InsideCheck.Result said = start();
+    InsideCheck.Result checkResult = start();
     starting = Duration.between(began, context.now());
-    return switch (said.state()) {
+    return switch (checkResult.state()) {
       case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, "", List.of());
-      case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, said.reason(), List.of());
+      case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, checkResult.reason(), List.of());
       case FAILS ->
           failed(
-              said.reason()
+              checkResult.reason()
                   + (lacking.isEmpty() ? "" : "; its backups lack " + SpelledNumbers.list(lacking)),
-              said.output());
+              checkResult.output());
     };
   }
 
@@ -148,7 +149,8 @@ final class CopyRun {
     InsideCheck.Result change =
         new CopyChange(shell, context, network, copy).make(trial, member.vmid(), config());
     Instant changed = context.now();
-    InsideCheck.Result said = change.state() == HealthDiagnosis.State.WORKS ? start() : change;
+    InsideCheck.Result checkResult =
+        change.state() == HealthDiagnosis.State.WORKS ? start() : change;
     starting = starting.plus(Duration.between(began, context.now()));
     GuestHealth health = member.health();
     String proof =
@@ -156,14 +158,15 @@ final class CopyRun {
             + " after "
             + SpelledNumbers.took(Duration.between(changed, context.now()))
             + (change.reason().isEmpty() ? "" : "; " + change.reason());
-    return switch (said.state()) {
+    return switch (checkResult.state()) {
       case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, proof, List.of());
-      case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, said.reason(), said.output());
-      case FAILS -> failed(said.reason(), said.output());
+      case UNKNOWN ->
+          result(RehearsalResult.Outcome.STARTED, checkResult.reason(), checkResult.output());
+      case FAILS -> failed(checkResult.reason(), checkResult.output());
     };
   }
 
-  private static List<String> said(TaskEnd task) {
+  private static List<String> taskOutput(TaskEnd task) {
     return task.log().isEmpty() ? List.of(task.exitStatus()) : task.log();
   }
 
@@ -181,14 +184,16 @@ final class CopyRun {
     goOn("starting its copy");
     TaskEnd started = send(new Operation.Start(member.type(), member.copy()), null);
     if (!started.ok()) {
-      return new InsideCheck.Result(HealthDiagnosis.State.FAILS, "it doesn't start", said(started));
+      return new InsideCheck.Result(
+          HealthDiagnosis.State.FAILS, "it doesn't start", taskOutput(started));
     }
     phase = RehearsedCopy.CopyPhase.CHECK;
-    InsideCheck.Result said = new InsideCheck(shell, context, copy, config).await(member.health());
-    if (said.state() != HealthDiagnosis.State.WORKS && context.stopping()) {
+    InsideCheck.Result checkResult =
+        new InsideCheck(shell, context, copy, config).await(member.health());
+    if (checkResult.state() != HealthDiagnosis.State.WORKS && context.stopping()) {
       throw new NotTried("the run was stopped");
     }
-    return said;
+    return checkResult;
   }
 
   /**
@@ -230,7 +235,7 @@ final class CopyRun {
 
   private SortedSet<String> shared(GuestConfig config) {
     SortedSet<String> keys = GuestCopy.hostKeys(config);
-    keys.addAll(Objects.requireNonNull(made, "not restored").sharedDisks(config));
+    keys.addAll(Objects.requireNonNull(guestCopy, "not restored").sharedDisks(config));
     return keys;
   }
 

@@ -19,14 +19,14 @@ final class GroupRun {
    * The prefix of the checkpoint that is written before a copy is created. The copy's VMID is
    * appended to this prefix.
    */
-  static final String MAKING = "copy ";
+  static final String COPY_MARK_PREFIX = "copy ";
 
   private final RehearsalWorker parts;
   private final RehearsalOperation.Rehearse rehearsal;
   private final String node;
   private final WorkContext context;
   private final CopyNetwork network;
-  private final List<String> said = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
   private boolean failed;
   private boolean unknown;
 
@@ -48,7 +48,7 @@ final class GroupRun {
   WorkEnd run() throws IOException, InterruptedException {
     List<RehearsalOperation.Member> present = new ArrayList<>();
     for (RehearsalOperation.Member member : rehearsal.members()) {
-      context.mark(MAKING + member.copy());
+      context.mark(COPY_MARK_PREFIX + member.copy());
       present.add(member);
       if (!attempt(member) && (member.needed() || context.stopping())) {
         break;
@@ -59,7 +59,7 @@ final class GroupRun {
     }
     present.reversed().forEach(this::remove);
     network.drop();
-    String message = String.join("; ", said);
+    String message = String.join("; ", messages);
     return failed
         ? WorkEnd.failed(message)
         : unknown ? WorkEnd.skipped(message) : WorkEnd.done(message);
@@ -73,7 +73,7 @@ final class GroupRun {
     } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable away) {
       throw away;
     } catch (CopyRun.NotTried | IOException | ProxmoxException refused) {
-      said.add(member.name() + " was not rehearsed: " + refused.getMessage());
+      messages.add(member.name() + " was not rehearsed: " + refused.getMessage());
       unknown = true;
       failed |= !context.stopping();
       return false;
@@ -96,13 +96,13 @@ final class GroupRun {
     }
     RehearsalOperation.Trial trial = member.trial();
     if (trial == null) {
-      said.add(member.name() + " " + RehearsalText.result(result));
+      messages.add(member.name() + " " + RehearsalText.result(result));
     } else {
       result = run.tried(trial, result);
       parts.records().trials().add(result);
-      said.add(member.name() + " " + RehearsalText.trial(result));
+      messages.add(member.name() + " " + RehearsalText.trial(result));
       failed |= result.failed();
-      unknown |= !result.cameBack();
+      unknown |= !result.passed();
     }
     result.output().forEach(context::log);
   }
@@ -112,7 +112,7 @@ final class GroupRun {
         new CopyRemoval(context, parts.unlocker())
             .own(new GuestLocation(member.type(), member.copy(), node));
     if (problem != null) {
-      said.add(problem);
+      messages.add(problem);
       failed = true;
     }
   }

@@ -63,17 +63,17 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
     }
     Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
     while (true) {
-      Result said = look(health);
-      if (said.state() == HealthDiagnosis.State.WORKS) {
-        return said;
+      Result result = checkOnce(health);
+      if (result.state() == HealthDiagnosis.State.WORKS) {
+        return result;
       }
       if (!running()) {
         return stopped();
       }
       if (context.stopping() || !context.now().isBefore(until)) {
-        return said.state() == HealthDiagnosis.State.FAILS ? explained(said) : said;
+        return result.state() == HealthDiagnosis.State.FAILS ? explained(result) : result;
       }
-      context.waiting(said.reason());
+      context.waiting(result.reason());
       context.pause(PAUSE);
     }
   }
@@ -93,7 +93,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
                 .text("status"));
   }
 
-  private Result look(GuestHealth health) throws InterruptedException {
+  private Result checkOnce(GuestHealth health) throws InterruptedException {
     if (health.agent()) {
       try {
         context.proxmox().call(ApiCall.post(copy.path() + "/agent/ping"));
@@ -134,14 +134,14 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
     };
   }
 
-  private Result explained(Result said) throws InterruptedException {
-    var output = new ArrayList<>(said.output());
+  private Result explained(Result result) throws InterruptedException {
+    var output = new ArrayList<>(result.output());
     try {
       output.addAll(run("explain"));
     } catch (IOException silent) {
       output.add(String.valueOf(silent.getMessage()));
     }
-    return new Result(said.state(), said.reason(), output);
+    return new Result(result.state(), result.reason(), output);
   }
 
   private List<String> run(String... words) throws IOException, InterruptedException {

@@ -50,7 +50,7 @@ public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
   }
 
   /** Returns why copies don't fit on a node; null if they do. */
-  @Nullable String lack(Inventory seen, String node, long memory, Map<String, Long> disks) {
+  @Nullable String shortage(Inventory seen, String node, long memory, Map<String, Long> disks) {
     if (NodeMemory.of(seen, node) instanceof NodeMemory.Unknown(_, String reason)) {
       return "nothing can be started on " + node + ": " + reason;
     }
@@ -90,13 +90,13 @@ public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
    *
    * @return why the copy doesn't fit any more; null if it does
    */
-  @Nullable String lackNow(
+  @Nullable String currentShortage(
       Observer observer, String node, GuestCopy copy, RehearsalOperation.@Nullable Trial trial) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     var others = new TreeMap<>(seen.guests());
     others
         .values()
-        .removeIf(one -> one.rehearsalCopy() || one.beingMade() || !one.node().equals(node));
+        .removeIf(one -> one.rehearsalCopy() || one.isBeingCreated() || !one.node().equals(node));
     var unreported = new TreeSet<Integer>();
     others.values().stream()
         .filter(one -> one.power() == PowerState.UNKNOWN)
@@ -106,6 +106,8 @@ public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
             seen.withGuests(others),
             PlanningNeeds.room(List.of(node)).and(PlanningNeeds.power(unreported)));
     String problem = copy.problem(node, seen);
-    return problem != null ? problem : lack(seen, node, Trials.memory(copy, trial), copy.sizes());
+    return problem != null
+        ? problem
+        : shortage(seen, node, Trials.memory(copy, trial), copy.sizes());
   }
 }

@@ -38,11 +38,11 @@ import pivm.proxmox.GuestType;
  */
 public final class RehearsalPlanner {
 
-  private record Placed(RehearsalGroup group, String node) {}
+  private record Placement(RehearsalGroup group, String node) {}
 
   private final DesiredState desired;
   private final Inventory seen;
-  private final Map<Integer, Instant> made;
+  private final Map<Integer, Instant> creationTimes;
   private final RehearsalSettings settings;
   private final StartOrder order;
   private final Map<Integer, RehearsalOperation.Trial> trials;
@@ -50,24 +50,24 @@ public final class RehearsalPlanner {
   private final List<Step> steps = new ArrayList<>();
   private final SortedMap<Integer, Obstacle> left = new TreeMap<>();
   private final List<String> remarks = new ArrayList<>();
-  private final List<Placed> placed = new ArrayList<>();
+  private final List<Placement> placed = new ArrayList<>();
   private int nextCopy;
 
   /**
    * @param seen includes all backups and the configurations of the guests and copies
-   * @param made when guests were created, by VMID, as far as that is known
+   * @param creationTimes when guests were created, by VMID, as far as that is known
    * @param trials changes to try, by VMID
    */
   public RehearsalPlanner(
       DesiredState desired,
       Inventory seen,
-      Map<Integer, Instant> made,
+      Map<Integer, Instant> creationTimes,
       RehearsalSettings settings,
       Map<Integer, RehearsalOperation.Trial> trials) {
     this.trials = trials;
     this.desired = desired;
     this.seen = seen;
-    this.made = made;
+    this.creationTimes = creationTimes;
     this.settings = settings;
     this.order = StartOrder.of(desired);
     this.nextCopy = settings.firstVmid();
@@ -125,15 +125,17 @@ public final class RehearsalPlanner {
       if (!guest.rehearsalCopy()) {
         continue;
       }
-      String kept =
+      String reasonToKeep =
           !seen.online(guest.node())
               ? guest.node() + " is offline"
-              : desired.guest(guest.vmid()) != null ? "it is in a manifest" : CopyMark.kept(guest);
-      if (kept != null) {
+              : desired.guest(guest.vmid()) != null
+                  ? "it is in a manifest"
+                  : CopyMark.reasonToKeep(guest);
+      if (reasonToKeep != null) {
         remarks.add(
             guest.subject()
                 + " is tagged as a rehearsal copy, but is not removed, because "
-                + kept);
+                + reasonToKeep);
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
@@ -218,7 +220,8 @@ public final class RehearsalPlanner {
   private @Nullable FoundBackup backup(ObservedGuest guest) {
     FoundBackup found =
         FoundBackup.of(guest.vmid(), guest.type(), RestoreOptions.LATEST, null, seen);
-    return found == null || found.at().isBefore(made.getOrDefault(guest.vmid(), Instant.MIN))
+    return found == null
+            || found.at().isBefore(creationTimes.getOrDefault(guest.vmid(), Instant.MIN))
         ? null
         : found;
   }
@@ -252,7 +255,7 @@ public final class RehearsalPlanner {
   }
 
   private List<RehearsalGroup> on(String node) {
-    return placed.stream().filter(one -> one.node().equals(node)).map(Placed::group).toList();
+    return placed.stream().filter(one -> one.node().equals(node)).map(Placement::group).toList();
   }
 
   private @Nullable String unfit(RehearsalGroup group, String node) {
@@ -263,7 +266,7 @@ public final class RehearsalPlanner {
         .map(guest -> group.copy(guest).problem(node, seen))
         .filter(Objects::nonNull)
         .findFirst()
-        .orElseGet(() -> settings.room().lack(seen, node, group.memory(), group.disks()));
+        .orElseGet(() -> settings.room().shortage(seen, node, group.memory(), group.disks()));
   }
 
   /** If possible, merges the group into an existing group that restores the same dependencies. */
@@ -272,14 +275,14 @@ public final class RehearsalPlanner {
     for (int i = 0; i < placed.size(); i++) {
       RehearsalGroup both = placed.get(i).group().with(group);
       if (both != null && nodes.contains(placed.get(i).node())) {
-        placed.set(i, new Placed(both, placed.get(i).node()));
+        placed.set(i, new Placement(both, placed.get(i).node()));
         return;
       }
     }
-    placed.add(new Placed(group, nodes.getFirst()));
+    placed.add(new Placement(group, nodes.getFirst()));
   }
 
-  private void add(Placed one, SortedSet<String> first) {
+  private void add(Placement one, SortedSet<String> first) {
     RehearsalGroup group = one.group();
     List<RehearsalOperation.Member> members = new ArrayList<>();
     group.needed().forEach(guest -> members.add(member(guest, true, null)));
@@ -358,7 +361,7 @@ public final class RehearsalPlanner {
    * Limits the number of parallel groups so that there is enough room even if the largest groups
    * run at the same time.
    */
-  private SortedSet<String> lanes(Placed one) {
+  private SortedSet<String> lanes(Placement one) {
     String node = one.node();
     var lanes = new TreeSet<String>();
     lanes.add(
@@ -368,7 +371,8 @@ public final class RehearsalPlanner {
             + fitting(on(node), RehearsalGroup::memory, settings.room().memory(seen, node)));
     for (String id : one.group().disks().keySet()) {
       boolean shared = Objects.requireNonNull(seen.storage(id)).shared();
-      List<RehearsalGroup> rivals = shared ? placed.stream().map(Placed::group).toList() : on(node);
+      List<RehearsalGroup> rivals =
+          shared ? placed.stream().map(Placement::group).toList() : on(node);
       lanes.add(
           "copies in "
               + id

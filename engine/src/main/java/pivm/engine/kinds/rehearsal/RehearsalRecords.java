@@ -73,15 +73,15 @@ public record RehearsalRecords(Store store, String document) {
       }
       since.put(vmid, Objects.requireNonNullElse(one.proven(), one.at()));
     });
-    Inventory whole =
+    Inventory detailed =
         unread.isEmpty()
             ? seen
             : observer.observe(ObservationRequest.of(new TreeSet<>(last.keySet())));
-    Map<Integer, Instant> made = CreationTimes.read(proxmox, whole, since);
+    Map<Integer, Instant> creationTimes = CreationTimes.read(proxmox, detailed, since);
     var own = new TreeMap<Integer, RehearsalResult>();
     last.forEach((vmid, one) -> {
-      ObservedGuest guest = whole.guest(vmid);
-      RehearsalResult result = guest == null ? null : one.of(guest, made.get(vmid));
+      ObservedGuest guest = detailed.guest(vmid);
+      RehearsalResult result = guest == null ? null : one.of(guest, creationTimes.get(vmid));
       if (result != null) {
         own.put(vmid, result);
       }

@@ -18,8 +18,8 @@ public record RehearsalSettings(int firstVmid, @Nullable String storage, Rehears
    */
   public static RehearsalSettings of(Settings settings, @Nullable String storage) {
     return new RehearsalSettings(
-        settings.whole(RehearsalKeys.VMID),
+        settings.integer(RehearsalKeys.VMID),
         storage == null ? settings.text(RehearsalKeys.STORAGE) : storage,
-        new RehearsalCapacity(settings.railPolicy(), settings.whole(SettingKeys.STORAGE_LIMIT)));
+        new RehearsalCapacity(settings.railPolicy(), settings.integer(SettingKeys.STORAGE_LIMIT)));
   }
 }

@@ -81,7 +81,7 @@ public record RehearsalWorker(
     var removal = new CopyRemoval(context, unlocker);
     List<String> problems = new ArrayList<>();
     for (RehearsalOperation.Member member : rehearsal.members().reversed()) {
-      if (cutOff.marks().contains(GroupRun.MAKING + member.copy())) {
+      if (cutOff.marks().contains(GroupRun.COPY_MARK_PREFIX + member.copy())) {
         String problem =
             removal.left(
                 new GuestLocation(member.type(), member.copy(), cutOff.node()), cutOff.task());

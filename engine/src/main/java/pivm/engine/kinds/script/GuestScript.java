@@ -129,8 +129,8 @@ public final class GuestScript {
     if (type == GuestType.LXC) {
       command.addAll(List.of("pct", "exec", guest));
     } else {
-      String patience = Long.toString(LONGEST.toSeconds() - 10);
-      command.addAll(List.of("qm", "guest", "exec", guest, "--timeout", patience));
+      String timeout = Long.toString(LONGEST.toSeconds() - 10);
+      command.addAll(List.of("qm", "guest", "exec", guest, "--timeout", timeout));
       command.addAll(typed ? List.of("--pass-stdin", "1") : List.of());
     }
     command.addAll(List.of("--", "/bin/sh", "-c", text(), name));
@@ -155,10 +155,11 @@ public final class GuestScript {
           "its guest agent",
           new NodeShell.Result((int) ran.exitCode(), ran.output(), ran.errors()));
     }
-    String way = (type == GuestType.LXC ? "pct exec " : "qm guest exec ") + vmid;
+    String execCommand = (type == GuestType.LXC ? "pct exec " : "qm guest exec ") + vmid;
     NodeShell.Result result =
         shell.run(node, new NodeShell.Task(command(vmid, input != null, words), input, LONGEST));
-    return output(way, type == GuestType.QEMU && result.ok() ? inside(result.output()) : result);
+    return output(
+        execCommand, type == GuestType.QEMU && result.ok() ? inside(result.output()) : result);
   }
 
   /**
@@ -189,13 +190,14 @@ public final class GuestScript {
         });
   }
 
-  private static String output(String way, NodeShell.Result result) throws IOException {
+  private static String output(String execCommand, NodeShell.Result result) throws IOException {
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
-      throw new IOException(way + " did not respond within " + LONGEST.toSeconds() + " s");
+      throw new IOException(execCommand + " did not respond within " + LONGEST.toSeconds() + " s");
     }
     if (!result.ok()) {
-      String said = result.errors().strip();
-      throw new IOException(way + " failed" + (said.isEmpty() ? "" : ": " + lastLine(said)));
+      String stderr = result.errors().strip();
+      throw new IOException(
+          execCommand + " failed" + (stderr.isEmpty() ? "" : ": " + lastLine(stderr)));
     }
     return result.output();
   }
@@ -206,11 +208,11 @@ public final class GuestScript {
    */
   private static NodeShell.Result inside(String answer) throws IOException {
     try {
-      Json.Obj said = JsonText.read(answer).asObject();
+      Json.Obj response = JsonText.read(answer).asObject();
       return new NodeShell.Result(
-          (int) said.integer("exitcode", NodeShell.Result.TIMED_OUT),
-          said.text("out-data", ""),
-          said.text("err-data", ""));
+          (int) response.integer("exitcode", NodeShell.Result.TIMED_OUT),
+          response.text("out-data", ""),
+          response.text("err-data", ""));
     } catch (JsonText.Malformed nonsense) {
       throw new IOException("the guest agent's response can't be read", nonsense);
     }

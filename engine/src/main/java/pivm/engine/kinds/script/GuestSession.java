@@ -51,10 +51,10 @@ public final class GuestSession {
   }
 
   /** Thrown if neither the guest nor its node responds, so that the state is not known. */
-  public static final class Silent extends Exception {
+  public static final class NoResponseException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    Silent(String message) {
+    NoResponseException(String message) {
       super(message);
     }
   }
@@ -81,15 +81,15 @@ public final class GuestSession {
    * @return another running job that prevented the start; null if the upgrade was started
    */
   public @Nullable String begin(String id, int lockWait, @Nullable String health)
-      throws Silent, InterruptedException {
+      throws NoResponseException, InterruptedException {
     String check = health == null ? "" : health;
-    String said =
+    String output =
         ask("begin", id, Integer.toString(lockWait), check, GuestScript.upgradeText()).strip();
-    return said.startsWith("busy ") ? said.substring(5) : null;
+    return output.startsWith("busy ") ? output.substring(5) : null;
   }
 
   /** Runs a subcommand that is safe to repeat, retrying until the guest responds. */
-  public String ask(String... words) throws Silent, InterruptedException {
+  public String ask(String... words) throws NoResponseException, InterruptedException {
     return askWith(null, words);
   }
 
@@ -99,7 +99,7 @@ public final class GuestSession {
    * @param input text for standard input; null for no input
    */
   public String askWith(@Nullable String input, String... words)
-      throws Silent, InterruptedException {
+      throws NoResponseException, InterruptedException {
     Instant until = context.now().plus(SILENCE);
     while (true) {
       try {
@@ -107,11 +107,11 @@ public final class GuestSession {
       } catch (IOException failed) {
         String reason = String.valueOf(failed.getMessage());
         if (!running()) {
-          throw new Silent(
+          throw new NoResponseException(
               script.type().manifestName() + " " + vmid + " is no longer running (" + reason + ")");
         }
         if (!context.now().isBefore(until)) {
-          throw new Silent(reason);
+          throw new NoResponseException(reason);
         }
         context.waiting(reason + "; trying again");
         context.pause(PAUSE);
@@ -125,7 +125,8 @@ public final class GuestSession {
    * @return the last response; if the deadline passed first, it shows that the work is still
    *     running
    */
-  public ScriptAnswer follow(String id, Instant deadline) throws Silent, InterruptedException {
+  public ScriptAnswer follow(String id, Instant deadline)
+      throws NoResponseException, InterruptedException {
     if (!id.equals(followed)) {
       followed = id;
       seen = 0;
@@ -133,7 +134,7 @@ public final class GuestSession {
     while (true) {
       ScriptAnswer answer = poll(id);
       seen += answer.log().size();
-      answer.log().forEach(this::tell);
+      answer.log().forEach(this::logLine);
       if (answer.state() != ScriptAnswer.State.RUNNING || !context.now().isBefore(deadline)) {
         return answer;
       }
@@ -141,16 +142,16 @@ public final class GuestSession {
     }
   }
 
-  private ScriptAnswer poll(String id) throws Silent, InterruptedException {
+  private ScriptAnswer poll(String id) throws NoResponseException, InterruptedException {
     try {
       return ScriptAnswer.parse(
           ask("poll", id, Integer.toString(seen), Integer.toString(WAIT_SECONDS)));
     } catch (IllegalArgumentException nonsense) {
-      throw new Silent(String.valueOf(nonsense.getMessage()));
+      throw new NoResponseException(String.valueOf(nonsense.getMessage()));
     }
   }
 
-  private void tell(String line) {
+  private void logLine(String line) {
     log.add(line);
     context.log(line);
   }

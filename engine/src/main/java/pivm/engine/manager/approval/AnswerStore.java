@@ -15,7 +15,7 @@ import pivm.engine.rails.BootTime;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -41,16 +41,16 @@ public final class AnswerStore {
       RecordCodec.COMMON
           .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
           .with(
-              Spelling.TEXT_OR_EMPTY,
-              Spelling.word(GuestType.class, GuestType::name),
-              new Spelling<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
-              new Spelling<>(BootTime.class, AnswerStore::form, AnswerStore::booted),
-              new Spelling<>(
+              Adapter.TEXT_OR_EMPTY,
+              Adapter.word(GuestType.class, GuestType::name),
+              new Adapter<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
+              new Adapter<>(BootTime.class, AnswerStore::form, AnswerStore::booted),
+              new Adapter<>(
                   Answer.When.class,
                   when -> Json.object().put("inWindow", when == Answer.When.WINDOW).build(),
                   json ->
                       json.asObject().flag("inWindow") ? Answer.When.WINDOW : Answer.When.NEXT_RUN),
-              new Spelling<>(
+              new Adapter<>(
                   Hold.Cause.class,
                   cause -> Json.object().put("cause", cause.name()).build(),
                   json ->
@@ -63,7 +63,8 @@ public final class AnswerStore {
   private record Entry(String kind, Json.Obj value) {}
 
   /** The stored form of a standing approval. */
-  private record Standing(String subject, String words, String entry, String by, Instant at) {}
+  private record StandingApproval(
+      String subject, String words, String entry, String by, Instant at) {}
 
   public AnswerStore(Store store) {
     this(store, null);
@@ -81,10 +82,10 @@ public final class AnswerStore {
   /** Stores questions so that they can be answered by id later. Old questions are deleted. */
   public void asked(Collection<Question> questions, Instant now) {
     change(entries -> {
-      var kept = new ArrayList<>(entries);
-      kept.removeIf(one -> one.kind().equals(CONFIRMATION) && stale(confirmation(one), now));
-      questions.forEach(one -> kept.add(new Entry(CONFIRMATION, CODEC.write(one))));
-      return kept;
+      var updated = new ArrayList<>(entries);
+      updated.removeIf(one -> one.kind().equals(CONFIRMATION) && stale(confirmation(one), now));
+      questions.forEach(one -> updated.add(new Entry(CONFIRMATION, CODEC.write(one))));
+      return updated;
     });
   }
 
@@ -122,15 +123,15 @@ public final class AnswerStore {
   public @Nullable Question use(String id) {
     List<Question> found = new ArrayList<>();
     change(entries -> {
-      var kept = new ArrayList<Entry>();
+      var remaining = new ArrayList<Entry>();
       for (Entry one : entries) {
         if (hasId(one, id)) {
           found.add(confirmation(one));
         } else {
-          kept.add(one);
+          remaining.add(one);
         }
       }
-      return kept;
+      return remaining;
     });
     return found.isEmpty() ? null : found.getFirst();
   }
@@ -141,22 +142,23 @@ public final class AnswerStore {
    */
   public void answer(Collection<Answer> answers, Instant now) {
     change(entries -> {
-      var kept = new ArrayList<>(entries);
-      kept.removeIf(one -> one.kind().equals(APPROVAL) && !answer(one).isValid(now));
+      var updated = new ArrayList<>(entries);
+      updated.removeIf(one -> one.kind().equals(APPROVAL) && !answer(one).isValid(now));
       // One permission can cover several steps, each of which has its own standing approval.
-      answers.forEach(answer -> kept.removeIf(one -> isAbout(one, answer.question())));
+      answers.forEach(answer -> updated.removeIf(one -> isAnswerTo(one, answer.question())));
       for (Answer answer : answers) {
-        kept.removeIf(one -> !answer.isStanding() && isAbout(one, answer.question()));
-        kept.add(entry(answer));
+        updated.removeIf(one -> !answer.isStanding() && isAnswerTo(one, answer.question()));
+        updated.add(entry(answer));
       }
-      long most = kept.stream().filter(one -> one.kind().equals(DECLINE)).count() - MOST_DECLINES;
-      for (var each = kept.iterator(); most > 0 && each.hasNext(); ) {
+      long most =
+          updated.stream().filter(one -> one.kind().equals(DECLINE)).count() - MOST_DECLINES;
+      for (var each = updated.iterator(); most > 0 && each.hasNext(); ) {
         if (each.next().kind().equals(DECLINE)) {
           each.remove();
           most--;
         }
       }
-      return kept;
+      return updated;
     });
   }
 
@@ -166,7 +168,7 @@ public final class AnswerStore {
 
   private static Answer answer(Entry entry) {
     if (entry.kind().equals(STANDING)) {
-      Standing one = CODEC.read(Standing.class, entry.value());
+      StandingApproval one = CODEC.read(StandingApproval.class, entry.value());
       Question permission = Question.standing(one.subject(), one.words(), one.entry());
       return new Answer(permission, Answer.When.STANDING, one.by(), one.at(), false);
     }
@@ -182,12 +184,12 @@ public final class AnswerStore {
         ? new Entry(
             STANDING,
             CODEC.write(
-                new Standing(
+                new StandingApproval(
                     asked.subject(), asked.question(), asked.content(), answer.by(), answer.at())))
         : new Entry(answer.isDecline() ? DECLINE : APPROVAL, CODEC.write(answer));
   }
 
-  private static boolean isAbout(Entry entry, Question question) {
+  private static boolean isAnswerTo(Entry entry, Question question) {
     return isAnswer(entry) && answer(entry).question().sameQuestion(question);
   }
 
@@ -219,7 +221,7 @@ public final class AnswerStore {
   public void withdraw(Collection<Question> questions) {
     change(entries ->
         entries.stream()
-            .filter(one -> questions.stream().noneMatch(question -> isAbout(one, question)))
+            .filter(one -> questions.stream().noneMatch(question -> isAnswerTo(one, question)))
             .toList());
   }
 
@@ -243,7 +245,7 @@ public final class AnswerStore {
 
   private static boolean isApproved(Entry entry, Collection<Question> questions) {
     return entry.kind().equals(APPROVAL)
-        && questions.stream().anyMatch(question -> isAbout(entry, question));
+        && questions.stream().anyMatch(question -> isAnswerTo(entry, question));
   }
 
   /** Stores approvals: for the scheduled plan if there is one, and otherwise for the next run. */
@@ -289,10 +291,10 @@ public final class AnswerStore {
   /** Puts a guest on hold, replacing any earlier hold. */
   public void hold(Hold hold) {
     change(entries -> {
-      var kept = new ArrayList<>(entries);
-      kept.removeIf(one -> isHold(one, hold.vmid()));
-      kept.add(new Entry(HOLD, CODEC.write(hold)));
-      return kept;
+      var updated = new ArrayList<>(entries);
+      updated.removeIf(one -> isHold(one, hold.vmid()));
+      updated.add(new Entry(HOLD, CODEC.write(hold)));
+      return updated;
     });
   }
 
@@ -309,9 +311,9 @@ public final class AnswerStore {
     boolean held = holds().containsKey(vmid);
     if (held) {
       change(entries -> {
-        var kept = new ArrayList<>(entries);
-        kept.removeIf(one -> isHold(one, vmid));
-        return kept;
+        var remaining = new ArrayList<>(entries);
+        remaining.removeIf(one -> isHold(one, vmid));
+        return remaining;
       });
     }
     return held;

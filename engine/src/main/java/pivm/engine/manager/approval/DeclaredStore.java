@@ -34,8 +34,8 @@ public final class DeclaredStore {
   }
 
   /** Marks the entries of these guests as complete. */
-  public void takeWhole(Collection<Integer> vmids) {
-    change(before -> before.withWhole(vmids));
+  public void markComplete(Collection<Integer> vmids) {
+    change(before -> before.withComplete(vmids));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class DeclaredStore {
       @Nullable SortedSet<String> parts) {}
 
   private static DeclaredBefore of(Json document) {
-    var whole = new TreeSet<Integer>();
+    var complete = new TreeSet<Integer>();
     var parts = new TreeMap<Integer, SortedSet<String>>();
     var names = new TreeMap<Integer, String>();
     for (Line line : RecordCodec.COMMON.list(Line.class, document)) {
@@ -58,12 +58,12 @@ public final class DeclaredStore {
         names.put(line.vmid(), line.name());
       }
       if (Boolean.TRUE.equals(line.whole())) {
-        whole.add(line.vmid());
+        complete.add(line.vmid());
       } else if (line.parts() != null) {
         parts.put(line.vmid(), line.parts());
       }
     }
-    return new DeclaredBefore(whole, parts, names);
+    return new DeclaredBefore(complete, parts, names);
   }
 
   private static Json form(DeclaredBefore known) {

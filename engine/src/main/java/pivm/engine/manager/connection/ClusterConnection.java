@@ -16,7 +16,7 @@ import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.Observer;
-import pivm.engine.run.history.OpenPart;
+import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.lock.PoolLock;
 import pivm.engine.store.FileStore;
@@ -159,12 +159,12 @@ public record ClusterConnection(
    */
   private static Proxmox https(Workspace workspace, String changer) {
     var endpoints = new ConfiguredEndpoints(workspace.settings(), StateFolder.of(workspace));
-    if (workspace.settings().text(SettingKeys.LOOK_TOKEN) == null) {
+    if (workspace.settings().text(SettingKeys.READ_ONLY_TOKEN) == null) {
       return endpoints.connect(settings(workspace));
     }
     List<Endpoint> named = ConfiguredEndpoints.named(workspace.settings());
     return new ReadOnlyToken(
-        endpoints.connect(HttpsSettings.of(named, token(workspace, SettingKeys.LOOK_TOKEN))),
+        endpoints.connect(HttpsSettings.of(named, token(workspace, SettingKeys.READ_ONLY_TOKEN))),
         changer,
         () -> endpoints.connect(settings(workspace)));
   }
@@ -257,7 +257,7 @@ public record ClusterConnection(
 
   private static Store store(Workspace workspace, String cluster, @Nullable Path shared) {
     FileStore local = FileStores.of(StateFolder.of(workspace), cluster);
-    return shared == null ? local : OpenPart.onNode(local, shared);
+    return shared == null ? local : UnfinishedJournal.onNode(local, shared);
   }
 
   /**
@@ -281,7 +281,7 @@ public record ClusterConnection(
   /** Copied files are read-only. */
   private record ReadOnly(Path folder) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       throw new ProxmoxException.Unreachable(
           call,
           folder + " only contains files, so PIVM can't call the Proxmox VE API",

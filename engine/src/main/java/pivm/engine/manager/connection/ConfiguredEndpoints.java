@@ -32,7 +32,7 @@ import pivm.proxmox.https.HttpsSettings;
  */
 public final class ConfiguredEndpoints {
   private static final Duration FRESH = Duration.ofDays(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final List<Endpoint> named;
   private final Path file;
@@ -81,12 +81,12 @@ public final class ConfiguredEndpoints {
   private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {
     @Override
-    public Answer answer(ApiCall site) {
+    public Response answer(ApiCall site) {
       return proxmox.answer(site);
     }
 
     @Override
-    public Answer upload(ApiCall call, FileUpload file) {
+    public Response upload(ApiCall call, FileUpload file) {
       return proxmox.upload(call, file);
     }
 
@@ -116,7 +116,7 @@ public final class ConfiguredEndpoints {
               }
             });
     try {
-      asking.join(PATIENCE);
+      asking.join(TIMEOUT);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -10,40 +10,40 @@ import pivm.proxmox.Proxmox;
 
 /** Counts the API calls of this process, to show users the load that PIVM causes. */
 public final class CountedProxmox implements Proxmox {
-  private static final Map<String, LongAdder> MADE = new ConcurrentHashMap<>();
+  private static final Map<String, LongAdder> CALL_COUNTS = new ConcurrentHashMap<>();
 
   private final Proxmox proxmox;
-  private final LongAdder made;
+  private final LongAdder callCount;
 
   /**
    * @param place the cluster's name, as returned by {@link ClusterConnection#place}
    */
   CountedProxmox(Proxmox proxmox, String place) {
     this.proxmox = proxmox;
-    this.made = MADE.computeIfAbsent(place, _ -> new LongAdder());
+    this.callCount = CALL_COUNTS.computeIfAbsent(place, _ -> new LongAdder());
   }
 
   /** Returns the number of calls since this process started. */
   public static long calls(String place) {
-    LongAdder made = MADE.get(place);
-    return made == null ? 0 : made.sum();
+    LongAdder counter = CALL_COUNTS.get(place);
+    return counter == null ? 0 : counter.sum();
   }
 
   @Override
-  public Answer answer(ApiCall call) {
-    made.increment();
+  public Response answer(ApiCall call) {
+    callCount.increment();
     return proxmox.answer(call);
   }
 
   @Override
-  public Answer answer(ApiCall call, Consumer<String> lines) {
-    made.increment();
+  public Response answer(ApiCall call, Consumer<String> lines) {
+    callCount.increment();
     return proxmox.answer(call, lines);
   }
 
   @Override
-  public Answer upload(ApiCall call, FileUpload file) {
-    made.increment();
+  public Response upload(ApiCall call, FileUpload file) {
+    callCount.increment();
     return proxmox.upload(call, file);
   }
 

@@ -22,19 +22,19 @@ public record LoginTicket(String text, boolean needsCode) {
   private static final ApiCall CALL = ApiCall.post("/access/ticket");
 
   /**
-   * @param door a connection without credentials of its own
+   * @param anonymous a connection without credentials of its own
    * @throws pivm.proxmox.ProxmoxException.Unauthenticated if the login is refused
    */
-  public static LoginTicket of(Proxmox door, String user, String password) {
-    return read(door.call(CALL.with("username", user).with("password", password)));
+  public static LoginTicket of(Proxmox anonymous, String user, String password) {
+    return read(anonymous.call(CALL.with("username", user).with("password", password)));
   }
 
   /**
    * Completes the login with a code from an authenticator app or a YubiKey, or with a recovery key.
    */
-  public LoginTicket with(Proxmox door, String user, String code) {
+  public LoginTicket with(Proxmox anonymous, String user, String code) {
     return read(
-        door.call(
+        anonymous.call(
             CALL.with("username", user)
                 .with("tfa-challenge", text)
                 .with("password", response(code.replaceAll("\\s", "")))));
@@ -59,7 +59,7 @@ public record LoginTicket(String text, boolean needsCode) {
    * True if the second factor only works on Proxmox's own login page. Browsers bind a passkey to
    * one address.
    */
-  public boolean onlyThere() {
+  public boolean requiresProxmoxLoginPage() {
     String[] parts = text.split(":");
     if (!needsCode || parts.length < 2 || !parts[1].startsWith(ASKED)) {
       return false;

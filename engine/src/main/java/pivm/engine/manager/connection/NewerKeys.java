@@ -60,12 +60,12 @@ public final class NewerKeys {
     try (ClusterConnection connection = ClusterConnection.open(workspace)) {
       Json.Obj answer = connection.proxmox().answer(ApiCall.get("/version")).data().asObject();
       String version = answer.text("version", "unknown").replaceAll("[^A-Za-z0-9._-]", "_");
-      Path kept = folder().resolve(version + ".json");
-      if (Files.isRegularFile(kept)) {
-        return read(kept);
+      Path cacheFile = folder().resolve(version + ".json");
+      if (Files.isRegularFile(cacheFile)) {
+        return read(cacheFile);
       }
       Map<GuestType, Set<String>> keys = PublishedSchema.newerKeys(script(connection));
-      keep(kept, keys);
+      keep(cacheFile, keys);
       return keys;
     } catch (PivmException noConnection) {
       return Map.of();

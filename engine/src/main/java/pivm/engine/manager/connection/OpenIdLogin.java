@@ -19,10 +19,10 @@ public record OpenIdLogin(String user, String ticket) {
    *     there
    * @return the address to open in the browser
    */
-  public static String address(Proxmox door, String realm, String redirect) {
+  public static String address(Proxmox anonymous, String realm, String redirect) {
     ApiCall call = ApiCall.post("/access/openid/auth-url");
     return String.valueOf(
-        door.call(call.with("realm", realm).with("redirect-url", redirect)).asText());
+        anonymous.call(call.with("realm", realm).with("redirect-url", redirect)).asText());
   }
 
   /**
@@ -32,9 +32,10 @@ public record OpenIdLogin(String user, String ticket) {
    * @param code the code that the browser returned
    * @throws pivm.proxmox.ProxmoxException.Unauthenticated if the login is refused
    */
-  public static OpenIdLogin of(Proxmox door, String state, String code, String redirect) {
+  public static OpenIdLogin of(Proxmox anonymous, String state, String code, String redirect) {
     Json.Obj answer =
-        door.call(
+        anonymous
+            .call(
                 ApiCall.post("/access/openid/login")
                     .with("state", state)
                     .with("code", code)

@@ -20,9 +20,10 @@ final class ReadOnlyToken implements Proxmox {
   private static final String WHOSE = "userid";
 
   /** Without these privileges, Proxmox returns incomplete lists. */
-  private static final List<String> SIGHT = List.of("VM.Audit", "Datastore.Audit", "Pool.Audit");
+  private static final List<String> AUDIT_PRIVILEGES =
+      List.of("VM.Audit", "Datastore.Audit", "Pool.Audit");
 
-  private final Proxmox looking;
+  private final Proxmox readOnlyApi;
   private final String changer;
   private final Supplier<Proxmox> loading;
   private @Nullable Proxmox changing;
@@ -31,14 +32,14 @@ final class ReadOnlyToken implements Proxmox {
    * @param changer the name of the other token, whose permissions are used to review plans
    * @param loading connects with that token
    */
-  ReadOnlyToken(Proxmox looking, String changer, Supplier<Proxmox> loading) {
-    this.looking = looking;
+  ReadOnlyToken(Proxmox readOnlyApi, String changer, Supplier<Proxmox> loading) {
+    this.readOnlyApi = readOnlyApi;
     this.changer = changer;
     this.loading = loading;
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     if (call.method() != ApiCall.Method.GET) {
       return changing().answer(call);
     }
@@ -46,7 +47,7 @@ final class ReadOnlyToken implements Proxmox {
       return permissions(call);
     }
     try {
-      return looking.answer(call);
+      return readOnlyApi.answer(call);
     } catch (ProxmoxException.Forbidden beyondIt) {
       Proxmox loaded = loaded();
       if (loaded == null) {
@@ -60,17 +61,17 @@ final class ReadOnlyToken implements Proxmox {
    * Reads the permissions of the token that can make changes. Proxmox omits objects that a token
    * may not see, so a guest that only the other token can see would seem to be missing.
    */
-  private Answer permissions(ApiCall call) {
-    Answer answer;
+  private Response permissions(ApiCall call) {
+    Response answer;
     try {
-      answer = looking.answer(call.with(WHOSE, changer));
+      answer = readOnlyApi.answer(call.with(WHOSE, changer));
     } catch (ProxmoxException.Forbidden notItsBusiness) {
       answer = changing().answer(call);
     }
-    Json.Obj own = looking.answer(call).data().asObject();
+    Json.Obj own = readOnlyApi.answer(call).data().asObject();
     for (Map.Entry<String, Json> path : answer.data().asObject().members().entrySet()) {
       Json.Obj seen = own.get(path.getKey()).asObject();
-      for (String privilege : SIGHT) {
+      for (String privilege : AUDIT_PRIVILEGES) {
         if (path.getValue().asObject().has(privilege) && !seen.has(privilege)) {
           throw new ProxmoxException.Forbidden(
               call,
@@ -89,12 +90,12 @@ final class ReadOnlyToken implements Proxmox {
   }
 
   @Override
-  public Answer answer(ApiCall call, Consumer<String> lines) {
+  public Response answer(ApiCall call, Consumer<String> lines) {
     return call.method() == ApiCall.Method.GET ? answer(call) : changing().answer(call, lines);
   }
 
   @Override
-  public Answer upload(ApiCall call, FileUpload file) {
+  public Response upload(ApiCall call, FileUpload file) {
     return changing().upload(call, file);
   }
 
@@ -113,7 +114,7 @@ final class ReadOnlyToken implements Proxmox {
 
   @Override
   public void close() {
-    looking.close();
+    readOnlyApi.close();
     Proxmox loaded = loaded();
     if (loaded != null) {
       loaded.close();

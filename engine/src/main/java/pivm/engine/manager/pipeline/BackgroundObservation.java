@@ -15,13 +15,13 @@ import pivm.engine.observe.Observer;
 public final class BackgroundObservation implements AutoCloseable {
   private final Observer observer;
   private final ObservationRequest request;
-  private final FutureTask<Seen> seen;
+  private final FutureTask<Result> seen;
 
   /** The observed cluster, and the time it took to read it. */
-  record Seen(Inventory inventory, Duration took) {}
+  record Result(Inventory inventory, Duration took) {}
 
   private BackgroundObservation(
-      Observer observer, ObservationRequest request, FutureTask<Seen> seen) {
+      Observer observer, ObservationRequest request, FutureTask<Result> seen) {
     this.observer = observer;
     this.request = request;
     this.seen = seen;
@@ -47,7 +47,7 @@ public final class BackgroundObservation implements AutoCloseable {
    * Returns the observation; reads the cluster again if the configuration of another guest is
    * needed.
    */
-  Seen of(SortedSet<Integer> wanted) throws InterruptedException {
+  Result of(SortedSet<Integer> wanted) throws InterruptedException {
     if (!request.managed().containsAll(wanted)) {
       close();
       return at(observer, ObservationRequest.of(wanted).since(request.earlier()));
@@ -63,14 +63,14 @@ public final class BackgroundObservation implements AutoCloseable {
   }
 
   /** Reads the cluster now. */
-  static Seen at(Observer observer, SortedSet<Integer> wanted) {
+  static Result at(Observer observer, SortedSet<Integer> wanted) {
     return at(observer, ObservationRequest.of(wanted));
   }
 
-  private static Seen at(Observer observer, ObservationRequest request) {
+  private static Result at(Observer observer, ObservationRequest request) {
     long began = System.nanoTime();
     Inventory inventory = observer.observe(request);
-    return new Seen(inventory, Duration.ofNanos(System.nanoTime() - began));
+    return new Result(inventory, Duration.ofNanos(System.nanoTime() - began));
   }
 
   @Override

@@ -32,17 +32,17 @@ final class FormerGuests {
 
   /** Uses the most recent run that changed the guest. */
   private FormerGuestRecord of(int vmid) {
-    for (Run run : new History(context.store()).runsAbout(vmid)) {
-      FormerGuestRecord told = told(run, vmid);
-      if (told != null) {
-        return told;
+    for (Run run : new History(context.store()).runsAffecting(vmid)) {
+      FormerGuestRecord found = fromRun(run, vmid);
+      if (found != null) {
+        return found;
       }
     }
     return FormerGuestRecord.UNKNOWN;
   }
 
   /** Returns the last successful step on the guest; null if there is none. */
-  private static @Nullable FormerGuestRecord told(Run run, int vmid) {
+  private static @Nullable FormerGuestRecord fromRun(Run run, int vmid) {
     FormerGuestRecord last = null;
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();

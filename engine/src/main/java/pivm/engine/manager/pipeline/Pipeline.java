@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.guest.GuestPlanner;
-import pivm.engine.kinds.guest.MannerSteps;
+import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.inventory.AccessRights;
@@ -80,14 +80,14 @@ public final class Pipeline {
     }
 
     public static ReviewInput none() {
-      return about(new TreeSet<>());
+      return forGuests(new TreeSet<>());
     }
 
     /**
      * Creates review input that contains no answers. It is used for commands that name specific
      * guests.
      */
-    public static ReviewInput about(SortedSet<Integer> named) {
+    public static ReviewInput forGuests(SortedSet<Integer> named) {
       return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }
 
@@ -116,7 +116,10 @@ public final class Pipeline {
    * @param kinds the other kinds
    */
   public record Scope(
-      boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds, RunOptions manner) {
+      boolean withGuests,
+      SortedSet<Integer> guests,
+      List<KindObserver> kinds,
+      RunOptions runOptions) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
       this(withGuests, guests, kinds, RunOptions.USUAL);
     }
@@ -140,29 +143,29 @@ public final class Pipeline {
   /**
    * Plans the changes for a subset of the declared resources.
    *
-   * @param look an observation that started before the declarations were read
+   * @param observation an observation that started before the declarations were read
    */
   public PlanningResult plan(
-      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation look)
+      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation observation)
       throws InterruptedException {
-    return plan(all, scope, input, look.of(managed(all, scope)));
+    return plan(all, scope, input, observation.of(managed(all, scope)));
   }
 
   private PlanningResult plan(
-      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Seen observed)
+      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
     PlanOptions options = options();
     DesiredState desired = all.only(scope.guests());
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
-    return judged(
+    return planAndReview(
         all,
         observed,
         draft.needs(),
         inventory -> {
           Plan plan =
               draft.needs().isEmpty() ? draft.plan() : planner.plan(desired, inventory, options);
-          return new MannerSteps(scope.manner(), all, inventory)
+          return new RunOptionSteps(scope.runOptions(), all, inventory)
               .in(scope.guests().isEmpty() ? plan : plan.ofSome());
         },
         input);
@@ -180,11 +183,11 @@ public final class Pipeline {
       BiFunction<Inventory, DesiredState, Plan> make,
       ReviewInput input)
       throws InterruptedException {
-    BackgroundObservation.Seen observed = BackgroundObservation.at(context.observer(), guests);
-    return judged(
+    BackgroundObservation.Result observed = BackgroundObservation.at(context.observer(), guests);
+    return planAndReview(
         desired,
         observed,
-        PlanningNeeds.toJudge(guests, observed.inventory()),
+        PlanningNeeds.forReview(guests, observed.inventory()),
         inventory -> make.apply(inventory, desired),
         input);
   }
@@ -202,8 +205,8 @@ public final class Pipeline {
         desired,
         new TreeSet<>(List.of(vmid)),
         (inventory, _) -> {
-          var alone = new DesiredState(List.of(once.apply(inventory)));
-          return guests.plan(alone, inventory, options).asked();
+          var singleGuest = new DesiredState(List.of(once.apply(inventory)));
+          return guests.plan(singleGuest, inventory, options).asked();
         },
         input);
   }
@@ -216,7 +219,7 @@ public final class Pipeline {
   /** Reviews a plan again with a user's answers and approvals. */
   public PlanningResult again(PlanningResult planned, List<Answer> given, List<Answer> approvals) {
     ReviewRequest request = planned.request().withGiven(given).withApprovals(approvals);
-    return planned.judged(request, Rails.review(request));
+    return planned.withReview(request, Rails.review(request));
   }
 
   /**
@@ -227,42 +230,42 @@ public final class Pipeline {
     if (scope.withGuests() && scope.kinds().isEmpty()) {
       return guests;
     }
-    List<FutureTask<KindPlanner>> looks = new ArrayList<>();
+    List<FutureTask<KindPlanner>> tasks = new ArrayList<>();
     for (KindObserver kind : scope.kinds()) {
-      FutureTask<KindPlanner> look = new FutureTask<>(() -> look(kind, inventory));
-      Thread.ofVirtual().start(look);
-      looks.add(look);
+      FutureTask<KindPlanner> task = new FutureTask<>(() -> observeKind(kind, inventory));
+      Thread.ofVirtual().start(task);
+      tasks.add(task);
     }
     List<KindPlanner> planners = new ArrayList<>();
     if (scope.withGuests()) {
       planners.add(new GuestPlanner());
     }
-    for (FutureTask<KindPlanner> look : looks) {
-      planners.add(result(look));
+    for (FutureTask<KindPlanner> task : tasks) {
+      planners.add(result(task));
     }
     return new Planner(planners);
   }
 
   /** The API can't be used if PIVM only has access to the cluster's files. */
-  private static KindPlanner look(KindObserver kind, Inventory inventory)
+  private static KindPlanner observeKind(KindObserver kind, Inventory inventory)
       throws InterruptedException {
     try {
       return kind.observe(inventory);
-    } catch (ProxmoxException.Unreachable nobody) {
-      return new UnseenKind(kind.kind(), String.valueOf(nobody.getMessage()));
+    } catch (ProxmoxException.Unreachable unreachable) {
+      return new UnreadableKind(kind.kind(), String.valueOf(unreachable.getMessage()));
     }
   }
 
-  private static KindPlanner result(FutureTask<KindPlanner> look) throws InterruptedException {
+  private static KindPlanner result(FutureTask<KindPlanner> task) throws InterruptedException {
     try {
-      return look.get();
+      return task.get();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof RuntimeException reason) {
         throw reason;
       }
       throw new IllegalStateException(failed.getCause());
     } finally {
-      look.cancel(true);
+      task.cancel(true);
     }
   }
 
@@ -288,22 +291,22 @@ public final class Pipeline {
         .withSetups(new DueSetups(context.store()).read());
   }
 
-  private PlanningResult judged(
+  private PlanningResult planAndReview(
       DesiredState desired,
-      BackgroundObservation.Seen observed,
+      BackgroundObservation.Result observed,
       PlanningNeeds needs,
       Function<Inventory, Plan> plan,
       ReviewInput input)
       throws InterruptedException {
     Inventory detailed = detailed(observed.inventory(), needs);
-    Plan made = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
+    Plan orderedPlan = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
     Inventory inventory =
-        Rails.needUses(made.steps()) ? context.observer().withUses(detailed) : detailed;
-    if (Rails.needAddresses(made, inventory)) {
+        Rails.needUses(orderedPlan.steps()) ? context.observer().withUses(detailed) : detailed;
+    if (Rails.needAddresses(orderedPlan, inventory)) {
       inventory = context.observer().withAddresses(inventory);
-      made = made.withUnknown(both(made.unknown(), inventory.unknown()));
+      orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
     }
-    ReviewRequest request = request(made, inventory, desired, input);
+    ReviewRequest request = request(orderedPlan, inventory, desired, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);

@@ -41,11 +41,11 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * @param what the current command, shown to other runs: {@code apply}
+   * @param purpose the current command, shown to other runs: {@code apply}
    * @throws Store.Busy if another run is using the state folder
    */
-  public static PlanApplier begin(PipelineContext pipelineContext, String what) {
-    return new PlanApplier(pipelineContext, pipelineContext.store().lock(what));
+  public static PlanApplier begin(PipelineContext pipelineContext, String purpose) {
+    return new PlanApplier(pipelineContext, pipelineContext.store().lock(purpose));
   }
 
   /**
@@ -125,10 +125,10 @@ public final class PlanApplier implements AutoCloseable {
   /**
    * Reports which manager holds the lock, but only once. Stops waiting if the user stops the run.
    */
-  private ClusterLock.Waiting waiting(StopSignal stop, RunEventListener listener) {
-    var told = new AtomicBoolean();
+  private ClusterLock.WaitListener waiting(StopSignal stop, RunEventListener listener) {
+    var notified = new AtomicBoolean();
     return reason -> {
-      if (!told.getAndSet(true)) {
+      if (!notified.getAndSet(true)) {
         listener.on(new RunEvent.Waiting(pipelineContext.time().now(), "run", reason));
       }
       return !stop.stopping();

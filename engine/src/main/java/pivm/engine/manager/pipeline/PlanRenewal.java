@@ -14,12 +14,12 @@ public interface PlanRenewal {
    *     made if they are approved or need no approval
    * @throws InterruptedException if the thread is interrupted
    */
-  PlanningResult renew(PlanningResult agreed) throws InterruptedException;
+  PlanningResult renew(PlanningResult approved) throws InterruptedException;
 
   /**
    * Leaves the plan unchanged. This is suitable for steps that check the current state themselves.
    */
   static PlanRenewal none() {
-    return agreed -> agreed;
+    return approved -> approved;
   }
 }

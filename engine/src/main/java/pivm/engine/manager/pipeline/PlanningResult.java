@@ -39,7 +39,7 @@ public record PlanningResult(
   }
 
   /** Replaces the review. */
-  public PlanningResult judged(ReviewRequest again, ReviewedPlan verdict) {
+  public PlanningResult withReview(ReviewRequest again, ReviewedPlan verdict) {
     return new PlanningResult(desired, inventory, again, verdict, preflights, took);
   }
 
@@ -61,7 +61,7 @@ public record PlanningResult(
       return this;
     }
     ReviewRequest rest = request.withPlan(request.plan().without(steps, guests));
-    return judged(rest, Rails.review(rest));
+    return withReview(rest, Rails.review(rest));
   }
 
   /**
@@ -73,19 +73,20 @@ public record PlanningResult(
         request
             .withActor(actor)
             .withGiven(Stream.concat(request.given().stream(), more.stream()).toList());
-    return judged(answered, Rails.review(answered));
+    return withReview(answered, Rails.review(answered));
   }
 
   /** True if all steps that would run are approved, so that no question remains unanswered. */
   public boolean answered() {
-    return reviewed.openConfirmations().isEmpty() && asksAboutAll();
+    return reviewed.openConfirmations().isEmpty() && needsApprovalForAll();
   }
 
   /**
    * True if every step that may run requires the user's approval, whether or not the approval has
    * been given yet.
    */
-  public boolean asksAboutAll() {
-    return Rails.review(request.withGiven(List.of()).withApprovals(List.of())).asksAboutAll();
+  public boolean needsApprovalForAll() {
+    return Rails.review(request.withGiven(List.of()).withApprovals(List.of()))
+        .questionsCoverAllSteps();
   }
 }

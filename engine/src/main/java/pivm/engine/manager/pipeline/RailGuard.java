@@ -32,13 +32,13 @@ import pivm.engine.run.StepGuard;
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private final PipelineContext context;
   private final ReviewedPlan reviewed;
   private final SortedMap<Integer, Hold> holds;
-  private final AnswerStore consents;
+  private final AnswerStore answerStore;
   private final MemoryLedger ledger;
   private final SortedSet<String> done = new TreeSet<>();
   private @Nullable Reading latest;
@@ -56,7 +56,7 @@ final class RailGuard implements StepGuard {
     this.context = context;
     this.reviewed = reviewed;
     this.holds = holds;
-    this.consents = new AnswerStore(context.store());
+    this.answerStore = new AnswerStore(context.store());
     this.ledger = ledger;
   }
 
@@ -71,10 +71,10 @@ final class RailGuard implements StepGuard {
     // Statistics are delayed by ten seconds, and a stopping process releases its memory gradually.
     PlanningNeeds now =
         new PlanningNeeds(new TreeSet<>(), freed, new TreeMap<>(), memoryNodes(step, node));
-    Instant patience = context.time().now().plus(PATIENCE);
+    Instant deadline = context.time().now().plus(MEMORY_TIMEOUT);
     while (onlyMemory(verdicts)) {
       verdicts = check(step, node, guest, reading(Duration.ZERO), now);
-      if (!onlyMemory(verdicts) || !context.time().now().isBefore(patience) || !pause()) {
+      if (!onlyMemory(verdicts) || !context.time().now().isBefore(deadline) || !pause()) {
         return verdicts;
       }
     }
@@ -136,7 +136,7 @@ final class RailGuard implements StepGuard {
    * because it is being rolled back, that hold doesn't block the rollback.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
-    var all = new TreeMap<>(consents.holds());
+    var all = new TreeMap<>(answerStore.holds());
     SortedSet<String> finished = finished();
     boolean destroys = step.operation().destroysGuest();
     if (reviewed.plan().steps().stream()

@@ -62,17 +62,17 @@ public record RehearsalResult(
    * Returns the part of the result that belongs to this guest, rather than to an earlier guest with
    * the same VMID.
    *
-   * @param made when the guest was created; null if unknown
+   * @param createdAt when the guest was created; null if unknown
    * @return null if none of the result belongs to this guest
    */
-  public @Nullable RehearsalResult of(ObservedGuest guest, @Nullable Instant made) {
-    if ((copy != null && !copy.isOf(guest)) || (made != null && at.isBefore(made))) {
+  public @Nullable RehearsalResult of(ObservedGuest guest, @Nullable Instant createdAt) {
+    if ((copy != null && !copy.isOf(guest)) || (createdAt != null && at.isBefore(createdAt))) {
       return null;
     }
-    return made != null && proven != null && proven.isBefore(made) ? after(null) : this;
+    return createdAt != null && proven != null && proven.isBefore(createdAt) ? after(null) : this;
   }
 
-  public boolean cameBack() {
+  public boolean passed() {
     return outcome == Outcome.CAME_BACK;
   }
 
@@ -88,7 +88,7 @@ public record RehearsalResult(
   /** Keeps the time of the last successful rehearsal if this rehearsal was not successful. */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =
-        cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();
+        passed() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();
     return new RehearsalResult(
         vmid, at, backup, outcome, restoring, starting, reason, output, last, copy);
   }

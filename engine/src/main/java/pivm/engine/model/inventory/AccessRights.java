@@ -41,14 +41,15 @@ public record AccessRights(
   }
 
   /** Returns true if the user has read-only access, as with the role PVEAuditor. */
-  public boolean onlyLook() {
+  public boolean isReadOnly() {
     return !everything
         && byPath.values().stream().anyMatch(own -> !own.isEmpty())
-        && byPath.values().stream().allMatch(own -> own.stream().allMatch(AccessRights::looks));
+        && byPath.values().stream()
+            .allMatch(own -> own.stream().allMatch(AccessRights::isReadPrivilege));
   }
 
   /** Returns true if the privilege is read-only. */
-  public static boolean looks(String privilege) {
+  public static boolean isReadPrivilege(String privilege) {
     return privilege.endsWith(".Audit") || privilege.equals("Sys.Syslog");
   }
 
@@ -65,7 +66,7 @@ public record AccessRights(
    *
    * @param paths all paths that have their own permission entries
    */
-  public AccessRights knowing(Collection<String> paths) {
+  public AccessRights withExplicitPaths(Collection<String> paths) {
     var here = new TreeMap<>(byPath);
     var below = new TreeMap<>(inherited);
     for (String path : paths) {

@@ -189,7 +189,7 @@ public record ClusterHealth(
     }
     memory(configured, limits, node, subject, risks);
     for (Storage storage : inventory.storages().values()) {
-      if (!storage.shared() || risks.stream().noneMatch(risk -> isAbout(risk, storage))) {
+      if (!storage.shared() || risks.stream().noneMatch(risk -> concerns(risk, storage))) {
         storage(storage, limits, node, risks);
       }
     }
@@ -288,7 +288,7 @@ public record ClusterHealth(
     return "storage " + storage.id();
   }
 
-  private static boolean isAbout(Risk risk, Storage storage) {
+  private static boolean concerns(Risk risk, Storage storage) {
     return risk.cause() == Cause.STORAGE_FULL && risk.subject().equals(subject(storage));
   }
 

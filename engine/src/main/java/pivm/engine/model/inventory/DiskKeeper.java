@@ -21,7 +21,7 @@ public final class DiskKeeper {
    * Returns the VMID of the guest whose disks a temporary guest holds, or 0 if the given guest
    * isn't such a temporary guest.
    */
-  public static int ward(ObservedGuest guest) {
+  public static int ownerVmid(ObservedGuest guest) {
     String name = guest.name();
     return name.startsWith(PREFIX) && name.matches(PREFIX + "\\d{3,9}")
         ? Integer.parseInt(name.substring(PREFIX.length()))

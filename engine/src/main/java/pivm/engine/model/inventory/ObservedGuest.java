@@ -103,7 +103,7 @@ public record ObservedGuest(
    * Returns true if the lock shows that the guest is being created, or that its creation was
    * interrupted.
    */
-  public boolean beingMade() {
+  public boolean isBeingCreated() {
     return "create".equals(lock) || "clone".equals(lock);
   }
 
@@ -115,7 +115,7 @@ public record ObservedGuest(
    * (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
    */
   public boolean unfinished() {
-    return beingMade()
+    return isBeingCreated()
         || (type == GuestType.LXC && config != null && config.value("rootfs") == null);
   }
 

@@ -46,7 +46,7 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     }
 
     /** Returns true if the volume is a linked clone of this template. */
-    public boolean restsOn(int template) {
+    public boolean isLinkedCloneOf(int template) {
       return Pattern.compile("[:/](?:base|basevol)-" + template + "-[^/]*/").matcher(volume).find();
     }
 
@@ -91,8 +91,8 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
   }
 
   /** Returns the volumes that match the condition and are used by other guests. */
-  public List<Use> byOthers(int vmid, Predicate<Use> what) {
-    return uses.stream().filter(use -> use.vmid() != vmid && what.test(use)).toList();
+  public List<Use> byOthers(int vmid, Predicate<Use> filter) {
+    return uses.stream().filter(use -> use.vmid() != vmid && filter.test(use)).toList();
   }
 
   /** Returns the volumes in the guest's own configuration. */

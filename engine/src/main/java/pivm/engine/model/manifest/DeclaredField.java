@@ -15,7 +15,7 @@ public final class DeclaredField {
    *
    * @param path {@code [memory]} or {@code [options, onboot]}
    */
-  public static @Nullable String says(DesiredGuest entry, List<String> path) {
+  public static @Nullable String declaredValue(DesiredGuest entry, List<String> path) {
     HighAvailability ha = entry.ha();
     return switch (path.getFirst()) {
       case "hostname" -> entry.hostname();

@@ -72,7 +72,7 @@ public record DesiredGuest(
     @Nullable GuestHealth health,
     NeededGuests needs,
     NamedBackupJob backupJob) {
-  private static final Place NOWHERE = new Place("", 0, 0);
+  private static final Place NO_PLACE = new Place("", 0, 0);
 
   /** The declared state of a guest: its power state, or whether it should exist. */
   public enum Power {
@@ -168,10 +168,10 @@ public record DesiredGuest(
    * file.
    */
   public String text() {
-    return RecordText.of(at(NOWHERE, new TreeMap<>()));
+    return RecordText.of(at(NO_PLACE, new TreeMap<>()));
   }
 
-  private DesiredGuest at(Place other, SortedMap<String, Finding> doubted) {
+  private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings) {
     return new DesiredGuest(
         other,
         type,
@@ -180,7 +180,7 @@ public record DesiredGuest(
         origin,
         settings,
         shortDisk,
-        doubted,
+        newWarnings,
         creation,
         defaultStorage,
         cloudInitDrive,
@@ -206,7 +206,7 @@ public record DesiredGuest(
    *
    * @param before null if there was no earlier entry
    */
-  public SortedMap<String, Finding> doubtsSince(@Nullable DesiredGuest before) {
+  public SortedMap<String, Finding> warningsSince(@Nullable DesiredGuest before) {
     var since = new TreeMap<>(doubts);
     if (before != null) {
       since
@@ -228,8 +228,8 @@ public record DesiredGuest(
     }
     var held = new TreeMap<>(settings);
     held.keySet().removeAll(ignored);
-    var doubted = new TreeMap<>(doubts);
-    doubted.keySet().removeAll(ignored);
+    var remainingWarnings = new TreeMap<>(doubts);
+    remainingWarnings.keySet().removeAll(ignored);
     return new DesiredGuest(
         place,
         type,
@@ -238,7 +238,7 @@ public record DesiredGuest(
         origin,
         held,
         shortDisk && held.containsKey(type == GuestType.LXC ? "rootfs" : "scsi0"),
-        doubted,
+        remainingWarnings,
         creation,
         defaultStorage,
         cloudInitDrive,

@@ -31,12 +31,12 @@ public record DesiredInterface(
   }
 
   /** Returns this entry, with missing fields taken from the entry that applies to all nodes. */
-  DesiredInterface over(DesiredInterface everywhere) {
-    if (absent || everywhere.absent) {
+  DesiredInterface over(DesiredInterface defaults) {
+    if (absent || defaults.absent) {
       return this;
     }
-    var all = new TreeMap<>(everywhere.set);
-    var without = new TreeSet<>(everywhere.unset);
+    var all = new TreeMap<>(defaults.set);
+    var without = new TreeSet<>(defaults.unset);
     all.keySet().removeAll(unset);
     without.removeAll(set.keySet());
     all.putAll(set);

@@ -35,18 +35,18 @@ public record DesiredNetwork(
       hosts = List.copyOf(hosts);
     }
 
-    private OfNode over(OfNode everywhere) {
+    private OfNode over(OfNode defaults) {
       Map<String, DesiredInterface> merged = new LinkedHashMap<>();
-      everywhere.interfaces.forEach(one -> merged.put(one.name(), one));
+      defaults.interfaces.forEach(one -> merged.put(one.name(), one));
       interfaces.forEach(one -> merged.merge(one.name(), one, (general, own) -> own.over(general)));
       var byAddress = new ArrayList<>(hosts);
-      everywhere.hosts.stream()
+      defaults.hosts.stream()
           .filter(one -> hosts.stream().noneMatch(own -> own.address().equals(one.address())))
           .forEach(byAddress::add);
       return new OfNode(
           place,
           List.copyOf(merged.values()),
-          dns == null ? everywhere.dns : dns.over(everywhere.dns),
+          dns == null ? defaults.dns : dns.over(defaults.dns),
           byAddress);
     }
   }

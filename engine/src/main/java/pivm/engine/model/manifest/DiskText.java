@@ -146,7 +146,7 @@ public final class DiskText {
               : "is not a valid disk; write STORAGE:SIZE, STORAGE:VOLUME or an absolute path");
     }
     if (!Size.isSize(named.name)) {
-      if (Size.isMeantAsSize(named.name)) {
+      if (Size.looksLikeSize(named.name)) {
         throw wrong("has an invalid size; use a number of GiB (12), or add a unit (2252M)");
       }
       return new DiskSetting.Attach(file, bytes, options);
@@ -228,8 +228,8 @@ public final class DiskText {
     }
   }
 
-  private IllegalArgumentException wrong(String what) {
-    return new IllegalArgumentException(key + " '" + text + "' " + what);
+  private IllegalArgumentException wrong(String problem) {
+    return new IllegalArgumentException(key + " '" + text + "' " + problem);
   }
 
   static @Nullable String storageOf(String volume) {

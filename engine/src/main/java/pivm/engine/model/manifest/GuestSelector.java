@@ -96,8 +96,8 @@ public sealed interface GuestSelector {
       case Vmid(int one) -> one == vmid;
       case Range(int first, int last) -> first <= vmid && vmid <= last;
       case Tag(String tag) -> tags.contains(tag);
-      case Pool(String whole) ->
-          pool != null && (pool.equals(whole) || pool.startsWith(whole + "/"));
+      case Pool(String parentPool) ->
+          pool != null && (pool.equals(parentPool) || pool.startsWith(parentPool + "/"));
       case Node(String one) -> one.equals(node);
       case Name pattern -> pattern.fits(name);
     };

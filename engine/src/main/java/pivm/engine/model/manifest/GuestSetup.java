@@ -21,7 +21,7 @@ public record GuestSetup(List<String> packages, @Nullable String script, String 
   }
 
   /** True if the setup script can't be read. */
-  public boolean lacksScript() {
+  public boolean isScriptMissing() {
     return script != null && digest.isEmpty();
   }
 }

@@ -103,18 +103,18 @@ public record NetworkCard(
    * Returns warnings about the card's own addresses, each worded so that it can follow the card's
    * key in a sentence.
    */
-  public List<String> doubts() {
-    List<String> doubts = new ArrayList<>();
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
     for (Subnet network : networks) {
       for (String gateway : gateways) {
         boolean same = network.isV6() == gateway.indexOf(':') >= 0;
         if (same && network.address().equals(Subnet.address(gateway))) {
-          doubts.add(
+          warnings.add(
               "uses its own address "
                   + gateway
                   + " as its gateway; correct the address or the gateway");
         } else if (same && !network.holds(gateway) && !reachedOtherwise(network, gateway)) {
-          doubts.add(
+          warnings.add(
               "has the gateway "
                   + gateway
                   + " outside its network "
@@ -123,7 +123,7 @@ public record NetworkCard(
         }
       }
     }
-    return doubts;
+    return warnings;
   }
 
   /**

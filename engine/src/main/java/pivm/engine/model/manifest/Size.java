@@ -21,22 +21,22 @@ public final class Size {
   private static final Pattern SIZE =
       Pattern.compile("(\\d+(?:\\.\\d+)?)(?:\\s*([KMGT])(?:i?B)?)?", Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern MEANT =
+  private static final Pattern SIZE_LIKE =
       Pattern.compile("[+-]?[\\d.]*\\d[\\d.]*\\s*(?:[a-z]|[a-z]?i?b)?", Pattern.CASE_INSENSITIVE);
 
   private Size() {}
 
   /** True if the text is a size in the manifest's format. */
   public static boolean isSize(String text) {
-    return isWhole(text) || (startsWithDigit(text) && SIZE.matcher(text).matches());
+    return isWholeNumber(text) || (startsWithDigit(text) && SIZE.matcher(text).matches());
   }
 
   /**
    * True if the text looks like a malformed size rather than a volume name: {@code -5}, {@code
    * 1,5G}.
    */
-  static boolean isMeantAsSize(String text) {
-    return MEANT.matcher(text).matches();
+  static boolean looksLikeSize(String text) {
+    return SIZE_LIKE.matcher(text).matches();
   }
 
   /**
@@ -75,7 +75,7 @@ public final class Size {
   /**
    * True if the text is a whole number that fits in a long. The check is the same for every unit.
    */
-  private static boolean isWhole(String text) {
+  private static boolean isWholeNumber(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {
         return false;
@@ -85,7 +85,7 @@ public final class Size {
   }
 
   private static long parse(String text, long bare) {
-    if (isWhole(text)) {
+    if (isWholeNumber(text)) {
       return Long.parseLong(text) * bare;
     }
     // Parses the format that configs usually use, faster than a regular expression would.

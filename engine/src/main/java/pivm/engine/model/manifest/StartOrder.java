@@ -145,21 +145,21 @@ public final class StartOrder {
    * Returns a shortest cycle for each set of guests that need each other. In a cycle, each guest
    * needs the next, and the last needs the first.
    */
-  public List<List<Integer>> circles() {
-    var circles = new ArrayList<List<Integer>>();
+  public List<List<Integer>> cycles() {
+    var cycles = new ArrayList<List<Integer>>();
     var reported = new HashSet<Integer>();
     for (int vmid : needs.keySet()) {
       if (neededBy.containsKey(vmid) && !reported.contains(vmid) && needs(vmid).contains(vmid)) {
-        circles.add(circle(vmid));
+        cycles.add(shortestCycle(vmid));
         SortedSet<Integer> members = needs(vmid);
         members.retainAll(neededBy(vmid));
         reported.addAll(members);
       }
     }
-    return circles;
+    return cycles;
   }
 
-  private List<Integer> circle(int first) {
+  private List<Integer> shortestCycle(int first) {
     var seen = new HashSet<Integer>();
     var paths = new ArrayDeque<>(List.of(List.of(first)));
     while (true) {

@@ -15,10 +15,10 @@ public final class TopLevelFields {
    * @throws IllegalArgumentException if the manifest is not valid JSON, or the value isn't text
    */
   public static @Nullable String text(String manifest, String name) {
-    if (manifest.isBlank() || !(JsonTreeReader.parse(manifest) instanceof JsonTree.Obj whole)) {
+    if (manifest.isBlank() || !(JsonTreeReader.parse(manifest) instanceof JsonTree.Obj root)) {
       return null;
     }
-    JsonTree.Member member = whole.find(name);
+    JsonTree.Member member = root.find(name);
     if (member == null) {
       return null;
     }

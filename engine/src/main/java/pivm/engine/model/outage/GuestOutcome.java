@@ -13,14 +13,14 @@ import pivm.engine.model.inventory.ObservedGuest;
  */
 public record GuestOutcome(
     ObservedGuest guest,
-    Fate fate,
+    Result fate,
     @Nullable String node,
     Cause cause,
     String reason,
     @Nullable Instant dataFrom) {
 
   /** The possible outcomes, worst first. */
-  public enum Fate {
+  public enum Result {
     STAYS_DOWN,
     /**
      * The guest is started on a node with too little memory, because Proxmox doesn't check the
@@ -57,15 +57,15 @@ public record GuestOutcome(
   }
 
   static GuestOutcome down(ObservedGuest guest, Cause cause, String reason) {
-    return new GuestOutcome(guest, Fate.STAYS_DOWN, null, cause, reason, null);
+    return new GuestOutcome(guest, Result.STAYS_DOWN, null, cause, reason, null);
   }
 
   static GuestOutcome unknown(ObservedGuest guest, String reason) {
-    return new GuestOutcome(guest, Fate.UNKNOWN, null, Cause.UNREAD, reason, null);
+    return new GuestOutcome(guest, Result.UNKNOWN, null, Cause.UNREAD, reason, null);
   }
 
   /** Returns true if the guest will or may use memory on {@link #node}. */
   boolean takesMemory() {
-    return node != null && fate != Fate.STAYS_DOWN;
+    return node != null && fate != Result.STAYS_DOWN;
   }
 }

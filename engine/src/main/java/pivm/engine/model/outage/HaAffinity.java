@@ -17,7 +17,7 @@ final class HaAffinity {
   private static final int UNNAMED = -1;
 
   private final Map<String, Set<String>> together = new HashMap<>();
-  private final Map<String, Set<String>> apart = new HashMap<>();
+  private final Map<String, Set<String>> antiAffinity = new HashMap<>();
   private final Map<String, HaRule> nodeRules = new HashMap<>();
 
   HaAffinity(Collection<HaRule> all) {
@@ -41,8 +41,8 @@ final class HaAffinity {
     for (String other : rule.services()) {
       if (!other.equals(service)) {
         for (String member : together(service)) {
-          apart.computeIfAbsent(member, _ -> new HashSet<>()).add(other);
-          apart.computeIfAbsent(other, _ -> new HashSet<>()).add(member);
+          antiAffinity.computeIfAbsent(member, _ -> new HashSet<>()).add(other);
+          antiAffinity.computeIfAbsent(other, _ -> new HashSet<>()).add(member);
         }
       }
     }
@@ -59,8 +59,8 @@ final class HaAffinity {
     return together.getOrDefault(service, Set.of(service));
   }
 
-  Set<String> apart(String service) {
-    return apart.getOrDefault(service, Set.of());
+  Set<String> antiAffinity(String service) {
+    return antiAffinity.getOrDefault(service, Set.of());
   }
 
   /**

@@ -62,7 +62,7 @@ final class HaPlacement {
     String service = service(guest);
     List<String> left = new ArrayList<>(affinity.preferred(service, nodes));
     left.removeAll(tried);
-    affinity.apart(service).forEach(other -> left.remove(nodeOf.get(other)));
+    affinity.antiAffinity(service).forEach(other -> left.remove(nodeOf.get(other)));
     Map<String, Integer> companions = new TreeMap<>();
     for (String other : affinity.together(service)) {
       String node = nodeOf.get(other);

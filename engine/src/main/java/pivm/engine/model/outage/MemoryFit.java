@@ -9,7 +9,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -65,10 +65,11 @@ final class MemoryFit {
       long after = sum.getOrDefault(host.name(), 0L) + next(one.guest());
       if (total == null) {
         checked.add(
-            with(one, Fate.UNKNOWN, Cause.UNREAD, "the memory of " + node + " could not be read"));
+            with(
+                one, Result.UNKNOWN, Cause.UNREAD, "the memory of " + node + " could not be read"));
       } else if (after > Math.max(total, taken.getOrDefault(host.name(), 0L))) {
         checked.add(
-            with(one, Fate.NO_ROOM, Cause.MEMORY, node + " doesn't have enough memory for it"));
+            with(one, Result.NO_ROOM, Cause.MEMORY, node + " doesn't have enough memory for it"));
       } else {
         sum.put(host.name(), after);
         checked.add(one);
@@ -77,7 +78,7 @@ final class MemoryFit {
     return checked;
   }
 
-  private static GuestOutcome with(GuestOutcome one, Fate fate, Cause cause, String reason) {
-    return new GuestOutcome(one.guest(), fate, one.node(), cause, reason, one.dataFrom());
+  private static GuestOutcome with(GuestOutcome one, Result result, Cause cause, String reason) {
+    return new GuestOutcome(one.guest(), result, one.node(), cause, reason, one.dataFrom());
   }
 }

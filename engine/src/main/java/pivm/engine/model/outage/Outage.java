@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 
 /**
  * The predicted result of a single outage.
@@ -50,8 +50,8 @@ public record Outage(
             .toList();
   }
 
-  public List<GuestOutcome> with(Fate fate) {
-    return guests.stream().filter(one -> one.fate() == fate).toList();
+  public List<GuestOutcome> with(Result result) {
+    return guests.stream().filter(one -> one.fate() == result).toList();
   }
 
   /**
@@ -59,12 +59,12 @@ public record Outage(
    */
   public boolean harmful() {
     return Boolean.FALSE.equals(quorate)
-        || !with(Fate.STAYS_DOWN).isEmpty()
-        || !with(Fate.NO_ROOM).isEmpty();
+        || !with(Result.STAYS_DOWN).isEmpty()
+        || !with(Result.NO_ROOM).isEmpty();
   }
 
   public boolean uncertain() {
-    return quorate == null || !with(Fate.UNKNOWN).isEmpty();
+    return quorate == null || !with(Result.UNKNOWN).isEmpty();
   }
 
   /**
@@ -73,7 +73,7 @@ public record Outage(
    */
   public List<GuestOutcome> letDown() {
     return guests.stream()
-        .filter(one -> one.fate() == Fate.NO_ROOM || one.fate() == Fate.STAYS_DOWN)
+        .filter(one -> one.fate() == Result.NO_ROOM || one.fate() == Result.STAYS_DOWN)
         .filter(one -> one.cause() != Cause.NO_HA && one.cause() != Cause.NO_ONBOOT)
         .filter(one -> one.cause() != Cause.NO_QUORUM || one.guest().byHa())
         .toList();

@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.model.outage.OutageFacts.HaManager;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
@@ -76,8 +76,8 @@ final class OutagePrediction {
   }
 
   Outage failure(String node) {
-    List<ObservedGuest> there = guests.stream().filter(one -> one.node().equals(node)).toList();
-    List<ObservedGuest> lost = there.stream().filter(ObservedGuest::running).toList();
+    List<ObservedGuest> onNode = guests.stream().filter(one -> one.node().equals(node)).toList();
+    List<ObservedGuest> lost = onNode.stream().filter(ObservedGuest::running).toList();
     if (inventory.nodes().size() < 2) {
       return new Outage(
           node, true, "", List.of(), false, down(lost, Cause.NO_HA, "there is no other node"));
@@ -89,7 +89,7 @@ final class OutagePrediction {
     }
     List<GuestOutcome> outcomes = new ArrayList<>();
     List<ObservedGuest> recovered = new ArrayList<>();
-    for (ObservedGuest guest : there) {
+    for (ObservedGuest guest : onNode) {
       GuestOutcome left = guest.byHa() ? notStartedByHa(guest) : withoutHa(guest);
       if (left == null && quorate == null) {
         outcomes.add(GuestOutcome.unknown(guest, votes));
@@ -199,7 +199,7 @@ final class OutagePrediction {
   /** After a failed start, HA tries up to {@code max_relocate} other nodes. */
   private static boolean isRelocated(GuestOutcome outcome, List<String> tried) {
     Integer most = Objects.requireNonNull(outcome.guest().ha()).maxRelocate();
-    return outcome.fate() == Fate.STAYS_DOWN
+    return outcome.fate() == Result.STAYS_DOWN
         && RELOCATED.contains(outcome.cause())
         && tried.size() <= Objects.requireNonNullElse(most, 1);
   }
@@ -311,14 +311,14 @@ final class OutagePrediction {
       return home;
     }
     String reason = home.reason() + "; HA tries another node";
-    return new GuestOutcome(guest, Fate.UNKNOWN, null, home.cause(), reason, null);
+    return new GuestOutcome(guest, Result.UNKNOWN, null, home.cause(), reason, null);
   }
 
   private static GuestOutcome stoppedNow(GuestOutcome one) {
-    return one.fate() == Fate.STARTS
+    return one.fate() == Result.STARTS
         ? new GuestOutcome(
             one.guest(),
-            Fate.STARTS,
+            Result.STARTS,
             one.node(),
             Cause.STOPPED_NOW,
             "it is currently stopped",

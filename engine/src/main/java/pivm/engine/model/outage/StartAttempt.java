@@ -12,9 +12,9 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.model.outage.StartNeeds.Item;
-import pivm.engine.model.outage.StartNeeds.Sort;
+import pivm.engine.model.outage.StartNeeds.Kind;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -52,7 +52,7 @@ final class StartAttempt {
     }
     return attempt.findings.stream()
         .min(Comparator.comparing(GuestOutcome::fate).thenComparing(GuestOutcome::cause))
-        .orElseGet(() -> attempt.outcome(Fate.STARTS, Cause.NONE, ""));
+        .orElseGet(() -> attempt.outcome(Result.STARTS, Cause.NONE, ""));
   }
 
   private void check(GuestConfig config) {
@@ -74,7 +74,7 @@ final class StartAttempt {
     }
     if (!config.pending().isEmpty()) {
       String keys = String.join(", ", config.pending().keySet());
-      findings.add(outcome(Fate.STARTS, Cause.PENDING, "pending changes take effect: " + keys));
+      findings.add(outcome(Result.STARTS, Cause.PENDING, "pending changes take effect: " + keys));
     }
   }
 
@@ -102,7 +102,7 @@ final class StartAttempt {
     if (storage == null || storage.shared() || node.equals(guest.node())) {
       return;
     }
-    boolean replicable = item.sort() == Sort.DISK && storage.type().equals("zfspool");
+    boolean replicable = item.sort() == Kind.DISK && storage.type().equals("zfspool");
     Map<Integer, Map<String, Instant>> replicas = facts.replicas();
     if (!replicable) {
       fails(Cause.LOCAL_DISK, "its disk is on the local storage " + storage.id());
@@ -158,20 +158,20 @@ final class StartAttempt {
     if (!node.equals(guest.node())) {
       String reason =
           "it needs " + item.name() + " (" + item.key() + "), which " + node + " may not have";
-      findings.add(outcome(Fate.UNKNOWN, Cause.DEVICE, reason));
+      findings.add(outcome(Result.UNKNOWN, Cause.DEVICE, reason));
     }
   }
 
   private void fails(Cause cause, String reason) {
-    findings.add(outcome(Fate.STAYS_DOWN, cause, reason));
+    findings.add(outcome(Result.STAYS_DOWN, cause, reason));
   }
 
   private void unread(String subject) {
-    findings.add(outcome(Fate.UNKNOWN, Cause.UNREAD, subject + " could not be read"));
+    findings.add(outcome(Result.UNKNOWN, Cause.UNREAD, subject + " could not be read"));
   }
 
-  private GuestOutcome outcome(Fate fate, Cause cause, String reason) {
+  private GuestOutcome outcome(Result result, Cause cause, String reason) {
     return new GuestOutcome(
-        guest, fate, node, cause, reason, fate == Fate.STARTS ? dataFrom : null);
+        guest, result, node, cause, reason, result == Result.STARTS ? dataFrom : null);
   }
 }

@@ -24,7 +24,7 @@ import pivm.proxmox.schema.GuestKeys;
  */
 public record StartNeeds(List<Item> items, int cpus) {
   /** The kinds of things. */
-  public enum Sort {
+  public enum Kind {
     /** A storage that holds a replicated volume. */
     DISK,
     /** A storage that holds a volume excluded from replication. */
@@ -42,7 +42,7 @@ public record StartNeeds(List<Item> items, int cpus) {
    * @param key the key in the configuration
    * @param name the storage, volume ID, bridge, mapping ({@code pci/gpu}) or device
    */
-  public record Item(Sort sort, String key, String name) {
+  public record Item(Kind sort, String key, String name) {
     /** Returns the storage of a disk or ISO image. */
     public String storage() {
       return name.split(":", 2)[0];
@@ -67,7 +67,7 @@ public record StartNeeds(List<Item> items, int cpus) {
   }
 
   /** Returns the names of all resources of one type. */
-  public Set<String> names(Sort sort) {
+  public Set<String> names(Kind sort) {
     var names = new TreeSet<String>();
     items.stream().filter(item -> item.sort() == sort).forEach(item -> names.add(item.name()));
     return names;
@@ -85,29 +85,29 @@ public record StartNeeds(List<Item> items, int cpus) {
     try {
       setting = DiskSetting.parse(type, key, value);
     } catch (IllegalArgumentException unreadable) {
-      return new Item(Sort.HOST_DEVICE, key, value);
+      return new Item(Kind.HOST_DEVICE, key, value);
     }
     if (setting instanceof CdRom drive && drive.medium() instanceof CdRom.Empty) {
       return null;
     }
     String storage = setting.storage();
     if (setting instanceof CdRom drive && drive.medium() instanceof CdRom.CloudInit(String on)) {
-      return new Item(Sort.STORAGE, key, on);
+      return new Item(Kind.STORAGE, key, on);
     }
     if (setting instanceof CdRom drive
         && drive.medium() instanceof CdRom.Image(String volume)
         && !volume.startsWith("/")) {
       return volume.contains(":iso/")
-          ? new Item(Sort.ISO, key, volume)
-          : new Item(Sort.STORAGE, key, volume);
+          ? new Item(Kind.ISO, key, volume)
+          : new Item(Kind.STORAGE, key, volume);
     }
     if (storage == null) {
       return BooleanText.isOn(setting.options().get("shared"))
           ? null
-          : new Item(Sort.HOST_DEVICE, key, setting.volume());
+          : new Item(Kind.HOST_DEVICE, key, setting.volume());
     }
     boolean left = Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
-    return new Item(left ? Sort.UNREPLICATED_DISK : Sort.DISK, key, storage);
+    return new Item(left ? Kind.UNREPLICATED_DISK : Kind.DISK, key, storage);
   }
 
   /** A VM still starts if an unmapped USB device is missing, so such a device isn't required. */
@@ -117,23 +117,23 @@ public record StartNeeds(List<Item> items, int cpus) {
       end--;
     }
     return switch (key.substring(0, end)) {
-      case "net" -> item(Sort.BRIDGE, key, "", part(type, key, value, "bridge"));
-      case "usb" -> item(Sort.MAPPING, key, "usb/", part(type, key, value, "mapping"));
-      case "virtiofs" -> item(Sort.MAPPING, key, "dir/", part(type, key, value, "dirid"));
+      case "net" -> item(Kind.BRIDGE, key, "", part(type, key, value, "bridge"));
+      case "usb" -> item(Kind.MAPPING, key, "usb/", part(type, key, value, "mapping"));
+      case "virtiofs" -> item(Kind.MAPPING, key, "dir/", part(type, key, value, "dirid"));
       case "hostpci" -> {
-        Item mapped = item(Sort.MAPPING, key, "pci/", part(type, key, value, "mapping"));
+        Item mapped = item(Kind.MAPPING, key, "pci/", part(type, key, value, "mapping"));
         yield mapped != null
             ? mapped
-            : item(Sort.HOST_DEVICE, key, "", part(type, key, value, "host"));
+            : item(Kind.HOST_DEVICE, key, "", part(type, key, value, "host"));
       }
-      case "dev" -> item(Sort.HOST_DEVICE, key, "", part(type, key, value, "path"));
+      case "dev" -> item(Kind.HOST_DEVICE, key, "", part(type, key, value, "path"));
       case "serial", "parallel" ->
-          value.startsWith("/") ? new Item(Sort.HOST_DEVICE, key, value) : null;
+          value.startsWith("/") ? new Item(Kind.HOST_DEVICE, key, value) : null;
       default -> null;
     };
   }
 
-  private static @Nullable Item item(Sort sort, String key, String prefix, @Nullable String name) {
+  private static @Nullable Item item(Kind sort, String key, String prefix, @Nullable String name) {
     return name == null ? null : new Item(sort, key, prefix + name);
   }
 

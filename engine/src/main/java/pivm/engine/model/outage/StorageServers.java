@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
-import pivm.engine.model.outage.StartNeeds.Sort;
+import pivm.engine.model.outage.GuestOutcome.Result;
+import pivm.engine.model.outage.StartNeeds.Kind;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -25,7 +25,7 @@ final class StorageServers {
       GuestConfig config = guest.config();
       if (config != null && guest.running() && !servers.isEmpty()) {
         StartNeeds.of(config).items().stream()
-            .filter(item -> item.sort() == Sort.DISK || item.sort() == Sort.UNREPLICATED_DISK)
+            .filter(item -> item.sort() == Kind.DISK || item.sort() == Kind.UNREPLICATED_DISK)
             .map(StartNeeds.Item::storage)
             .distinct()
             .forEach(id -> users.computeIfAbsent(id, _ -> new ArrayList<>()).add(guest));
@@ -53,13 +53,13 @@ final class StorageServers {
 
   /** The reason doesn't name the server, because the user may not be allowed to see that guest. */
   private static GuestOutcome without(String storage, GuestOutcome server, ObservedGuest user) {
-    boolean down = server.fate() == Fate.STAYS_DOWN;
+    boolean down = server.fate() == Result.STAYS_DOWN;
     String reason =
         "its storage "
             + storage
             + " is served by a guest that "
             + (down ? "stays down" : "has to start first");
     return new GuestOutcome(
-        user, down ? Fate.STAYS_DOWN : Fate.UNKNOWN, null, Cause.STORAGE, reason, null);
+        user, down ? Result.STAYS_DOWN : Result.UNKNOWN, null, Cause.STORAGE, reason, null);
   }
 }

@@ -55,7 +55,7 @@ public final class CallFields {
         DiskSetting disk = disk(move.disk());
         add(move.disk() + ".storage", disk == null ? null : disk.storage(), move.storage());
       }
-      case Operation.HandOver hand -> add(hand.disk(), next(hand.disk()), null);
+      case Operation.HandOver handOver -> add(handOver.disk(), next(handOver.disk()), null);
       case Operation.DeleteVolume delete -> add(delete.key(), next(delete.key()), null);
       case Operation.Start _ -> add("power", power(), "running");
       case Operation.Shutdown _, Operation.Stop _ -> add("power", power(), "stopped");

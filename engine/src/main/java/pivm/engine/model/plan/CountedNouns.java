@@ -5,8 +5,8 @@ public final class CountedNouns {
   private CountedNouns() {}
 
   /** {@code 1 guest}, {@code 2 guests}, {@code 0 guests}. */
-  public static String of(long number, String thing) {
-    return of(number, thing, thing + "s");
+  public static String of(long number, String noun) {
+    return of(number, noun, noun + "s");
   }
 
   /** Variant for irregular plurals: {@code 1 security fix}. */

@@ -37,17 +37,17 @@ public record DeclaredBefore(
   }
 
   /** Creates a record that marks the entries of the given guests as complete. */
-  public static DeclaredBefore whole(Integer... vmids) {
+  public static DeclaredBefore complete(Integer... vmids) {
     return new DeclaredBefore(new TreeSet<>(List.of(vmids)), new TreeMap<>());
   }
 
-  public DeclaredBefore withWhole(Collection<Integer> vmids) {
+  public DeclaredBefore withComplete(Collection<Integer> vmids) {
     var all = new TreeSet<>(whole);
     all.addAll(vmids);
     return new DeclaredBefore(all, parts, names);
   }
 
-  public boolean isWhole(int vmid) {
+  public boolean isComplete(int vmid) {
     return whole.contains(vmid);
   }
 

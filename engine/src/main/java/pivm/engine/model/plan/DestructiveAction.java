@@ -51,10 +51,10 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     /** The action is approved only by a manifest, which an assistant may have written. */
     AGREED_BY_MANIFEST(true);
 
-    private final boolean standing;
+    private final boolean coveredByRestartAllowed;
 
-    Kind(boolean standing) {
-      this.standing = standing;
+    Kind(boolean coveredByRestartAllowed) {
+      this.coveredByRestartAllowed = coveredByRestartAllowed;
     }
 
     /** True if the action destroys nothing, and only needs approval if an assistant requests it. */
@@ -68,8 +68,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     }
 
     /** True if {@code "restart": "allowed"} approves the action. */
-    public boolean standing() {
-      return standing;
+    public boolean isCoveredByRestartAllowed() {
+      return coveredByRestartAllowed;
     }
   }
 
@@ -77,7 +77,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
    * Returns an action for an assistant's request that is approved only by a manifest. A person must
    * approve this action.
    */
-  public static DestructiveAction agreedByManifest(String words) {
+  public static DestructiveAction approvedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);
   }
 }

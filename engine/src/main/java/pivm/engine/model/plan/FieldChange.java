@@ -46,7 +46,7 @@ public record FieldChange(
         (from == null ? "none" : to == null ? counted(from) : from)
             + " → "
             + (to == null ? "none" : counted(to));
-    boolean told = words.length() <= LONGEST && words.indexOf('\n') < 0;
-    return told ? path + " " + words : path;
+    boolean fits = words.length() <= LONGEST && words.indexOf('\n') < 0;
+    return fits ? path + " " + words : path;
   }
 }

@@ -14,7 +14,7 @@ import pivm.proxmox.GuestType;
  */
 public record FileSystemGrowth(int vmid, String disk) implements Work {
   public static final ObjectKind KIND =
-      new ObjectKind("file_system", "file system", "guest", ObjectKind.Made.CREATED, false);
+      new ObjectKind("file_system", "file system", "guest", ObjectKind.CreationVerb.CREATED, false);
 
   /** The operation names used in journals. They must never change. */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
@@ -53,7 +53,7 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
   }
 
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     return null;
   }
 

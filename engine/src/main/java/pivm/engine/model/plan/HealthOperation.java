@@ -10,7 +10,7 @@ import pivm.proxmox.GuestType;
 /** Waits until a guest passes its health checks. This operation doesn't change anything. */
 public record HealthOperation(GuestType type, int vmid, GuestHealth health) implements Work {
   public static final ObjectKind KIND =
-      new ObjectKind("health", "health check", "guest", ObjectKind.Made.CREATED, false);
+      new ObjectKind("health", "health check", "guest", ObjectKind.CreationVerb.CREATED, false);
 
   /**
    * The names of the operations in journals. These names must never change, because existing
@@ -52,7 +52,7 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
   }
 
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     String command = health.command();
     return command == null ? null : ManifestPermission.healthCommand(command);
   }

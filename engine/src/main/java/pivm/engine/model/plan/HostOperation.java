@@ -8,7 +8,8 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 
 /** An operation that is part of updating a node. */
 public sealed interface HostOperation extends Work {
-  ObjectKind KIND = new ObjectKind("hosts", "node", "host_updates", ObjectKind.Made.CREATED, true);
+  ObjectKind KIND =
+      new ObjectKind("hosts", "node", "host_updates", ObjectKind.CreationVerb.CREATED, true);
 
   /**
    * The names of the operations in journals. These names must never change, because existing
@@ -35,7 +36,7 @@ public sealed interface HostOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return null;
   }
 
@@ -185,7 +186,7 @@ public sealed interface HostOperation extends Work {
     }
 
     @Override
-    public @Nullable String consent() {
+    public @Nullable String permission() {
       return agreed;
     }
 
@@ -245,7 +246,7 @@ public sealed interface HostOperation extends Work {
     }
 
     @Override
-    public @Nullable String consent() {
+    public @Nullable String permission() {
       return agreed;
     }
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation on an image file. */
 public sealed interface ImageOperation extends Work {
-  ObjectKind KIND = new ObjectKind("images", "image", "image", ObjectKind.Made.FETCHED, false);
+  ObjectKind KIND =
+      new ObjectKind("images", "image", "image", ObjectKind.CreationVerb.FETCHED, false);
 
   /**
    * The names of the operations in journals. These names must never change, because existing
@@ -39,7 +40,7 @@ public sealed interface ImageOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return null;
   }
 
@@ -220,7 +221,7 @@ public sealed interface ImageOperation extends Work {
       boolean agreed)
       implements Fetch {
     @Override
-    public @Nullable String consent() {
+    public @Nullable String permission() {
       return replaces && agreed ? ManifestPermission.DELETE_OBSOLETE : null;
     }
 
@@ -247,7 +248,7 @@ public sealed interface ImageOperation extends Work {
   record Delete(String storage, String volume, boolean agreed) implements ImageOperation {
 
     @Override
-    public @Nullable String consent() {
+    public @Nullable String permission() {
       return agreed ? ManifestPermission.DELETE_OBSOLETE : null;
     }
 

@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.Cluster;
 /** An operation that takes a node out of service, or brings it back. */
 public sealed interface MaintenanceOperation extends Work {
   ObjectKind KIND =
-      new ObjectKind("maintenance", "node", "maintenance", ObjectKind.Made.CREATED, true);
+      new ObjectKind("maintenance", "node", "maintenance", ObjectKind.CreationVerb.CREATED, true);
 
   /** The names of the operations in journals. These names must never change. */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
@@ -42,7 +42,7 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return null;
   }
 

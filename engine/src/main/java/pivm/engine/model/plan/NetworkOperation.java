@@ -10,7 +10,7 @@ import pivm.proxmox.command.NodeCommand;
 /** An operation on a node's network. */
 public sealed interface NetworkOperation extends Work {
   ObjectKind KIND =
-      new ObjectKind("network", "node network", "network", ObjectKind.Made.CREATED, true);
+      new ObjectKind("network", "node network", "network", ObjectKind.CreationVerb.CREATED, true);
 
   /**
    * The names of the operations in journals. These names must never change, because existing
@@ -35,7 +35,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return null;
   }
 

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param ofNode true if the object is part of a node; in that case, either all of the node's
  *     changes are applied or none of them
  */
-public record ObjectKind(String word, String noun, String entry, Made made, boolean ofNode)
+public record ObjectKind(String word, String noun, String entry, CreationVerb made, boolean ofNode)
     implements Comparable<ObjectKind> {
   public static final ObjectKind GUESTS =
-      new ObjectKind("guests", "managed guest", "guest", Made.CREATED, false);
+      new ObjectKind("guests", "managed guest", "guest", CreationVerb.CREATED, false);
 
   /** The verb that reports a new object, such as {@code created}. */
-  public enum Made {
+  public enum CreationVerb {
     CREATED,
     FETCHED,
     REHEARSED

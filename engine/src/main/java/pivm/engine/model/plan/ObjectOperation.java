@@ -111,7 +111,7 @@ public record ObjectOperation(
    * approval of them either.
    */
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     return null;
   }
 

@@ -51,7 +51,7 @@ public final class OperationCalls {
                   .with("size", resizeText(resize.bytes())),
               digest);
       case Operation.MoveDisk move -> withDigest(moveDisk(guest, move), digest);
-      case Operation.HandOver hand -> handOver(guest, hand);
+      case Operation.HandOver handOver -> handOver(guest, handOver);
       case Operation.DeleteVolume delete ->
           withDigest(ApiCall.put(guest + "/config").with("delete", delete.key()), digest);
       case Operation.TakeSnapshot take ->
@@ -96,12 +96,12 @@ public final class OperationCalls {
     };
   }
 
-  private static ApiCall handOver(String guest, Operation.HandOver hand) {
-    boolean vm = hand.type() == GuestType.QEMU;
+  private static ApiCall handOver(String guest, Operation.HandOver handOver) {
+    boolean vm = handOver.type() == GuestType.QEMU;
     return ApiCall.post(guest + (vm ? "/move_disk" : "/move_volume"))
-        .with(vm ? "disk" : "volume", hand.disk())
-        .with("target-vmid", hand.to())
-        .with(vm ? "target-disk" : "target-volume", hand.disk());
+        .with(vm ? "disk" : "volume", handOver.disk())
+        .with("target-vmid", handOver.to())
+        .with(vm ? "target-disk" : "target-volume", handOver.disk());
   }
 
   private static ApiCall removeBackup(String node, Operation.RemoveBackup remove) {

@@ -13,10 +13,11 @@ import pivm.proxmox.GuestType;
 public sealed interface PatchOperation extends Work {
   ObjectKind KIND =
       new ObjectKind(
-          "containers", "container", "container_updates", ObjectKind.Made.CREATED, false);
+          "containers", "container", "container_updates", ObjectKind.CreationVerb.CREATED, false);
 
   /** Updates of containers and VMs are configured in the same manifest. */
-  ObjectKind VM_KIND = new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.Made.CREATED, false);
+  ObjectKind VM_KIND =
+      new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.CreationVerb.CREATED, false);
 
   /**
    * The names under which the journal records these operations. They must never change, because
@@ -177,7 +178,7 @@ public sealed interface PatchOperation extends Work {
     boolean starts();
 
     @Override
-    default @Nullable String consent() {
+    default @Nullable String permission() {
       return terms().rollback() ? ManifestPermission.ROLL_BACK_UPGRADE : null;
     }
 
@@ -199,7 +200,7 @@ public sealed interface PatchOperation extends Work {
   /** Restarts the guest if the upgrade requires it, and repeats the health check. */
   sealed interface Restarting extends PatchOperation {
     @Override
-    default String consent() {
+    default String permission() {
       return ManifestPermission.restartAfterUpgrade(terms().rollback());
     }
 

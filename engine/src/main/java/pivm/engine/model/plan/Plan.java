@@ -85,7 +85,7 @@ public record Plan(
     steps.stream()
         .filter(step -> step.onGuest() && gone.contains(step.id()))
         .forEach(step -> guests.add(step.vmid()));
-    var hindered =
+    var remainingObstacles =
         new ArrayList<>(
             obstacles.stream()
                 .filter(one -> one.vmid() == null || !guests.contains(one.vmid()))
@@ -105,12 +105,12 @@ public record Plan(
       }
     }
     List<Step> rest = steps.stream().filter(step -> !gone.contains(step.id())).toList();
-    first.forEach((vmid, step) -> hindered.add(waiting(vmid, step)));
+    first.forEach((vmid, step) -> remainingObstacles.add(waiting(vmid, step)));
     return new Plan(
         id,
         changes.stream().filter(change -> isLeft(change, guests, rest)).toList(),
         rest,
-        hindered,
+        remainingObstacles,
         foreign,
         unknown,
         coverage,
@@ -143,11 +143,11 @@ public record Plan(
     if (change.vmid() != null) {
       return !gone.contains(change.vmid());
     }
-    return steps.stream().noneMatch(step -> isAbout(step, change))
-        || rest.stream().anyMatch(step -> isAbout(step, change));
+    return steps.stream().noneMatch(step -> concerns(step, change))
+        || rest.stream().anyMatch(step -> concerns(step, change));
   }
 
-  private static boolean isAbout(Step step, Change change) {
+  private static boolean concerns(Step step, Change change) {
     return step.operation() instanceof Work work
         && !step.onGuest()
         && work.kind().equals(change.kind())

@@ -80,7 +80,7 @@ public record PlanningNeeds(
    * The facts needed before any guest is changed: the guests, their nodes, and the contents of the
    * storages on those nodes, which may hold linked clones and backups.
    */
-  public static PlanningNeeds toJudge(SortedSet<Integer> guests, Inventory inventory) {
+  public static PlanningNeeds forReview(SortedSet<Integer> guests, Inventory inventory) {
     var volumes = new TreeMap<String, SortedSet<String>>();
     var nodes = new TreeSet<String>();
     for (int vmid : guests) {

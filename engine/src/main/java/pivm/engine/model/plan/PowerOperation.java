@@ -17,7 +17,7 @@ import pivm.proxmox.GuestType;
  */
 public sealed interface PowerOperation extends Work {
   ObjectKind KIND =
-      new ObjectKind("power", "cluster", "cluster_power", ObjectKind.Made.CREATED, false);
+      new ObjectKind("power", "cluster", "cluster_power", ObjectKind.CreationVerb.CREATED, false);
 
   /**
    * The names of the operations in journals. They must never change, because existing journals
@@ -56,7 +56,7 @@ public sealed interface PowerOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return this instanceof BeginShutdown begin && begin.unattended()
         ? "the command says --unattended"
         : null;

@@ -19,7 +19,7 @@ import pivm.proxmox.GuestType;
 public sealed interface RehearsalOperation extends Work {
 
   ObjectKind KIND =
-      new ObjectKind("rehearsals", "rehearsal", "guest", ObjectKind.Made.REHEARSED, false);
+      new ObjectKind("rehearsals", "rehearsal", "guest", ObjectKind.CreationVerb.REHEARSED, false);
 
   /**
    * The names of the operations in journals. They must never change, because existing journals
@@ -39,7 +39,7 @@ public sealed interface RehearsalOperation extends Work {
   }
 
   @Override
-  default @Nullable String consent() {
+  default @Nullable String permission() {
     return null;
   }
 

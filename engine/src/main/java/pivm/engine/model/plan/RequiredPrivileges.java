@@ -16,8 +16,8 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     privileges = List.copyOf(privileges);
   }
 
-  public static RequiredPrivileges on(String path, String what, String... anyOf) {
-    return new RequiredPrivileges(List.of(path), Arrays.asList(anyOf), what);
+  public static RequiredPrivileges on(String path, String purpose, String... anyOf) {
+    return new RequiredPrivileges(List.of(path), Arrays.asList(anyOf), purpose);
   }
 
   public boolean holds(AccessRights rights) {

@@ -52,7 +52,7 @@ public record SetupHandOver(
   }
 
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     return null;
   }
 

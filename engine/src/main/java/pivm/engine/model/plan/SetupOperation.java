@@ -28,7 +28,7 @@ public record SetupOperation(
     boolean again)
     implements Work {
   public static final ObjectKind KIND =
-      new ObjectKind("setup", "setup", "guest", ObjectKind.Made.CREATED, false);
+      new ObjectKind("setup", "setup", "guest", ObjectKind.CreationVerb.CREATED, false);
 
   /**
    * The names of the operations in journals. The first name dates from when only containers were
@@ -89,7 +89,7 @@ public record SetupOperation(
   }
 
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     return script == null ? null : ManifestPermission.setupScript(script);
   }
 

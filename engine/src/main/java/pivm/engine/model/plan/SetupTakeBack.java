@@ -34,7 +34,7 @@ public record SetupTakeBack(int vmid) implements Work {
   }
 
   @Override
-  public @Nullable String consent() {
+  public @Nullable String permission() {
     return null;
   }
 

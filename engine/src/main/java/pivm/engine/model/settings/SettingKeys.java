@@ -10,7 +10,7 @@ public final class SettingKeys {
       key("proxmox", "endpoint", new SettingType.Endpoint(), null, "address of the Proxmox VE API");
   public static final SettingKey TOKEN =
       key("proxmox", "token", new SettingType.Secret(), null, "where the API token is stored");
-  public static final SettingKey LOOK_TOKEN =
+  public static final SettingKey READ_ONLY_TOKEN =
       key(
           "proxmox",
           "lookToken",
@@ -293,7 +293,7 @@ public final class SettingKeys {
               List.of(
                   ENDPOINT,
                   TOKEN,
-                  LOOK_TOKEN,
+                  READ_ONLY_TOKEN,
                   FINGERPRINT,
                   PMXCFS,
                   VIA,

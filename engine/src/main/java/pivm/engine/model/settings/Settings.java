@@ -132,12 +132,12 @@ public final class Settings {
         });
   }
 
-  private static Finding unknown(Place place, String what, @Nullable String near) {
+  private static Finding unknown(Place place, String description, @Nullable String near) {
     return new Finding(
         Finding.Severity.WARNING,
         place,
         "",
-        "there is no " + what + (near == null ? "" : "; did you mean " + near + "?"));
+        "there is no " + description + (near == null ? "" : "; did you mean " + near + "?"));
   }
 
   private static @Nullable String near(String word, List<String> known) {
@@ -173,7 +173,7 @@ public final class Settings {
     return text;
   }
 
-  public int whole(SettingKey key) {
+  public int integer(SettingKey key) {
     return Integer.parseInt(required(key));
   }
 
@@ -189,10 +189,10 @@ public final class Settings {
   /** Returns the limits of the health check. */
   public HealthLimits healthLimits() {
     return new HealthLimits(
-        whole(SettingKeys.CPU_LIMIT) / 100.0,
-        whole(SettingKeys.MEMORY_LIMIT) / 100.0,
-        whole(SettingKeys.PROMISED_LIMIT) / 100.0,
-        whole(SettingKeys.STORAGE_LIMIT) / 100.0,
+        integer(SettingKeys.CPU_LIMIT) / 100.0,
+        integer(SettingKeys.MEMORY_LIMIT) / 100.0,
+        integer(SettingKeys.PROMISED_LIMIT) / 100.0,
+        integer(SettingKeys.STORAGE_LIMIT) / 100.0,
         duration(SettingKeys.TASK_LIMIT));
   }
 
@@ -200,16 +200,16 @@ public final class Settings {
   public RailPolicy railPolicy() {
     String window = text(SettingKeys.WINDOW);
     return new RailPolicy(
-        whole(SettingKeys.RAM_HEADROOM),
+        integer(SettingKeys.RAM_HEADROOM),
         RailPolicy.RamBasis.valueOf(required(SettingKeys.RAM_BASIS).toUpperCase(Locale.ROOT)),
         RailPolicy.Foreign.valueOf(required(SettingKeys.FOREIGN).toUpperCase(Locale.ROOT)),
         required(SettingKeys.REQUIRE_BACKUP).equals("block"),
         duration(SettingKeys.RECENT_BACKUP),
         duration(SettingKeys.FALLBACK_AGE),
         text(SettingKeys.BACKUP_STORAGE),
-        whole(SettingKeys.BLAST_SHARE),
-        whole(SettingKeys.BLAST_MINIMUM),
-        whole(SettingKeys.MAX_FAILURES),
+        integer(SettingKeys.BLAST_SHARE),
+        integer(SettingKeys.BLAST_MINIMUM),
+        integer(SettingKeys.MAX_FAILURES),
         duration(SettingKeys.LOCK_WAIT),
         window == null
             ? null

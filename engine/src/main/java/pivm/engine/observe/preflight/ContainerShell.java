@@ -54,11 +54,11 @@ public interface ContainerShell {
         throw new Unavailable("can't reach " + node + ": " + result.errors().strip());
       }
       if (!result.ok()) {
-        String said = result.errors().strip();
+        String stderr = result.errors().strip();
         throw new IOException(
-            said.isEmpty()
+            stderr.isEmpty()
                 ? "the command in the container exited with " + result.exitCode()
-                : "pct exec failed: " + said);
+                : "pct exec failed: " + stderr);
       }
       return result.output();
     };

@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.GuestRole;
-import pivm.engine.rails.GuestRole.Vital;
+import pivm.engine.rails.GuestRole.VitalService;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -22,16 +22,16 @@ import pivm.proxmox.config.GuestConfig;
  *
  * @param repository the URL of the repository that the cluster follows; null for none
  */
-public record GuestRoles(@Nullable String repository, Surroundings around) {
+public record GuestRoles(@Nullable String repository, LocalNetwork around) {
   private static final Pattern HOST =
       Pattern.compile("(?:[a-z+]+://)?(?:[^@/]*@)?(\\[[^]]+]|[^:/\\[]+)[:/].*");
 
   /** Network information of the machine on which PIVM runs. */
-  public interface Surroundings {
+  public interface LocalNetwork {
 
     /** An implementation without any information. */
-    Surroundings NONE =
-        new Surroundings() {
+    LocalNetwork NONE =
+        new LocalNetwork() {
           @Override
           public Set<String> cards() {
             return Set.of();
@@ -97,7 +97,8 @@ public record GuestRoles(@Nullable String repository, Surroundings around) {
     if (isGit) {
       servers.add(git);
     }
-    return new GuestRole(runsPivm(guest) ? Vital.PIVM : isGit ? Vital.GIT : null, servers);
+    return new GuestRole(
+        runsPivm(guest) ? VitalService.PIVM : isGit ? VitalService.GIT : null, servers);
   }
 
   /** True if one of the guest's network cards belongs to this machine. */

@@ -30,18 +30,17 @@ public final class PreflightReader {
   private final Proxmox proxmox;
   private final ContainerShell shell;
   private final TimeSource time;
-  private final GuestRoles duties;
+  private final GuestRoles roles;
 
   public PreflightReader(Proxmox proxmox, ContainerShell shell, TimeSource time) {
-    this(proxmox, shell, time, new GuestRoles(null, GuestRoles.Surroundings.NONE));
+    this(proxmox, shell, time, new GuestRoles(null, GuestRoles.LocalNetwork.NONE));
   }
 
   /**
-   * @param duties detects guests that PIVM depends on
+   * @param roles detects guests that PIVM depends on
    */
-  public PreflightReader(
-      Proxmox proxmox, ContainerShell shell, TimeSource time, GuestRoles duties) {
-    this.duties = duties;
+  public PreflightReader(Proxmox proxmox, ContainerShell shell, TimeSource time, GuestRoles roles) {
+    this.roles = roles;
     this.proxmox = proxmox;
     this.shell = shell;
     this.time = time;
@@ -63,10 +62,12 @@ public final class PreflightReader {
     PowerState power = known ? power(now) : guest.power();
     boolean running = power == PowerState.RUNNING;
     Services services = running ? services(guest) : Services.NONE;
-    var aftermath = new DestructionAftermath(this::ask, guest);
+    var effects = new DestructionEffects(this::ask, guest);
     Reading<List<String>> addresses = running ? addresses(guest) : Reading.of(List.of());
     Set<String> reported =
-        addresses instanceof Reading.Known(var told) ? Set.copyOf(told) : Set.of();
+        addresses instanceof Reading.Known(var knownAddresses)
+            ? Set.copyOf(knownAddresses)
+            : Set.of();
     return new Preflight(
         guest.type(),
         guest.vmid(),
@@ -83,16 +84,16 @@ public final class PreflightReader {
         services.ports(),
         guest.config() == null ? List.of() : Preflight.disks(guest.config()),
         snapshots(guest),
-        aftermath.backups(inventory),
+        effects.backups(inventory),
         guest.ha() == null ? "" : guest.ha().state(),
         guest.config() != null && "1".equals(guest.config().value("protection")),
-        aftermath.replication(),
-        DestructionAftermath.dependents(guest, inventory),
-        aftermath.goesToo(inventory),
+        effects.replication(),
+        DestructionEffects.dependents(guest, inventory),
+        effects.alsoRemoved(inventory),
         null,
-        duties.of(guest, inventory, reported),
+        roles.of(guest, inventory, reported),
         null,
-        aftermath.jobPlaces());
+        effects.jobPlaces());
   }
 
   /**

@@ -24,9 +24,9 @@ import pivm.proxmox.command.NodeShell;
  * Reads the network information of the machine on which PIVM runs, and of nodes on which PIVM has a
  * shell. Each source is read only once, even if a plan restarts many guests.
  */
-public final class ThisMachine implements GuestRoles.Surroundings {
+public final class ThisMachine implements GuestRoles.LocalNetwork {
   private static final String TABLE = "/proc/net/arp";
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long NAME_SECONDS = 3;
 
   private final NodeShell nodes;
@@ -70,11 +70,11 @@ public final class ThisMachine implements GuestRoles.Surroundings {
     }
     try {
       if (nodes.reaches(node)) {
-        read(nodes.run(node, NodeShell.Task.of("cat", TABLE).within(PATIENCE)).output(), all);
+        read(nodes.run(node, NodeShell.Task.of("cat", TABLE).within(TIMEOUT)).output(), all);
       }
     } catch (IOException away) {
       // Continue with the entries that are known.
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     return all;
@@ -112,7 +112,7 @@ public final class ThisMachine implements GuestRoles.Surroundings {
       return asked.get(NAME_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException unknown) {
       return Set.of();
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return Set.of();
     }

@@ -43,18 +43,19 @@ public final class BackupFirst {
    * Returns the backup to offer; null if nothing is destroyed, or if a backup will be made anyway.
    */
   public static @Nullable Offer offer(Question question, ReviewRequest request) {
-    QuestionBinding about = question.binding();
-    ObservedGuest guest = about == null ? null : request.inventory().guest(about.vmid());
+    QuestionBinding binding = question.binding();
+    ObservedGuest guest = binding == null ? null : request.inventory().guest(binding.vmid());
     if (guest == null) {
       return null;
     }
     List<Step> steps = steps(guest.vmid(), request);
-    boolean whole = destroys(steps);
+    boolean destroysGuest = destroys(steps);
     if (steps.stream().anyMatch(step -> step.operation() instanceof Operation.Backup)
-        || (!whole && !deletesDisk(steps))) {
+        || (!destroysGuest && !deletesDisk(steps))) {
       return null;
     }
-    FallbackBackup.None left = whole ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
+    FallbackBackup.None left =
+        destroysGuest ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
     LastBackup backup =
         LastBackup.before(
             "it was destroyed", guest, ServedStorages.of(guest, request), request.policy());
@@ -62,17 +63,17 @@ public final class BackupFirst {
     if (left != null || operation == null) {
       return new Offer("", left != null ? left.reason() : backup.refusal());
     }
-    List<String> lacks = whole ? lacks(guest) : List.of();
+    List<String> notBackedUp = destroysGuest ? notBackedUp(guest) : List.of();
     return new Offer(
         "To "
             + operation.storage()
             + ", "
             + backup.terms()
             + "."
-            + (lacks.isEmpty()
+            + (notBackedUp.isEmpty()
                 ? ""
                 : " It doesn't contain "
-                    + SpelledNumbers.list(lacks)
+                    + SpelledNumbers.list(notBackedUp)
                     + ", which Proxmox leaves out of backups."),
         "");
   }
@@ -85,22 +86,22 @@ public final class BackupFirst {
   }
 
   /** Data that is destroyed with the guest but not included in a backup. */
-  private static List<String> lacks(ObservedGuest guest) {
-    List<String> lacks = new ArrayList<>();
+  private static List<String> notBackedUp(ObservedGuest guest) {
+    List<String> notBackedUp = new ArrayList<>();
     var config = guest.config();
     if (config != null) {
       GuestDisk.withUnused(config).stream()
           .filter(disk -> !disk.isPath())
           .filter(disk -> GuestDisk.isUnused(disk.key()) || !disk.inBackup())
-          .forEach(disk -> lacks.add(disk.key()));
+          .forEach(disk -> notBackedUp.add(disk.key()));
     }
     List<Snapshot> snapshots = guest.snapshots();
     if (snapshots != null) {
       snapshots.stream()
           .filter(one -> !OwnSnapshot.is(one))
-          .forEach(one -> lacks.add("the snapshot " + one.name()));
+          .forEach(one -> notBackedUp.add("the snapshot " + one.name()));
     }
-    return lacks;
+    return notBackedUp;
   }
 
   private static List<Step> steps(int vmid, ReviewRequest request) {
@@ -129,14 +130,14 @@ public final class BackupFirst {
    * @param steps the guest's steps
    */
   static void insert(
-      ObservedGuest guest, List<Step> steps, ReviewRequest request, GuestSafeguards made) {
+      ObservedGuest guest, List<Step> steps, ReviewRequest request, GuestSafeguards safeguards) {
     LastBackup backup =
         LastBackup.before(
             "it was destroyed", guest, ServedStorages.of(guest, request), request.policy());
     Step first = steps.getFirst();
     Operation.Backup operation = backup.operation();
     if (operation == null) {
-      made.blocked(
+      safeguards.blocked(
           first,
           guest.subject(),
           "may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
@@ -144,12 +145,12 @@ public final class BackupFirst {
           Advice.of("to decide again, withdraw that approval: pivm approve"));
       return;
     }
-    Step saved = made.step("backup", operation, first, first.after());
+    Step saved = safeguards.step("backup", operation, first, first.after());
     var serves = new TreeSet<String>();
     steps.forEach(step -> serves.add(step.id()));
-    made.insert(saved, first, serves);
-    steps.forEach(step -> made.rewire(step, saved));
-    made.allowed(
+    safeguards.insert(saved, first, serves);
+    steps.forEach(step -> safeguards.rewire(step, saved));
+    safeguards.allowed(
         first,
         guest.vmid()
             + " is backed up to "

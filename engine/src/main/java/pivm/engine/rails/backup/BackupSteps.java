@@ -19,8 +19,8 @@ import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.VerdictDetail.Means;
 import pivm.engine.rails.VerdictDetail.Protection;
+import pivm.engine.rails.VerdictDetail.Substitute;
 
 /** Adds a backup step if a snapshot can't protect a guest during a change, or blocks the change. */
 final class BackupSteps {
@@ -28,15 +28,15 @@ final class BackupSteps {
   private final int vmid;
   private final List<Step> changes;
   private final ReviewRequest request;
-  private final GuestSafeguards made;
+  private final GuestSafeguards safeguards;
 
   BackupSteps(
-      ObservedGuest guest, List<Step> changes, ReviewRequest request, GuestSafeguards made) {
+      ObservedGuest guest, List<Step> changes, ReviewRequest request, GuestSafeguards safeguards) {
     this.guest = guest;
     this.vmid = guest.vmid();
     this.changes = changes;
     this.request = request;
-    this.made = made;
+    this.safeguards = safeguards;
   }
 
   /**
@@ -48,13 +48,13 @@ final class BackupSteps {
     changes.forEach(step -> touched.addAll(SnapshotRail.touched(step.operation(), disks)));
     Step first = changes.getFirst();
     var edit = new SmallEdit(vmid, changes, request);
-    if (edit.goesWithout(made, why)) {
+    if (edit.proceedsWithoutBackup(safeguards, why)) {
       return;
     }
     switch (FallbackBackup.choose(guest, touched, meaning(), request)) {
       case FallbackBackup.Recent recent -> {
         removeOlder(recent.older(), serves(), first);
-        made.allowed(
+        safeguards.allowed(
             first,
             why
                 + "; the backup "
@@ -65,13 +65,14 @@ final class BackupSteps {
                 + vmid
                 + ", because nothing has changed since that backup"
                 + removalNote(recent.older()),
-            new Protection(Means.RECENT_BACKUP, ""));
+            new Protection(Substitute.RECENT_BACKUP, ""));
       }
-      case FallbackBackup.Make make -> {
-        SortedSet<String> room = make.crowded() ? releaseOlder(make, first) : first.after();
-        Step backup = made.step("backup", make.operation(), first, room);
-        made.insert(backup, first, serves());
-        changes.forEach(step -> made.rewire(step, backup));
+      case FallbackBackup.Create make -> {
+        SortedSet<String> room =
+            make.atProtectedLimit() ? releaseOlder(make, first) : first.after();
+        Step backup = safeguards.step("backup", make.operation(), first, room);
+        safeguards.insert(backup, first, serves());
+        changes.forEach(step -> safeguards.rewire(step, backup));
         var done = new TreeSet<>(serves());
         done.add(backup.id());
         removeOlder(make.older(), done, first);
@@ -89,13 +90,13 @@ final class BackupSteps {
                 + " free"
                 + lastDuration()
                 + ")";
-        made.allowed(
+        safeguards.allowed(
             first,
             why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),
             // The guest's line in the plan already shows the guest's name, and the steps show which
             // older backup
             // is removed.
-            new Protection(Means.NEW_BACKUP, why + "; it" + how + edit.hint()));
+            new Protection(Substitute.NEW_BACKUP, why + "; it" + how + edit.hint()));
       }
       case FallbackBackup.None none -> unprotected(why, none);
     }
@@ -110,13 +111,13 @@ final class BackupSteps {
    * Removes the protection of an older backup if Proxmox's limit of protected backups is reached.
    * The older backup is only deleted after the new one is complete.
    */
-  private SortedSet<String> releaseOlder(FallbackBackup.Make make, Step first) {
+  private SortedSet<String> releaseOlder(FallbackBackup.Create make, Step first) {
     String storage = make.operation().storage() + ":";
     String older =
         make.older().stream().filter(one -> one.startsWith(storage)).findFirst().orElseThrow();
     var release = new Operation.RemoveBackup(make.operation().type(), vmid, older, true);
-    Step step = made.step("backup-make-room", release, first, first.after());
-    made.insert(step, first, serves());
+    Step step = safeguards.step("backup-make-room", release, first, first.after());
+    safeguards.insert(step, first, serves());
     return one(step.id());
   }
 
@@ -132,10 +133,11 @@ final class BackupSteps {
       String name = "backup-remove" + (number == 1 ? "" : "-" + number);
       number++;
       var release = new Operation.RemoveBackup(guest.type(), vmid, volume, true);
-      Step before = made.step(name + "-release", release, guest.node(), after);
-      made.insert(before, first, serves());
+      Step before = safeguards.step(name + "-release", release, guest.node(), after);
+      safeguards.insert(before, first, serves());
       var remove = new Operation.RemoveBackup(guest.type(), vmid, volume, false);
-      made.insert(made.step(name, remove, guest.node(), one(before.id())), first, serves());
+      safeguards.insert(
+          safeguards.step(name, remove, guest.node(), one(before.id())), first, serves());
     }
   }
 
@@ -155,28 +157,29 @@ final class BackupSteps {
     boolean wanted = BackupFirst.isAsked(vmid, request);
     if (!wanted && (accepted || (entry != null && entry.unsnapshottableAccepted()))) {
       Step first = changes.getFirst();
-      String said =
+      String message =
           vmid
               + " is changed without protection, as its manifest allows (snapshot: "
               + "unavailable-accepted): "
               + why
               + ", and "
               + none.reason();
-      Question consent =
+      Question permission =
           Question.standing(
               request.subject(vmid),
               ManifestPermission.NO_SNAPSHOT,
               entry == null ? TextDigest.of(first.operation().toString(), 6) : Hold.entry(entry));
-      if (made.rests(first, consent, "change without a snapshot or backup", request)) {
-        made.allowed(first, said, new Protection(Means.NONE, said));
+      if (safeguards.usePermission(
+          first, permission, "change without a snapshot or backup", request)) {
+        safeguards.allowed(first, message, new Protection(Substitute.NONE, message));
       } else {
-        String asked = said + Question.ONLY_BY_PERSON;
-        made.confirm(first, asked, new Protection(Means.NONE, asked));
+        String asked = message + Question.ONLY_BY_PERSON;
+        safeguards.confirm(first, asked, new Protection(Substitute.NONE, asked));
       }
       return;
     }
     changes.forEach(step ->
-        made.blocked(
+        safeguards.blocked(
             step,
             vmid + " can't be protected: " + why + ", and " + none.finding(),
             none.advice()

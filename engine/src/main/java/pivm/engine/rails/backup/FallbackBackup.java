@@ -34,16 +34,16 @@ sealed interface FallbackBackup {
    *
    * @param bytes the backup's maximum size
    * @param older the backups that it replaces
-   * @param crowded true if an older backup must lose its protection first, because the limit of
-   *     protected backups is reached
+   * @param atProtectedLimit true if an older backup must lose its protection first, because the
+   *     limit of protected backups is reached
    */
-  record Make(
+  record Create(
       Operation.Backup operation,
       long bytes,
       long available,
       String disturbance,
       List<String> older,
-      boolean crowded)
+      boolean atProtectedLimit)
       implements FallbackBackup {}
 
   /** No backup is possible. */
@@ -163,7 +163,7 @@ sealed interface FallbackBackup {
     }
     String mode = mode(guest, disks, inventory);
     Long available = available(best, guest.node());
-    return new Make(
+    return new Create(
         new Operation.Backup(guest.type(), guest.vmid(), best.id(), mode, notes),
         bytes,
         available == null ? 0 : available,
@@ -181,7 +181,7 @@ sealed interface FallbackBackup {
       List<String> reasons) {
     String node = guest.node();
 
-    List<Storage> roomy = new ArrayList<>();
+    List<Storage> candidates = new ArrayList<>();
     for (Storage storage : served.inventory().storages().values()) {
       if (!storage.content().contains("backup")
           || !storage.onNode(node)
@@ -204,17 +204,17 @@ sealed interface FallbackBackup {
       } else if (full != null && older.stream().noneMatch(one -> isOn(one, storage))) {
         reasons.add(full);
       } else {
-        roomy.add(storage);
+        candidates.add(storage);
       }
     }
-    roomy.sort(
+    candidates.sort(
         Comparator.<Storage>comparingLong(
                 one -> {
                   Long free = available(one, node);
                   return free == null ? 0 : -free;
                 })
             .thenComparing(Storage::id));
-    return roomy.isEmpty() ? null : roomy.getFirst();
+    return candidates.isEmpty() ? null : candidates.getFirst();
   }
 
   /** True if the volume is on the storage. */

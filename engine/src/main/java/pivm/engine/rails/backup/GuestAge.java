@@ -27,7 +27,7 @@ public final class GuestAge {
    *
    * @return null if the config doesn't contain it; container configs never do
    */
-  public static @Nullable Instant made(GuestConfig config) {
+  public static @Nullable Instant creationTime(GuestConfig config) {
     GuestKey key = GuestKeys.of(GuestType.QEMU).find("meta");
     String meta = config.type() == GuestType.QEMU ? config.value("meta") : null;
     String seconds =
@@ -48,7 +48,7 @@ public final class GuestAge {
   static @Nullable Instant reliableSince(ObservedGuest guest, Inventory inventory) {
     GuestConfig config = guest.config();
     if (config == null || guest.type() == GuestType.QEMU) {
-      return config == null ? null : made(config);
+      return config == null ? null : creationTime(config);
     }
     String root = config.value("rootfs");
     GuestDisk disk = root == null ? null : GuestDisk.read(GuestType.LXC, "rootfs", root);

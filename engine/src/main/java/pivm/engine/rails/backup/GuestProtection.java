@@ -30,7 +30,7 @@ public final class GuestProtection {
   private final List<Step> steps;
   private final List<Step> changes;
   private final @Nullable ObservedGuest guest;
-  private final GuestSafeguards made;
+  private final GuestSafeguards safeguards;
 
   private GuestProtection(int vmid, ReviewRequest request) {
     this.vmid = vmid;
@@ -38,7 +38,7 @@ public final class GuestProtection {
     steps = request.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
     changes = steps.stream().filter(step -> SnapshotRail.changes(step.operation())).toList();
     guest = request.inventory().guest(vmid);
-    made = new GuestSafeguards(vmid);
+    safeguards = new GuestSafeguards(vmid);
   }
 
   /** Returns the safeguards for the changes planned for a guest. */
@@ -46,7 +46,7 @@ public final class GuestProtection {
     var protection = new GuestProtection(vmid, request);
     protection.decide();
     protection.checkHealthCommand();
-    return protection.made;
+    return protection.safeguards;
   }
 
   private void decide() {
@@ -55,7 +55,7 @@ public final class GuestProtection {
       return;
     }
     if (BackupFirst.destroys(steps) && request.backupsFirst().contains(vmid)) {
-      BackupFirst.insert(guest, steps, request, made);
+      BackupFirst.insert(guest, steps, request, safeguards);
       return;
     }
     List<Step> moves =
@@ -79,11 +79,13 @@ public final class GuestProtection {
     if (guest == null || entry == null || command == null || steps.isEmpty()) {
       return;
     }
-    Question consent =
+    Question permission =
         Question.standing(
             request.subject(vmid), ManifestPermission.healthCommand(command), Hold.entry(entry));
-    if (!made.rests(steps.getFirst(), consent, "run '" + command + "' in", request)) {
-      made.confirm(steps.getFirst(), "'" + command + "' runs in " + vmid + Question.ONLY_BY_PERSON);
+    if (!safeguards.usePermission(
+        steps.getFirst(), permission, "run '" + command + "' in", request)) {
+      safeguards.confirm(
+          steps.getFirst(), "'" + command + "' runs in " + vmid + Question.ONLY_BY_PERSON);
     }
   }
 
@@ -94,16 +96,17 @@ public final class GuestProtection {
             ? Advice.command("try again when " + of.node() + " responds", "pivm health")
             : Advice.of("this requires VM.Audit on " + path);
     String unread = "the snapshots of " + of.subject() + " could not be read";
-    changes.forEach(step -> made.blocked(step, unread + ", so it can't be protected", advice));
+    changes.forEach(
+        step -> safeguards.blocked(step, unread + ", so it can't be protected", advice));
     for (Step move : moves) {
       if (SnapshotRail.refusesToMove(of, running(move), request.inventory())) {
-        made.blocked(move, unread + ", and one of them could prevent the migration", advice);
+        safeguards.blocked(move, unread + ", and one of them could prevent the migration", advice);
       }
     }
   }
 
   private void decide(ObservedGuest of, List<Snapshot> snapshots) {
-    var own = new SnapshotSteps(of, snapshots, description(), made);
+    var own = new SnapshotSteps(of, snapshots, description(), safeguards);
     List<String> others = names(snapshots, false);
     boolean strict =
         changes.stream().anyMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
@@ -138,10 +141,11 @@ public final class GuestProtection {
    */
   private void beforeMove(ObservedGuest of, Step move, SnapshotSteps own, boolean taken) {
     List<Snapshot> known = of.snapshots() == null ? List.of() : of.snapshots();
-    List<Snapshot> hinder = SnapshotRail.inTheWay(of, known, running(move), request.inventory());
+    List<Snapshot> hinder =
+        SnapshotRail.blockingSnapshots(of, known, running(move), request.inventory());
     List<String> others = names(hinder, false);
     if (!others.isEmpty()) {
-      made.blocked(
+      safeguards.blocked(
           move,
           of.subject(),
           "cannot be moved: its snapshot "
@@ -153,11 +157,11 @@ public final class GuestProtection {
               "remove it first: pivm snapshot " + vmid + " " + others.getFirst() + " --delete"));
       return;
     }
-    boolean hinders = taken ? snapshotPreventsMove(of, running(move)) : !hinder.isEmpty();
-    if (!hinders || !own.removeBefore(List.of(move), "-before-move")) {
+    boolean blocksMove = taken ? snapshotPreventsMove(of, running(move)) : !hinder.isEmpty();
+    if (!blocksMove || !own.removeBefore(List.of(move), "-before-move")) {
       return;
     }
-    made.allowed(
+    safeguards.allowed(
         move,
         vmid
             + " "
@@ -188,18 +192,19 @@ public final class GuestProtection {
     List<String> full = SnapshotAbility.fullStorages(of, request.inventory());
     if (!ability.possible() || !full.isEmpty()) {
       String reason = ability.possible() ? String.join("; ", full) : ability.reason();
-      new BackupSteps(of, changes, request, made).add("no snapshot is possible (" + reason + ")");
+      new BackupSteps(of, changes, request, safeguards)
+          .add("no snapshot is possible (" + reason + ")");
       return false;
     }
-    boolean there = own.there();
+    boolean exists = own.exists();
     own.take(changes);
-    made.allowed(
+    safeguards.allowed(
         changes.getFirst(),
         vmid
             + " "
             + OwnSnapshot.NAME
             + " before the change"
-            + (there ? ", replacing the older one" : "")
+            + (exists ? ", replacing the older one" : "")
             + " ("
             + consistency(of)
             + ")");
@@ -212,7 +217,7 @@ public final class GuestProtection {
         changes.stream().filter(step -> SnapshotRail.refusesSnapshots(step.operation())).toList();
     if (!others.isEmpty()) {
       strict.forEach(step ->
-          made.blocked(
+          safeguards.blocked(
               step,
               "Proxmox refuses this change while "
                   + of.subject()
@@ -222,7 +227,7 @@ public final class GuestProtection {
               Advice.of("remove the snapshot first")));
       return;
     }
-    new BackupSteps(of, changes, request, made)
+    new BackupSteps(of, changes, request, safeguards)
         .add("Proxmox doesn't allow this change on a guest with snapshots");
     own.removeBefore(strict, "");
   }

@@ -39,13 +39,13 @@ public final class GuestSafeguards {
    * @param action the permitted action, as text before the guest's name
    * @param counts true if no user has to approve the step
    */
-  public record Reliance(String step, Question consent, String action, boolean counts) {}
+  public record PermissionUse(String step, Question permission, String action, boolean counts) {}
 
   private final int vmid;
   private final List<Verdict> verdicts = new ArrayList<>();
   private final List<Insertion> insertions = new ArrayList<>();
   private final Map<String, Step> rewired = new TreeMap<>();
-  private final List<Reliance> reliances = new ArrayList<>();
+  private final List<PermissionUse> permissionUses = new ArrayList<>();
 
   GuestSafeguards(int vmid) {
     this.vmid = vmid;
@@ -56,8 +56,8 @@ public final class GuestSafeguards {
   }
 
   /** The steps that are permitted by a standing approval in a manifest. */
-  public List<Reliance> reliances() {
-    return List.copyOf(reliances);
+  public List<PermissionUse> permissionUses() {
+    return List.copyOf(permissionUses);
   }
 
   /**
@@ -125,9 +125,9 @@ public final class GuestSafeguards {
    * @return true if the approval is valid for the current user or program; otherwise a user must
    *     approve the step
    */
-  boolean rests(Step step, Question consent, String action, ReviewRequest request) {
-    boolean counts = request.counts(consent);
-    reliances.add(new Reliance(step.id(), consent, action, counts));
+  boolean usePermission(Step step, Question permission, String action, ReviewRequest request) {
+    boolean counts = request.counts(permission);
+    permissionUses.add(new PermissionUse(step.id(), permission, action, counts));
     return counts;
   }
 
@@ -137,9 +137,9 @@ public final class GuestSafeguards {
    *
    * @return true if the approval is valid
    */
-  boolean mayRest(Step step, Question consent, String action, ReviewRequest request) {
-    reliances.add(new Reliance(step.id(), consent, action, true));
-    return request.counts(consent);
+  boolean mayRest(Step step, Question permission, String action, ReviewRequest request) {
+    permissionUses.add(new PermissionUse(step.id(), permission, action, true));
+    return request.counts(permission);
   }
 
   /** Asks for approval to change the guest without taking a snapshot. */

@@ -55,7 +55,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
       return new LastBackup(null, "", "its configuration could not be read");
     }
     return switch (FallbackBackup.make(guest, notes, served, storage)) {
-      case FallbackBackup.Make make ->
+      case FallbackBackup.Create make ->
           new LastBackup(
               make.operation(),
               "at most " + SpelledNumbers.size(make.bytes()) + "; " + make.disturbance(),
@@ -69,7 +69,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    * Returns the backups that were made before destructive actions, oldest first. They may belong to
    * any guest that ever used the VMID.
    */
-  public static List<Storage.Volume> kept(int vmid, Inventory inventory) {
+  public static List<Storage.Volume> findAll(int vmid, Inventory inventory) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())
         .flatMap(held -> held.values().stream())

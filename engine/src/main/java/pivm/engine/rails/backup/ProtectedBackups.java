@@ -20,16 +20,16 @@ final class ProtectedBackups {
     Integer set = storage.mostProtected();
     boolean allocates = inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate");
     int most = set != null ? set : allocates ? -1 : DEFAULT;
-    List<Storage.Volume> there = on(storage, guest);
-    return most < 0 || there.size() < most
+    List<Storage.Volume> existing = on(storage, guest);
+    return most < 0 || existing.size() < most
         ? null
         : storage.id()
             + " has "
-            + there.size()
+            + existing.size()
             + " protected backups of "
             + guest.vmid()
             + ", which is the maximum for that storage; remove the protection from one of them"
-            + there.stream()
+            + existing.stream()
                 .min(Comparator.comparingLong(Storage.Volume::created))
                 .map(oldest -> ", such as " + oldest.id())
                 .orElse("");

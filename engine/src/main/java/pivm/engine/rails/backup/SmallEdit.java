@@ -11,8 +11,8 @@ import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.VerdictDetail.Means;
 import pivm.engine.rails.VerdictDetail.Protection;
+import pivm.engine.rails.VerdictDetail.Substitute;
 
 /**
  * Changes that don't affect a guest's disks, such as memory and tags. The journal contains the
@@ -51,24 +51,24 @@ final class SmallEdit {
    *
    * @param why the reason why no snapshot is possible
    */
-  boolean goesWithout(GuestSafeguards made, String why) {
+  boolean proceedsWithoutBackup(GuestSafeguards safeguards, String why) {
     if (!small || entry == null || !isAccepted()) {
       return false;
     }
     Step first = changes.getFirst();
-    Question consent =
+    Question permission =
         Question.standing(
             request.subject(vmid), ManifestPermission.SNAPSHOT_FOR_DISKS_ONLY, Hold.entry(entry));
-    if (!made.mayRest(first, consent, "change without a backup", request)) {
+    if (!safeguards.mayRest(first, permission, "change without a backup", request)) {
       return false;
     }
-    made.allowed(
+    safeguards.allowed(
         first,
         why
             + "; "
             + vmid
             + " is changed without a backup, as its manifest says (snapshot: disks-only): no disk is affected, and pivm undo restores the old values",
-        new Protection(Means.NONE, ""));
+        new Protection(Substitute.NONE, ""));
     return true;
   }
 

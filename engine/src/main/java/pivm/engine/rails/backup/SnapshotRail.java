@@ -105,7 +105,7 @@ public final class SnapshotRail {
    * CD-ROM image on the node's local storage (qemu-server, src/PVE/QemuMigrate.pm,
    * scan_local_volumes), even if the drive is empty now.
    */
-  public static List<Snapshot> inTheWay(
+  public static List<Snapshot> blockingSnapshots(
       ObservedGuest guest, List<Snapshot> snapshots, boolean running, Inventory inventory) {
     return refusesToMove(guest, running, inventory)
         ? snapshots

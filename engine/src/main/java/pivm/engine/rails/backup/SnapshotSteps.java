@@ -14,9 +14,9 @@ import pivm.engine.rails.OwnSnapshot;
 final class SnapshotSteps {
   private final ObservedGuest guest;
   private final String description;
-  private final GuestSafeguards made;
+  private final GuestSafeguards safeguards;
   private final boolean broken;
-  private boolean there;
+  private boolean exists;
 
   /** True if an interrupted run has left the temporary second snapshot behind. */
   private boolean interim;
@@ -24,15 +24,18 @@ final class SnapshotSteps {
   /**
    * @param snapshots the guest's existing snapshots
    * @param description text for the new snapshot
-   * @param made receives the steps
+   * @param safeguards receives the steps
    */
   SnapshotSteps(
-      ObservedGuest guest, List<Snapshot> snapshots, String description, GuestSafeguards made) {
+      ObservedGuest guest,
+      List<Snapshot> snapshots,
+      String description,
+      GuestSafeguards safeguards) {
     this.guest = guest;
     this.description = description;
-    this.made = made;
+    this.safeguards = safeguards;
     Snapshot own = named(snapshots, OwnSnapshot.NAME);
-    this.there = own != null;
+    this.exists = own != null;
     this.broken = own != null && own.state() != null;
     this.interim = named(snapshots, OwnSnapshot.INTERIM) != null;
   }
@@ -42,8 +45,8 @@ final class SnapshotSteps {
   }
 
   /** True if PIVM's snapshot will exist once the steps created so far have run. */
-  boolean there() {
-    return there;
+  boolean exists() {
+    return exists;
   }
 
   /**
@@ -54,14 +57,14 @@ final class SnapshotSteps {
   void take(List<Step> changes) {
     Step first = changes.getFirst();
     SortedSet<String> last = first.after();
-    if (there && !broken) {
+    if (exists && !broken) {
       if (interim) {
         last = add("interim-remove-older", delete(OwnSnapshot.INTERIM, true), changes, last);
       }
       last = add("interim", take(OwnSnapshot.INTERIM), changes, last);
       interim = true;
     }
-    if (there) {
+    if (exists) {
       last = add("snapshot-remove", delete(OwnSnapshot.NAME, broken), changes, last);
     }
     last = add("snapshot", take(OwnSnapshot.NAME), changes, last);
@@ -70,47 +73,48 @@ final class SnapshotSteps {
       last = add("interim-remove", delete(OwnSnapshot.INTERIM, false), changes, last);
       await(changes, last);
     }
-    there = true;
+    exists = true;
     interim = false;
   }
 
   private SortedSet<String> add(
       String name, Operation operation, List<Step> changes, SortedSet<String> after) {
     Step first = changes.getFirst();
-    Step step = made.step(name, operation, first, after);
-    made.insert(step, first, ids(changes));
+    Step step = safeguards.step(name, operation, first, after);
+    safeguards.insert(step, first, ids(changes));
     return ids(List.of(step));
   }
 
   private void await(List<Step> changes, SortedSet<String> first) {
-    changes.forEach(change -> first.forEach(id -> made.rewire(change, id)));
+    changes.forEach(change -> first.forEach(id -> safeguards.rewire(change, id)));
   }
 
   /**
    * Removes PIVM's snapshots before any step that Proxmox would refuse because the guest has
    * snapshots.
    *
-   * @param ending suffix of the steps' names
+   * @param suffix suffix of the steps' names
    * @return true if a snapshot is removed
    */
-  boolean removeBefore(List<Step> steps, String ending) {
-    boolean any = there || interim;
+  boolean removeBefore(List<Step> steps, String suffix) {
+    boolean any = exists || interim;
     if (interim) {
-      remove("interim-remove" + ending, OwnSnapshot.INTERIM, steps);
+      remove("interim-remove" + suffix, OwnSnapshot.INTERIM, steps);
     }
-    if (there) {
-      remove("snapshot-remove" + ending, OwnSnapshot.NAME, steps);
+    if (exists) {
+      remove("snapshot-remove" + suffix, OwnSnapshot.NAME, steps);
     }
-    there = false;
+    exists = false;
     interim = false;
     return any;
   }
 
   private void remove(String name, String snapshot, List<Step> steps) {
     Step first = steps.getFirst();
-    Step remove = made.step(name, delete(snapshot, false), first, made.current(first).after());
-    made.insert(remove, first, ids(List.of(first)));
-    steps.forEach(step -> made.rewire(step, remove.id()));
+    Step remove =
+        safeguards.step(name, delete(snapshot, false), first, safeguards.current(first).after());
+    safeguards.insert(remove, first, ids(List.of(first)));
+    steps.forEach(step -> safeguards.rewire(step, remove.id()));
   }
 
   private Operation take(String name) {

@@ -28,7 +28,7 @@ public final class DependentGuests {
               held.values()
                   .forEach(volume -> {
                     Integer owner = volume.owner();
-                    if (owner != null && owner != vmid && restsOn(volume, base)) {
+                    if (owner != null && owner != vmid && dependsOn(volume, base)) {
                       clones.add(owner);
                     }
                   }));
@@ -43,12 +43,12 @@ public final class DependentGuests {
     }
     VolumeUses uses = inventory.uses();
     if (uses != null) {
-      uses.byOthers(vmid, use -> use.restsOn(vmid)).forEach(use -> clones.add(use.vmid()));
+      uses.byOthers(vmid, use -> use.isLinkedCloneOf(vmid)).forEach(use -> clones.add(use.vmid()));
     }
     return clones;
   }
 
-  private static boolean restsOn(Storage.Volume volume, Pattern base) {
+  private static boolean dependsOn(Storage.Volume volume, Pattern base) {
     String parent = volume.parent();
     return base.matcher(volume.id()).find() || (parent != null && base.matcher(parent).find());
   }

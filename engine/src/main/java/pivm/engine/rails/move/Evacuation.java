@@ -15,13 +15,13 @@ import pivm.proxmox.GuestType;
  *
  * @param fates the guests' fates, by VMID
  */
-public record Evacuation(String node, List<Fate> fates) {
+public record Evacuation(String node, List<GuestMove> fates) {
   public Evacuation {
     fates = List.copyOf(fates);
   }
 
   /** The possible ways for a guest to leave the node or stay on it. */
-  public enum Way {
+  public enum MoveMethod {
     MOVES,
     /** HA's maintenance mode moves the guest to a node that HA chooses. */
     BY_HA,
@@ -40,9 +40,10 @@ public record Evacuation(String node, List<Fate> fates) {
    * @param reason why it doesn't move; empty if it does, or if a user chose not to move it
    * @param copied bytes that its migration copies
    */
-  public record Fate(ObservedGuest guest, Way way, String target, String reason, long copied) {
+  public record GuestMove(
+      ObservedGuest guest, MoveMethod way, String target, String reason, long copied) {
     public boolean moves() {
-      return way == Way.MOVES || way == Way.BY_HA;
+      return way == MoveMethod.MOVES || way == MoveMethod.BY_HA;
     }
 
     /** True if the guest is stopped, and not just in the middle of a restart. */
@@ -59,23 +60,23 @@ public record Evacuation(String node, List<Fate> fates) {
     }
   }
 
-  public List<Fate> of(Way way) {
-    return fates.stream().filter(fate -> fate.way() == way).toList();
+  public List<GuestMove> of(MoveMethod method) {
+    return fates.stream().filter(move -> move.way() == method).toList();
   }
 
-  public List<Integer> vmids(Predicate<Fate> which) {
-    return fates.stream().filter(which).map(fate -> fate.guest().vmid()).toList();
+  public List<Integer> vmids(Predicate<GuestMove> which) {
+    return fates.stream().filter(which).map(move -> move.guest().vmid()).toList();
   }
 
   /** Returns the reasons why the node can't be emptied, each with a remedy. */
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
-    for (Fate fate : fates) {
-      String cause = fate.guest().subject() + " can't be moved: " + fate.reason();
-      int vmid = fate.guest().vmid();
-      if (fate.way() == Way.REFUSES) {
+    for (GuestMove move : fates) {
+      String cause = move.guest().subject() + " can't be moved: " + move.reason();
+      int vmid = move.guest().vmid();
+      if (move.way() == MoveMethod.REFUSES) {
         obstacles.add(cause);
-      } else if (fate.way() == Way.UNDECIDED) {
+      } else if (move.way() == MoveMethod.UNDECIDED) {
         obstacles.add(
             "%s. Choose what happens to the guest: pass --shutdown %d or --stay %d, or set \"immovable\" in its entry"
                 .formatted(cause, vmid, vmid));
@@ -85,13 +86,14 @@ public record Evacuation(String node, List<Fate> fates) {
   }
 
   /** The decision for a guest that moves to another node. */
-  public static Fate move(ObservedGuest guest, Way way, String target, Inventory inventory) {
+  public static GuestMove move(
+      ObservedGuest guest, MoveMethod method, String target, Inventory inventory) {
     long disks = MoveTargets.copied(guest, inventory).values().stream().mapToLong(one -> one).sum();
     FileSystemUse root = guest.root();
     long unused = root == null ? 0 : root.total() - root.used();
     long copied =
         guest.type() == GuestType.QEMU ? disks + guest.usedMemory() : Math.max(0, disks - unused);
-    return new Fate(guest, way, target, "", copied);
+    return new GuestMove(guest, method, target, "", copied);
   }
 
   /**
@@ -100,8 +102,8 @@ public record Evacuation(String node, List<Fate> fates) {
   public @Nullable String snapshotWarning(Inventory inventory) {
     List<String> guests =
         fates.stream()
-            .filter(Fate::moves)
-            .map(Fate::guest)
+            .filter(GuestMove::moves)
+            .map(GuestMove::guest)
             .filter(guest -> !GuestMovability.of(guest, inventory).own().isEmpty())
             .map(ObservedGuest::subject)
             .toList();

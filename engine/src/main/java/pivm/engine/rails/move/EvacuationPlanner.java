@@ -14,8 +14,8 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.OperationCalls;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.rails.move.Evacuation.Fate;
-import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.proxmox.GuestType;
 
 /**
@@ -61,32 +61,34 @@ public record EvacuationPlanner(
    */
   public Evacuation planWithStopped(String node, Consumer<String> unmoved) {
     MoveTargets targets = targets();
-    SortedMap<Integer, Fate> fates = running(node, targets);
+    SortedMap<Integer, GuestMove> moves = running(node, targets);
     for (ObservedGuest guest : inventory.guests().values()) {
-      if (!guest.node().equals(node) || fates.containsKey(guest.vmid())) {
+      if (!guest.node().equals(node) || moves.containsKey(guest.vmid())) {
         continue;
       }
-      String hindrance = stoppedHindrance(guest);
-      switch (hindrance == null ? targets.choose(guest, null) : new NodePlacement.None(hindrance)) {
+      String obstacle = stoppedObstacle(guest);
+      switch (obstacle == null
+          ? targets.choose(guest, null)
+          : new NodePlacement.NoneSuitable(obstacle)) {
         case NodePlacement.Chosen(String target, _) -> {
           targets.take(guest, target);
-          fates.put(guest.vmid(), Evacuation.move(guest, Way.MOVES, target, inventory));
+          moves.put(guest.vmid(), Evacuation.move(guest, MoveMethod.MOVES, target, inventory));
         }
-        case NodePlacement.None(String reason) ->
+        case NodePlacement.NoneSuitable(String reason) ->
             unmoved.accept(guest.subject() + " stays on " + node + ": " + reason);
       }
     }
-    return new Evacuation(node, List.copyOf(fates.values()));
+    return new Evacuation(node, List.copyOf(moves.values()));
   }
 
-  private @Nullable String stoppedHindrance(ObservedGuest guest) {
+  private @Nullable String stoppedObstacle(ObservedGuest guest) {
     if (guest.template()) {
       return "it is a template";
     }
     if (chosen.has(guest.vmid())) {
       return "you chose not to move it";
     }
-    return guest.lock() != null ? "it is locked (" + guest.lock() + ")" : hindrance(guest);
+    return guest.lock() != null ? "it is locked (" + guest.lock() + ")" : obstacle(guest);
   }
 
   private MoveTargets targets() {
@@ -94,33 +96,36 @@ public record EvacuationPlanner(
         inventory, policy, declared.groupsIn(inventory), haMaintenance, Map.of());
   }
 
-  private SortedMap<Integer, Fate> running(String node, MoveTargets targets) {
-    var fates = new TreeMap<Integer, Fate>();
+  private SortedMap<Integer, GuestMove> running(String node, MoveTargets targets) {
+    var moves = new TreeMap<Integer, GuestMove>();
     for (ObservedGuest guest : active(node, inventory).stream().sorted(ORDER).toList()) {
-      fates.put(guest.vmid(), fate(guest, targets));
+      moves.put(guest.vmid(), planMove(guest, targets));
     }
-    return fates;
+    return moves;
   }
 
-  private Fate fate(ObservedGuest guest, MoveTargets targets) {
-    String hindrance = hindrance(guest);
+  private GuestMove planMove(ObservedGuest guest, MoveTargets targets) {
+    String obstacle = obstacle(guest);
     String target = "";
-    if (hindrance == null) {
+    if (obstacle == null) {
       switch (targets.choose(guest, null)) {
         case NodePlacement.Chosen(String node, _) -> target = node;
-        case NodePlacement.None(String reason) ->
-            hindrance = "there is no room on other nodes: " + reason;
+        case NodePlacement.NoneSuitable(String reason) ->
+            obstacle = "there is no room on other nodes: " + reason;
       }
     }
-    if (hindrance != null || chosen.has(guest.vmid())) {
-      return staying(guest, hindrance == null ? "" : hindrance);
+    if (obstacle != null || chosen.has(guest.vmid())) {
+      return staying(guest, obstacle == null ? "" : obstacle);
     }
     targets.take(guest, target);
     return Evacuation.move(
-        guest, haMaintenance && guest.byHa() ? Way.BY_HA : Way.MOVES, target, inventory);
+        guest,
+        haMaintenance && guest.byHa() ? MoveMethod.BY_HA : MoveMethod.MOVES,
+        target,
+        inventory);
   }
 
-  private @Nullable String hindrance(ObservedGuest guest) {
+  private @Nullable String obstacle(ObservedGuest guest) {
     if (guest.config() == null) {
       return "its configuration could not be read";
     }
@@ -129,44 +134,44 @@ public record EvacuationPlanner(
         && bound.containsKey(guest.vmid())) {
       return "moving restarts it, and " + bound.get(guest.vmid());
     }
-    List<String> found = GuestMovability.of(guest, inventory).hindrances();
+    List<String> found = GuestMovability.of(guest, inventory).obstacles();
     return found.isEmpty() ? null : String.join(". Also, ", found);
   }
 
-  private Fate staying(ObservedGuest guest, String reason) {
+  private GuestMove staying(ObservedGuest guest, String reason) {
     DesiredGuest entry = declared.entries().guest(guest.vmid());
-    DesiredGuest.Immovable said = entry == null ? DesiredGuest.Immovable.ASK : entry.immovable();
-    if (said == DesiredGuest.Immovable.REFUSE && !reason.isEmpty()) {
+    DesiredGuest.Immovable policy = entry == null ? DesiredGuest.Immovable.ASK : entry.immovable();
+    if (policy == DesiredGuest.Immovable.REFUSE && !reason.isEmpty()) {
       return refusal(guest, reason, "its entry says immovable: refuse");
     }
-    Way way =
-        switch (said) {
-          case SHUTDOWN -> Way.SHUT_DOWN;
-          case STAY -> Way.STAYS;
-          case ASK, REFUSE -> Way.UNDECIDED;
+    MoveMethod method =
+        switch (policy) {
+          case SHUTDOWN -> MoveMethod.SHUT_DOWN;
+          case STAY -> MoveMethod.STAYS;
+          case ASK, REFUSE -> MoveMethod.UNDECIDED;
         };
     if (chosen.shutDown().contains(guest.vmid())) {
-      way = Way.SHUT_DOWN;
+      method = MoveMethod.SHUT_DOWN;
     } else if (chosen.running().contains(guest.vmid())) {
-      way = Way.STAYS;
+      method = MoveMethod.STAYS;
     }
     String why = bound.get(guest.vmid());
-    if (way == Way.SHUT_DOWN && why != null) {
+    if (method == MoveMethod.SHUT_DOWN && why != null) {
       return refusal(guest, reason, "it can't be shut down, because " + why);
     }
-    if (way == Way.STAYS && haMaintenance && guest.byHa() && !confined(guest)) {
+    if (method == MoveMethod.STAYS && haMaintenance && guest.byHa() && !confined(guest)) {
       return refusal(
           guest,
           reason,
           "it can't stay on the node, because HA would keep trying to move it; shut it down, or pin it"
               + " to its node with a strict HA rule");
     }
-    return new Fate(guest, way, "", reason, 0);
+    return new GuestMove(guest, method, "", reason, 0);
   }
 
-  private static Fate refusal(ObservedGuest guest, String reason, String more) {
-    return new Fate(
-        guest, Way.REFUSES, "", reason.isEmpty() ? more : reason + ". Also, " + more, 0);
+  private static GuestMove refusal(ObservedGuest guest, String reason, String more) {
+    return new GuestMove(
+        guest, MoveMethod.REFUSES, "", reason.isEmpty() ? more : reason + ". Also, " + more, 0);
   }
 
   /** True if HA may only run the guest on its current node. */

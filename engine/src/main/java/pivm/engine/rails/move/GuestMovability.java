@@ -13,7 +13,7 @@ import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.SnapshotRail;
-import pivm.engine.rails.move.MigrationObstacles.Hindrance;
+import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -23,14 +23,14 @@ import pivm.proxmox.schema.GuestKeys;
 /**
  * Checks if a guest can be migrated to any other node.
  *
- * @param hindrances reasons why Proxmox would refuse; empty if no problem is known
+ * @param obstacles reasons why Proxmox would refuse; empty if no problem is known
  * @param own PIVM's own snapshots, which must be removed first because the storage can't migrate
  *     them
  */
-public record GuestMovability(List<String> hindrances, List<String> own) {
+public record GuestMovability(List<String> obstacles, List<String> own) {
 
   public GuestMovability {
-    hindrances = List.copyOf(hindrances);
+    obstacles = List.copyOf(obstacles);
     own = List.copyOf(own);
   }
 
@@ -39,40 +39,40 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
    * disks are migrated too.
    */
   public static GuestMovability of(ObservedGuest guest, Inventory inventory) {
-    List<String> hindrances = new ArrayList<>();
+    List<String> obstacles = new ArrayList<>();
     List<String> own = new ArrayList<>();
     GuestConfig config = guest.config();
     if (config != null) {
-      leastHindered(guest, config, inventory).forEach(one -> hindrances.add(one.sentence()));
+      fewestObstacles(guest, config, inventory).forEach(one -> obstacles.add(one.sentence()));
     }
     List<Snapshot> snapshots = guest.snapshots();
     if (snapshots != null) {
-      for (Snapshot one : SnapshotRail.inTheWay(guest, snapshots, true, inventory)) {
+      for (Snapshot one : SnapshotRail.blockingSnapshots(guest, snapshots, true, inventory)) {
         if (OwnSnapshot.is(one)) {
           own.add(one.name());
         } else {
-          hindrances.add(
+          obstacles.add(
               "its snapshot " + one.name() + " uses a volume that only exists on " + guest.node());
         }
       }
     }
-    return new GuestMovability(hindrances, own);
+    return new GuestMovability(obstacles, own);
   }
 
   /** Finds the target node that has the fewest obstacles, and returns those obstacles. */
-  private static List<Hindrance> leastHindered(
+  private static List<MigrationObstacle> fewestObstacles(
       ObservedGuest guest, GuestConfig config, Inventory inventory) {
     return inventory.nodes().values().stream()
         .filter(node -> node.online() && !node.name().equals(guest.node()))
         .map(Node::name)
         .map(target ->
-            MigrationObstacles.hindrances(guest, config, guest.running(), target, inventory))
+            MigrationObstacles.obstacles(guest, config, guest.running(), target, inventory))
         .min(Comparator.comparingInt(List::size))
         .orElse(List.of());
   }
 
   /** Returns what the guest requires of a node, based on what is known of its configuration. */
-  public static NodePlacement.Need need(ObservedGuest guest) {
+  public static NodePlacement.Requirements need(ObservedGuest guest) {
     Long memory =
         guest.type() == GuestType.QEMU ? GuestMemory.current(guest) : GuestMemory.next(guest);
     var storages = new TreeSet<String>();
@@ -94,7 +94,8 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
             }
           });
     }
-    return new NodePlacement.Need(memory == null ? 0 : memory, storages, bridges, new TreeSet<>());
+    return new NodePlacement.Requirements(
+        memory == null ? 0 : memory, storages, bridges, new TreeSet<>());
   }
 
   private static @Nullable String bridge(GuestType type, String name, String value) {

@@ -46,7 +46,7 @@ public final class MigrationObstacles {
   private final ObservedGuest guest;
   private final String target;
   private final Inventory inventory;
-  private final List<Hindrance> found = new ArrayList<>();
+  private final List<MigrationObstacle> found = new ArrayList<>();
 
   /**
    * Something that must be changed before the migration.
@@ -54,7 +54,7 @@ public final class MigrationObstacles {
    * @param why the reason: {@code ide2 holds local:iso/debian.iso, which only …}
    * @param remedy the solution
    */
-  public record Hindrance(String key, String why, String remedy) {
+  public record MigrationObstacle(String key, String why, String remedy) {
 
     public String sentence() {
       return why + "; " + remedy;
@@ -71,7 +71,7 @@ public final class MigrationObstacles {
    * @param config the configuration at the time of the migration
    * @param running true if the guest runs when it is migrated
    */
-  public static List<Hindrance> hindrances(
+  public static List<MigrationObstacle> obstacles(
       ObservedGuest guest,
       GuestConfig config,
       boolean running,
@@ -88,7 +88,7 @@ public final class MigrationObstacles {
               ability.disk(key, waiting.value());
             }
           });
-      ability.found.addAll(new MovedDevices(config, running, guest.ha() != null).hindrances());
+      ability.found.addAll(new MovedDevices(config, running, guest.ha() != null).obstacles());
     }
     return List.copyOf(ability.found);
   }
@@ -115,7 +115,8 @@ public final class MigrationObstacles {
     switch (medium) {
       case CdRom.Empty() -> {}
       case CdRom.HostDrive() ->
-          found.add(new Hindrance(key, key + " is the CD-ROM drive of " + node(), empty(key)));
+          found.add(
+              new MigrationObstacle(key, key + " is the CD-ROM drive of " + node(), empty(key)));
       case CdRom.CloudInit(String storage) -> place(key, storage, "images");
       case CdRom.Image(String volume) -> {
         if (volume.startsWith("/")) {
@@ -134,13 +135,13 @@ public final class MigrationObstacles {
     }
     if (!on.onNode(target)) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               key,
               key + " contains " + volume + ", and " + target + " has no storage " + storage,
               empty(key)));
     } else if (!on.shared()) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               key,
               key
                   + " contains "
@@ -159,7 +160,7 @@ public final class MigrationObstacles {
   private void path(String key, String path, @Nullable String shared) {
     if (!BooleanText.isOn(shared)) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               key,
               key + " is " + path + " of " + node(),
               "remove it first, or mark it shared=1 if the same path exists on " + target));
@@ -187,7 +188,7 @@ public final class MigrationObstacles {
     }
     if (why != null) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               key,
               key + " is " + volume + ", " + why,
               "move that disk to shared storage, or detach it first"));
@@ -212,7 +213,7 @@ public final class MigrationObstacles {
                 : null;
     if (why != null) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               key,
               key + " is on " + storage + ", " + why,
               "first move it to a storage that both nodes have"));

@@ -77,16 +77,16 @@ public final class MoveTargets {
     List<String> excluded = new ArrayList<>();
     for (Node node : inventory.nodes().values()) {
       if (!node.name().equals(guest.node())) {
-        String objection = objection(guest, node.name());
-        if (objection == null) {
+        String exclusionReason = exclusionReason(guest, node.name());
+        if (exclusionReason == null) {
           nodes.put(node.name(), node);
         } else {
-          excluded.add(node.name() + " " + objection);
+          excluded.add(node.name() + " " + exclusionReason);
         }
       }
     }
     if (nodes.isEmpty()) {
-      return new NodePlacement.None(
+      return new NodePlacement.NoneSuitable(
           excluded.isEmpty() ? "there is no other node" : String.join("; ", excluded));
     }
     Node first = preferred == null ? null : nodes.get(preferred);
@@ -96,9 +96,9 @@ public final class MoveTargets {
       return chosen;
     }
     NodePlacement.Choice choice = among(guest, nodes);
-    if (choice instanceof NodePlacement.None(String reason)) {
+    if (choice instanceof NodePlacement.NoneSuitable(String reason)) {
       excluded.addFirst(reason);
-      return new NodePlacement.None(String.join("; ", excluded));
+      return new NodePlacement.NoneSuitable(String.join("; ", excluded));
     }
     return choice;
   }
@@ -108,14 +108,14 @@ public final class MoveTargets {
         need(guest),
         inventory.withNodes(nodes),
         policy,
-        new NodePlacement.Planned(memory, siblings(guest)));
+        new NodePlacement.Allocations(memory, siblings(guest)));
   }
 
   /** A stopped guest needs no memory. */
-  private static NodePlacement.Need need(ObservedGuest guest) {
-    NodePlacement.Need need = GuestMovability.need(guest);
+  private static NodePlacement.Requirements need(ObservedGuest guest) {
+    NodePlacement.Requirements need = GuestMovability.need(guest);
     return guest.power() == PowerState.STOPPED
-        ? new NodePlacement.Need(0, need.storages(), need.bridges(), need.volumes())
+        ? new NodePlacement.Requirements(0, need.storages(), need.bridges(), need.volumes())
         : need;
   }
 
@@ -146,24 +146,24 @@ public final class MoveTargets {
   /**
    * Returns the reason, other than memory, why a node can't take the guest; null if there is none.
    */
-  private @Nullable String objection(ObservedGuest guest, String target) {
+  private @Nullable String exclusionReason(ObservedGuest guest, String target) {
     if (!inventory.online(target)) {
       return "is offline";
     }
     GuestConfig config = guest.config();
     if (config != null) {
       var found =
-          MigrationObstacles.hindrances(
+          MigrationObstacles.obstacles(
               guest, config, guest.power() != PowerState.STOPPED, target, inventory);
       if (!found.isEmpty()) {
         return "can't take it: " + found.getFirst().why();
       }
     }
     String rule = guest.byHa() ? ruleAgainst(guest, target) : null;
-    return rule == null ? lackOfSpace(guest, target) : "is ruled out by the HA rule " + rule;
+    return rule == null ? spaceShortage(guest, target) : "is ruled out by the HA rule " + rule;
   }
 
-  private @Nullable String lackOfSpace(ObservedGuest guest, String target) {
+  private @Nullable String spaceShortage(ObservedGuest guest, String target) {
     for (var disks : copied(guest, inventory).entrySet()) {
       Storage storage = inventory.storage(disks.getKey());
       Storage.Use use = storage == null ? null : storage.use().get(target);
@@ -193,11 +193,11 @@ public final class MoveTargets {
       if (!rule.enabled() || !rule.services().contains(service)) {
         continue;
       }
-      int there = rule.nodes().getOrDefault(target, -1);
+      int targetPriority = rule.nodes().getOrDefault(target, -1);
       boolean against =
           rule.type().equals(HaRule.NODE_AFFINITY)
-              ? (rule.strict() && there < 0)
-                  || (returns && there < rule.nodes().getOrDefault(guest.node(), -1))
+              ? (rule.strict() && targetPriority < 0)
+                  || (returns && targetPriority < rule.nodes().getOrDefault(guest.node(), -1))
               : rule.apart() && hosts(target, rule);
       if (against) {
         return named.getKey();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.move.MigrationObstacles.Hindrance;
+import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -34,7 +34,7 @@ final class MovedDevices {
     this.forced = forced;
   }
 
-  List<Hindrance> hindrances() {
+  List<MigrationObstacle> obstacles() {
     var why = new TreeMap<String, String>();
     config
         .values()
@@ -44,10 +44,10 @@ final class MovedDevices {
             why.put(key, one);
           }
         });
-    List<Hindrance> found = new ArrayList<>();
+    List<MigrationObstacle> found = new ArrayList<>();
     for (Map.Entry<String, String> one : why.entrySet()) {
       found.add(
-          new Hindrance(
+          new MigrationObstacle(
               one.getKey(),
               one.getKey() + " " + one.getValue(),
               running ? "remove it, or stop the VM first" : "remove it first"));
@@ -70,8 +70,8 @@ final class MovedDevices {
     };
   }
 
-  private @Nullable String nodes(String what) {
-    return forced ? null : what;
+  private @Nullable String nodes(String reason) {
+    return forced ? null : reason;
   }
 
   private @Nullable String usb(String key, String value) {

@@ -29,12 +29,12 @@ public final class NodePlacement {
    * @param volumes images or templates ({@code local:vztmpl/FILE}) that must be available on the
    *     node
    */
-  public record Need(
+  public record Requirements(
       long memory,
       SortedSet<String> storages,
       SortedSet<String> bridges,
       SortedSet<String> volumes) {
-    public Need {
+    public Requirements {
       storages = Collections.unmodifiableSortedSet(new TreeSet<>(storages));
       bridges = Collections.unmodifiableSortedSet(new TreeSet<>(bridges));
       volumes = Collections.unmodifiableSortedSet(new TreeSet<>(volumes));
@@ -56,15 +56,15 @@ public final class NodePlacement {
    *
    * @param reason the reason for each node: {@code pve-01 has no bridge vmbr7; pve-02 is offline}
    */
-  public record None(String reason) implements Choice {}
+  public record NoneSuitable(String reason) implements Choice {}
 
-  private record Candidate(String node, int made, boolean struggles, long free, long total) {
+  private record Candidate(String node, int newGuests, boolean struggles, long free, long total) {
     /**
      * Prefers nodes with the fewest new guests, then nodes that aren't overloaded, then nodes with
      * the most free memory.
      */
     static final Comparator<Candidate> BEST =
-        Comparator.comparingInt(Candidate::made)
+        Comparator.comparingInt(Candidate::newGuests)
             .thenComparing(Candidate::struggles)
             .thenComparingDouble(one -> -(double) one.free / one.total)
             .thenComparing(Candidate::node);
@@ -74,10 +74,10 @@ public final class NodePlacement {
    * Resources that the plan has allocated so far.
    *
    * @param promised memory not yet included in the inventory, in bytes by node
-   * @param made the number of already placed guests that new guests should be kept apart from, by
-   *     node
+   * @param newGuests the number of already placed guests that new guests should be kept apart from,
+   *     by node
    */
-  public record Planned(Map<String, Long> promised, Map<String, Integer> made) {}
+  public record Allocations(Map<String, Long> promised, Map<String, Integer> newGuests) {}
 
   /**
    * Chooses the node with the most free memory among the online nodes that have the required
@@ -85,18 +85,19 @@ public final class NodePlacement {
    * avoided.
    */
   public static Choice choose(
-      Need need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
-    return choose(need, inventory, policy, new Planned(promised, Map.of()));
+      Requirements need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
+    return choose(need, inventory, policy, new Allocations(promised, Map.of()));
   }
 
   /** Chooses among the nodes to which the plan has assigned the fewest guests. */
-  public static Choice choose(Need need, Inventory inventory, RailPolicy policy, Planned planned) {
+  public static Choice choose(
+      Requirements need, Inventory inventory, RailPolicy policy, Allocations planned) {
     List<Candidate> candidates = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
     for (Node node : inventory.nodes().values()) {
-      String lack = lack(need, node, inventory);
-      if (lack != null) {
-        reasons.add(node.name() + " " + lack);
+      String unmet = unmetRequirement(need, node, inventory);
+      if (unmet != null) {
+        reasons.add(node.name() + " " + unmet);
         continue;
       }
       switch (NodeMemory.of(inventory, node.name())) {
@@ -111,7 +112,7 @@ public final class NodePlacement {
             candidates.add(
                 new Candidate(
                     node.name(),
-                    planned.made().getOrDefault(node.name(), 0),
+                    planned.newGuests().getOrDefault(node.name(), 0),
                     node.shortage() != null,
                     memory.total() - after,
                     memory.total()));
@@ -133,14 +134,16 @@ public final class NodePlacement {
    * fits.
    */
   private static Choice best(List<Candidate> candidates) {
-    List<Candidate> calm = candidates.stream().filter(one -> !one.struggles()).toList();
+    List<Candidate> healthy = candidates.stream().filter(one -> !one.struggles()).toList();
     List<Candidate> ranked =
-        (calm.size() > 1 ? calm : candidates).stream().sorted(Candidate.BEST).toList();
+        (healthy.size() > 1 ? healthy : candidates).stream().sorted(Candidate.BEST).toList();
     Candidate best = ranked.getFirst();
     String why =
         candidates.size() == 1
             ? "the only node that fits"
-            : best.made() < ranked.getLast().made() ? "spread over the nodes" : "most headroom";
+            : best.newGuests() < ranked.getLast().newGuests()
+                ? "spread over the nodes"
+                : "most headroom";
     List<String> struggling =
         candidates.stream().filter(Candidate::struggles).map(Candidate::node).toList();
     String load = "";
@@ -154,7 +157,7 @@ public final class NodePlacement {
   }
 
   private static Choice none(List<String> reasons, RailPolicy policy) {
-    return new None(
+    return new NoneSuitable(
         reasons.isEmpty()
             ? "no node is known"
             : "no node has enough room (at least "
@@ -164,7 +167,8 @@ public final class NodePlacement {
   }
 
   /** Returns a requirement that the node doesn't meet; null if it meets them all. */
-  private static @Nullable String lack(Need need, Node node, Inventory inventory) {
+  private static @Nullable String unmetRequirement(
+      Requirements need, Node node, Inventory inventory) {
     if (!node.online()) {
       return "is offline";
     }

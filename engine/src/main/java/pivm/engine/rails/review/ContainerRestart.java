@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.GuestRole.Vital;
+import pivm.engine.rails.GuestRole.VitalService;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ReviewRequest;
 import pivm.proxmox.GuestType;
@@ -23,17 +23,17 @@ final class ContainerRestart {
 
   /** Replaces each reboot of a container with a shutdown step and a start step, if that is safe. */
   static List<Step> of(List<Step> steps, ReviewRequest request) {
-    List<Step> apart = new ArrayList<>();
+    List<Step> expanded = new ArrayList<>();
     Map<String, String> starts = new HashMap<>();
     for (Step step : steps) {
       if (step.operation() instanceof Operation.Reboot reboot && isSafe(reboot, request)) {
-        apart.addAll(RestartSteps.of(after(step, starts), reboot));
+        expanded.addAll(RestartSteps.of(after(step, starts), reboot));
         starts.put(step.id(), RestartSteps.start(reboot.vmid()));
       } else {
-        apart.add(after(step, starts));
+        expanded.add(after(step, starts));
       }
     }
-    return apart;
+    return expanded;
   }
 
   /** Steps that depended on the restart now wait for the step that starts the container. */
@@ -55,7 +55,7 @@ final class ContainerRestart {
         && guest != null
         && !guest.byHa()
         && known != null
-        && known.duty().vital() != Vital.PIVM;
+        && known.duty().vital() != VitalService.PIVM;
   }
 
   private ContainerRestart() {}

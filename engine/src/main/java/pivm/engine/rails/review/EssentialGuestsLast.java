@@ -16,21 +16,21 @@ final class EssentialGuestsLast {
    * @param left steps that are not executed
    */
   static Plan of(Plan plan, ProjectedCluster start, SortedSet<String> left) {
-    var vital = new TreeSet<String>();
+    var essential = new TreeSet<String>();
     plan.steps().stream()
         .filter(step -> step.onGuest() && SelfProtectionRail.of(step.vmid(), start) != null)
-        .forEach(step -> vital.add(step.id()));
-    if (vital.isEmpty()) {
+        .forEach(step -> essential.add(step.id()));
+    if (essential.isEmpty()) {
       return plan;
     }
     var others = new TreeSet<String>();
     plan.steps().forEach(step -> others.add(step.id()));
     others.removeAll(left);
-    others.removeAll(StepOrder.withDependents(plan.steps(), vital));
+    others.removeAll(StepOrder.withDependents(plan.steps(), essential));
     List<Step> steps = new ArrayList<>();
     for (Step step : plan.steps()) {
       var after = new TreeSet<>(step.after());
-      if (vital.contains(step.id())) {
+      if (essential.contains(step.id())) {
         after.addAll(others);
       }
       steps.add(step.withAfter(after));

@@ -51,18 +51,19 @@ public record HostPreflight(
 
   /** Returns the facts as notes to attach to a change. */
   public List<MarkedNote> notes() {
-    String running = "services: " + said(services, HostPreflight::list);
+    String running = "services: " + describe(services, HostPreflight::list);
     return List.of(
-        MarkedNote.of("up for " + said(uptime, HostPreflight::days), Mark.MOMENTARY),
+        MarkedNote.of("up for " + describe(uptime, HostPreflight::days), Mark.MOMENTARY),
         isNone(services)
             ? MarkedNote.of(running, Mark.MOMENTARY, Mark.EMPTY)
             : MarkedNote.of(running, Mark.MOMENTARY),
         note("guests that run: " + list(guests), guests.isEmpty()),
         note("HA brings elsewhere: " + list(failover), failover.isEmpty()),
         MarkedNote.of("quorum: " + quorum),
-        note("held packages: " + said(held, HostPreflight::list), isNone(held)),
+        note("held packages: " + describe(held, HostPreflight::list), isNone(held)),
         note(
-            "pending network changes: " + said(pendingNetwork, pending -> pending ? "yes" : "none"),
+            "pending network changes: "
+                + describe(pendingNetwork, pending -> pending ? "yes" : "none"),
             pendingNetwork instanceof Preflight.Reading.Known<Boolean>(Boolean pending)
                 && !pending));
   }
@@ -85,7 +86,7 @@ public record HostPreflight(
     return items.isEmpty() ? "none" : String.join(", ", items);
   }
 
-  private static <T> String said(
+  private static <T> String describe(
       Preflight.Reading<T> reading, java.util.function.Function<T, String> words) {
     return switch (reading) {
       case Preflight.Reading.Known<T>(T value) -> words.apply(value);

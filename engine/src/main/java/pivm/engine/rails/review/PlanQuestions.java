@@ -48,7 +48,7 @@ final class PlanQuestions {
   private final SortedMap<Integer, QuestionBinding> bindings = new TreeMap<>();
 
   /** A destructive step that needs an answer. */
-  record Asked(Step step, List<DestructiveAction> actions) {}
+  record PendingStep(Step step, List<DestructiveAction> actions) {}
 
   /**
    * @param inserted the ids of steps that protect others
@@ -77,7 +77,7 @@ final class PlanQuestions {
   }
 
   /** Asks about the destructive steps of each guest. */
-  void askGuests(SortedMap<Integer, List<Asked>> asked) {
+  void askGuests(SortedMap<Integer, List<PendingStep>> asked) {
     asked.forEach((vmid, all) -> {
       ObservedGuest guest = request.inventory().guest(vmid);
       QuestionBinding binding =
@@ -108,7 +108,7 @@ final class PlanQuestions {
   }
 
   /** Asks about the work on each node. */
-  void askNodes(SortedMap<String, List<Asked>> asked) {
+  void askNodes(SortedMap<String, List<PendingStep>> asked) {
     asked.forEach((subject, all) -> {
       var steps = new TreeSet<String>();
       List<String> words = new ArrayList<>();
@@ -134,7 +134,7 @@ final class PlanQuestions {
    * Asks about the number of changes made at once. Changes that a user has selected individually
    * don't count, because they are clearly intentional.
    */
-  void askWhole() {
+  void askAboutBlastRadius() {
     var start = new ProjectedCluster(request);
     if (BlastRadiusRail.question(start, Set.of()).isEmpty()) {
       return;
@@ -209,11 +209,11 @@ final class PlanQuestions {
       return;
     }
     verdicts.replaceAll(verdict -> {
-      boolean about =
+      boolean matches =
           (verdict.rail() == rail || (verdict.rail() == Rail.SNAPSHOT && rail == Rail.DESTRUCTIVE))
               && verdict.result() == Verdict.Result.CONFIRM
               && (verdict.step() == null || question.steps().contains(verdict.step()));
-      if (!about) {
+      if (!matches) {
         return verdict;
       }
       return valid == null

@@ -45,7 +45,7 @@ final class PlanReview {
    * True if the connected token is read-only. The plan is then reviewed as if the read-write token
    * were in use.
    */
-  private final boolean looks;
+  private final boolean readOnly;
 
   /** Verdicts that block a step because of a problem with a later step. */
   private final List<Verdict> forced = new ArrayList<>();
@@ -62,12 +62,12 @@ final class PlanReview {
   /** Objects that are not changed at all, because one of their steps is blocked. */
   private final Set<String> left = new HashSet<>();
 
-  private SortedMap<Integer, List<PlanQuestions.Asked>> asked = new TreeMap<>();
-  private SortedMap<String, List<PlanQuestions.Asked>> askedOfNodes = new TreeMap<>();
+  private SortedMap<Integer, List<PlanQuestions.PendingStep>> asked = new TreeMap<>();
+  private SortedMap<String, List<PlanQuestions.PendingStep>> askedOfNodes = new TreeMap<>();
 
-  PlanReview(ReviewRequest request, boolean looks) {
-    this.looks = looks;
-    rights = new RightsRail(looks);
+  PlanReview(ReviewRequest request, boolean readOnly) {
+    this.readOnly = readOnly;
+    rights = new RightsRail(readOnly);
     rules = new ArrayList<>(Rails.rules(rights, false));
     workRules = Rails.workRules(rights);
     guarded = ProtectedPlan.of(request);
@@ -80,18 +80,18 @@ final class PlanReview {
   ReviewedPlan review() {
     do {
       pass();
-    } while (lookBack() || leaveWhole());
+    } while (blockStopsWithoutStart() || blockPartialChanges());
     dropIdleProtection();
     if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
       verdicts.addAll(
-          looks
-              ? List.of(onlyLooks(request.access().identity()))
-              : new OtherManagersRail().judge(new ProjectedCluster(request)));
+          readOnly
+              ? List.of(readOnlyVerdict(request.access().identity()))
+              : new OtherManagersRail().check(new ProjectedCluster(request)));
     }
     var questions = new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet());
     questions.askGuests(asked);
     questions.askNodes(askedOfNodes);
-    questions.askWhole();
+    questions.askAboutBlastRadius();
     List<Question> open = questions.open();
     Map<String, Integer> places = new HashMap<>();
     plan.steps().forEach(step -> places.put(step.id(), places.size()));
@@ -115,7 +115,7 @@ final class PlanReview {
         rights.grant(verdicts, request));
   }
 
-  private static Verdict onlyLooks(@Nullable String identity) {
+  private static Verdict readOnlyVerdict(@Nullable String identity) {
     return Verdict.blocked(
             Rail.TOKEN,
             null,
@@ -143,16 +143,16 @@ final class PlanReview {
               .with(new VerdictDetail.Unplanned(obstacle)));
     }
     plan.steps().stream()
-        .filter(step -> left.contains(whole(step)))
+        .filter(step -> left.contains(atomicUnit(step)))
         .forEach(step -> blocked.add(step.id()));
     var situation = new ProjectedCluster(request);
     for (RailRule rule : rules) {
-      verdicts.addAll(rule.judge(situation));
+      verdicts.addAll(rule.check(situation));
     }
     List<Step> steps = new ArrayList<>();
     for (Step step : plan.steps()) {
-      askAboutReliance(step);
-      steps.add(judge(step, situation));
+      askAboutPermissions(step);
+      steps.add(reviewStep(step, situation));
     }
     plan = ProtectedPlan.with(plan, steps);
     if (verdicts.stream()
@@ -164,17 +164,17 @@ final class PlanReview {
   }
 
   /** Requires a user's approval if an assistant relies on a permission in the manifest. */
-  private void askAboutReliance(Step step) {
+  private void askAboutPermissions(Step step) {
     if (blocked.contains(step.id())) {
       return;
     }
-    for (GuestSafeguards.Reliance one : guarded.reliances()) {
+    for (GuestSafeguards.PermissionUse one : guarded.reliances()) {
       if (!one.counts() && one.step().equals(step.id())) {
         asked
             .computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
             .add(
-                new PlanQuestions.Asked(
-                    step, List.of(DestructiveAction.agreedByManifest(one.action()))));
+                new PlanQuestions.PendingStep(
+                    step, List.of(DestructiveAction.approvedByManifest(one.action()))));
       }
     }
   }
@@ -185,7 +185,7 @@ final class PlanReview {
     }
   }
 
-  private Step judge(Step step, ProjectedCluster situation) {
+  private Step reviewStep(Step step, ProjectedCluster situation) {
     if (blocked.contains(step.id()) || step.after().stream().anyMatch(blocked::contains)) {
       if (!blocked.contains(step.id())
           && step.after().stream().filter(blocked::contains).allMatch(deferred::contains)) {
@@ -193,24 +193,25 @@ final class PlanReview {
       }
       blocked.add(step.id());
       // Reports all missing privileges at once, so that they can be granted together.
-      rights.judge(step, situation).stream()
+      rights.check(step, situation).stream()
           .filter(one -> !verdicts.contains(one))
           .forEach(verdicts::add);
       return step;
     }
-    List<Verdict> said = new ArrayList<>();
-    (step.onGuest() ? rules : workRules).forEach(rule -> said.addAll(rule.judge(step, situation)));
-    verdicts.addAll(said);
-    List<Verdict> against = said.stream().filter(Verdict::isBlocked).toList();
+    List<Verdict> stepVerdicts = new ArrayList<>();
+    (step.onGuest() ? rules : workRules)
+        .forEach(rule -> stepVerdicts.addAll(rule.check(step, situation)));
+    verdicts.addAll(stepVerdicts);
+    List<Verdict> against = stepVerdicts.stream().filter(Verdict::isBlocked).toList();
     // Users can approve changes before the maintenance window opens.
     if (against.stream().allMatch(one -> one.rail() == Rail.WINDOW)
-        && said.stream()
+        && stepVerdicts.stream()
             .anyMatch(
                 one -> one.rail() == Rail.DESTRUCTIVE && one.result() == Verdict.Result.CONFIRM)) {
       (step.onGuest()
               ? asked.computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
               : askedOfNodes.computeIfAbsent(situation.subject(step), _ -> new ArrayList<>()))
-          .add(new PlanQuestions.Asked(step, DestructiveActions.of(step, situation)));
+          .add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, situation)));
     }
     if (!against.isEmpty()) {
       blocked.add(step.id());
@@ -233,7 +234,7 @@ final class PlanReview {
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
-  private boolean lookBack() {
+  private boolean blockStopsWithoutStart() {
     boolean found = false;
     for (Step start : plan.steps()) {
       if (!(start.operation() instanceof Operation.Start) || !blocked.contains(start.id())) {
@@ -267,23 +268,23 @@ final class PlanReview {
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
-  private boolean leaveWhole() {
+  private boolean blockPartialChanges() {
     var stopped = new TreeSet<String>();
     var begun = new TreeSet<String>();
     for (Step step : plan.steps()) {
       if (!blocked.contains(step.id())) {
-        begun.add(whole(step));
+        begun.add(atomicUnit(step));
       } else if (!deferred.contains(step.id())) {
-        stopped.add(whole(step));
+        stopped.add(atomicUnit(step));
       }
     }
     stopped.retainAll(begun);
-    Set<String> about = new HashSet<>();
+    Set<String> stepIds = new HashSet<>();
     plan.steps().stream()
-        .filter(step -> stopped.contains(whole(step)))
-        .forEach(step -> about.add(step.id()));
+        .filter(step -> stopped.contains(atomicUnit(step)))
+        .forEach(step -> stepIds.add(step.id()));
     verdicts.stream()
-        .filter(one -> one.isBlocked() && one.step() != null && about.contains(one.step()))
+        .filter(one -> one.isBlocked() && one.step() != null && stepIds.contains(one.step()))
         .filter(one -> !forced.contains(one) && !guarded.verdicts().contains(one))
         .forEach(forced::add);
     return left.addAll(stopped);
@@ -293,7 +294,7 @@ final class PlanReview {
    * Returns the unit that is changed completely or not at all: a guest, a node's network or a
    * node's update.
    */
-  private static String whole(Step step) {
+  private static String atomicUnit(Step step) {
     if (step.onGuest()) {
       return "guest/" + step.vmid();
     }
@@ -320,9 +321,9 @@ final class PlanReview {
     var waiting = new TreeSet<String>();
     plan.steps().stream()
         .filter(step -> asked.contains(step.id()) && !blocked.contains(step.id()))
-        .forEach(step -> waiting.add(whole(step)));
+        .forEach(step -> waiting.add(atomicUnit(step)));
     plan.steps().stream()
-        .filter(step -> waiting.contains(whole(step)))
+        .filter(step -> waiting.contains(atomicUnit(step)))
         .forEach(step -> asked.add(step.id()));
     SortedSet<String> all = StepOrder.withDependents(plan.steps(), asked);
     guarded

@@ -24,7 +24,7 @@ import pivm.engine.rails.backup.GuestSafeguards;
 record ProtectedPlan(
     Plan plan,
     List<Verdict> verdicts,
-    List<GuestSafeguards.Reliance> reliances,
+    List<GuestSafeguards.PermissionUse> reliances,
     SortedMap<String, SortedSet<String>> inserted) {
   ProtectedPlan {
     verdicts = List.copyOf(verdicts);
@@ -41,14 +41,14 @@ record ProtectedPlan(
       order.add(step.id());
     }
     List<Verdict> verdicts = new ArrayList<>();
-    List<GuestSafeguards.Reliance> reliances = new ArrayList<>();
+    List<GuestSafeguards.PermissionUse> reliances = new ArrayList<>();
     var inserted = new TreeMap<String, SortedSet<String>>();
     var vmids = new TreeSet<Integer>();
     request.plan().steps().stream().filter(Step::onGuest).forEach(step -> vmids.add(step.vmid()));
     for (int vmid : vmids) {
       GuestSafeguards protection = GuestProtection.of(vmid, request);
       verdicts.addAll(protection.verdicts());
-      reliances.addAll(protection.reliances());
+      reliances.addAll(protection.permissionUses());
       protection.rewired().forEach(step -> steps.put(step.id(), step));
       for (GuestSafeguards.Insertion one : protection.insertions()) {
         steps.put(one.step().id(), one.step());
@@ -63,8 +63,8 @@ record ProtectedPlan(
         sorted.add(step);
       }
     }
-    List<Step> whole = ContainerRestart.of(StepOrder.sorted(sorted), request);
-    return new ProtectedPlan(with(request.plan(), whole), verdicts, reliances, inserted);
+    List<Step> allSteps = ContainerRestart.of(StepOrder.sorted(sorted), request);
+    return new ProtectedPlan(with(request.plan(), allSteps), verdicts, reliances, inserted);
   }
 
   static Plan with(Plan plan, List<Step> steps) {

@@ -26,7 +26,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
-import pivm.engine.rails.VerdictDetail.Means;
+import pivm.engine.rails.VerdictDetail.Substitute;
 import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
@@ -73,22 +73,23 @@ public final class RailChecks {
     if (reviewed.plan().steps().isEmpty()) {
       return List.of();
     }
-    var made = new RailChecks(reviewed, guests, nodes);
+    var result = new RailChecks(reviewed, guests, nodes);
     for (Rail rail : Rail.values()) {
-      made.against(rail);
+      result.against(rail);
     }
-    if (!made.steps.isEmpty()) {
-      made.passed();
+    if (!result.steps.isEmpty()) {
+      result.passed();
     }
-    made.checks.sort(Comparator.comparing(RailCheck::state).thenComparing(RailCheck::rail));
-    return List.copyOf(made.checks);
+    result.checks.sort(Comparator.comparing(RailCheck::state).thenComparing(RailCheck::rail));
+    return List.copyOf(result.checks);
   }
 
   /** Adds the steps that a rail blocks and the questions that it asks. */
   private void against(Rail rail) {
     List<Verdict> blocked = of(rail, Verdict.Result.BLOCKED);
     if (!blocked.isEmpty()) {
-      checks.add(new RailCheck(rail, rail.defers() ? State.WAITS : State.FORBIDS, told(blocked)));
+      checks.add(
+          new RailCheck(rail, rail.defers() ? State.WAITS : State.FORBIDS, describe(blocked)));
     }
     List<Verdict> asks = of(rail, Verdict.Result.CONFIRM);
     if (!asks.isEmpty()) {
@@ -115,7 +116,7 @@ public final class RailChecks {
    * Returns the message of a single verdict. If there are several verdicts, only the guests' names
    * are returned, because the plan already shows the reasons.
    */
-  private String told(List<Verdict> verdicts) {
+  private String describe(List<Verdict> verdicts) {
     Set<String> names = names(verdicts);
     Verdict first = verdicts.getFirst();
     if (first.step() == null) {
@@ -181,8 +182,8 @@ public final class RailChecks {
   }
 
   /** Merges a passed check into the rail's existing result. */
-  private void add(Rail rail, boolean whole, String text) {
-    var check = new RailCheck(rail, whole ? State.PASSED : State.OPEN, text);
+  private void add(Rail rail, boolean passed, String text) {
+    var check = new RailCheck(rail, passed ? State.PASSED : State.OPEN, text);
     for (int i = 0; i < checks.size(); i++) {
       if (checks.get(i).rail() == rail) {
         checks.set(i, checks.get(i).and(check));
@@ -193,12 +194,12 @@ public final class RailChecks {
   }
 
   /** True if a result was already recorded for the rail. */
-  private boolean told(Rail rail) {
+  private boolean describe(Rail rail) {
     return checks.stream().anyMatch(one -> one.rail() == rail);
   }
 
   private void quorum() {
-    if (told(Rail.QUORUM)) {
+    if (describe(Rail.QUORUM)) {
       return;
     }
     Cluster cluster = request.inventory().cluster();
@@ -215,13 +216,13 @@ public final class RailChecks {
   }
 
   private void managers() {
-    List<Verdict> apart = of(Rail.MANAGERS, Verdict.Result.ALLOWED);
+    List<Verdict> exceptions = of(Rail.MANAGERS, Verdict.Result.ALLOWED);
     add(
         Rail.MANAGERS,
-        apart.isEmpty(),
-        apart.isEmpty()
+        exceptions.isEmpty(),
+        exceptions.isEmpty()
             ? "no other manager can change the cluster at the same time"
-            : apart.getFirst().summary());
+            : exceptions.getFirst().summary());
   }
 
   /** Adds a summary stating that the new guests' VMIDs are free. */
@@ -240,7 +241,7 @@ public final class RailChecks {
             Rail.EXISTENCE,
             found.unused(),
             some(vmids) + (vmids.size() == 1 ? " is " : " are ") + found.state()));
-    if (free.isEmpty() && !told(Rail.EXISTENCE)) {
+    if (free.isEmpty() && !describe(Rail.EXISTENCE)) {
       add(Rail.EXISTENCE, true, CountedNouns.of(vmids().size(), "guest exists", "guests exist"));
     }
   }
@@ -256,7 +257,7 @@ public final class RailChecks {
     for (int vmid : vmids()) {
       gained += after.addresses().gained(vmid).size();
     }
-    if (gained == 0 || told(Rail.ADDRESSES)) {
+    if (gained == 0 || describe(Rail.ADDRESSES)) {
       return;
     }
     long unread =
@@ -303,7 +304,7 @@ public final class RailChecks {
               + " % must stay free");
     } else if (hidden) {
       add(Rail.RAM, true, "at least " + limit + " % of each node's memory stays free");
-    } else if (!told(Rail.RAM)) {
+    } else if (!describe(Rail.RAM)) {
       add(Rail.RAM, true, "no guest needs more memory");
     }
   }
@@ -325,38 +326,38 @@ public final class RailChecks {
       }
     }
     destroyed.removeAll(backups);
-    long without = allowed(Means.NONE);
-    long recent = allowed(Means.RECENT_BACKUP);
-    List<String> said = new ArrayList<>();
+    long without = allowed(Substitute.NONE);
+    long recent = allowed(Substitute.RECENT_BACKUP);
+    List<String> parts = new ArrayList<>();
     if (!snapshots.isEmpty()) {
-      said.add(
+      parts.add(
           CountedNouns.of(snapshots.size(), "guest gets", "guests get") + " one before the change");
     }
     if (!backups.isEmpty()) {
-      said.add(CountedNouns.of(backups.size(), "guest is", "guests are") + " backed up first");
+      parts.add(CountedNouns.of(backups.size(), "guest is", "guests are") + " backed up first");
     }
     if (recent > 0) {
-      said.add(CountedNouns.of(recent, "guest has", "guests have") + " a recent backup");
+      parts.add(CountedNouns.of(recent, "guest has", "guests have") + " a recent backup");
     }
     if (!destroyed.isEmpty()) {
-      said.add(
+      parts.add(
           CountedNouns.of(destroyed.size(), "guest is", "guests are")
               + " destroyed, with no backup unless you request one");
     }
     if (without > 0) {
-      said.add(
+      parts.add(
           CountedNouns.of(without, "guest is", "guests are")
               + " changed without a snapshot or backup, as the manifest allows");
     }
-    if (!said.isEmpty()) {
-      add(Rail.SNAPSHOT, without == 0 && destroyed.isEmpty(), String.join("; ", said));
-    } else if (!told(Rail.SNAPSHOT)) {
+    if (!parts.isEmpty()) {
+      add(Rail.SNAPSHOT, without == 0 && destroyed.isEmpty(), String.join("; ", parts));
+    } else if (!describe(Rail.SNAPSHOT)) {
       add(Rail.SNAPSHOT, true, "no change needs one");
     }
   }
 
   /** Counts the allowed changes that use the given alternative to a snapshot. */
-  private long allowed(Means means) {
+  private long allowed(Substitute means) {
     return of(Rail.SNAPSHOT, Verdict.Result.ALLOWED).stream()
         .filter(one ->
             one.detail() instanceof VerdictDetail.Protection instead && instead.means() == means)
@@ -364,22 +365,22 @@ public final class RailChecks {
   }
 
   private void destroyed() {
-    List<Verdict> agreed = of(Rail.DESTRUCTIVE, Verdict.Result.ALLOWED);
-    if (!agreed.isEmpty()) {
-      add(Rail.DESTRUCTIVE, true, some(names(agreed)) + ": approved, or allowed by the manifest");
-    } else if (!told(Rail.DESTRUCTIVE)) {
+    List<Verdict> approved = of(Rail.DESTRUCTIVE, Verdict.Result.ALLOWED);
+    if (!approved.isEmpty()) {
+      add(Rail.DESTRUCTIVE, true, some(names(approved)) + ": approved, or allowed by the manifest");
+    } else if (!describe(Rail.DESTRUCTIVE)) {
       add(Rail.DESTRUCTIVE, true, "nothing is destroyed, stopped or restarted");
     }
   }
 
   private void reach() {
-    if (!told(Rail.BLAST_RADIUS)) {
+    if (!describe(Rail.BLAST_RADIUS)) {
       add(Rail.BLAST_RADIUS, true, BlastRadiusRail.figures(new ProjectedCluster(request)));
     }
   }
 
   private void rights() {
-    if (!told(Rail.RIGHTS) && !told(Rail.TOKEN)) {
+    if (!describe(Rail.RIGHTS) && !describe(Rail.TOKEN)) {
       add(
           Rail.RIGHTS,
           true,

@@ -45,7 +45,7 @@ public final class Rails {
 
   /** Reviews a plan, and inserts the steps that protect its guests. */
   public static ReviewedPlan review(ReviewRequest request) {
-    return new PlanReview(request, request.inventory().rights().onlyLook()).review();
+    return new PlanReview(request, request.inventory().rights().isReadOnly()).review();
   }
 
   /**
@@ -76,20 +76,20 @@ public final class Rails {
   }
 
   /** Returns the permanent permissions that the manifests grant and the plan relies on. */
-  public static List<Question> consents(ReviewRequest request) {
+  public static List<Question> permissions(ReviewRequest request) {
     ProtectedPlan guarded = ProtectedPlan.of(request);
-    var consents = new LinkedHashSet<Question>();
-    guarded.reliances().forEach(one -> consents.add(one.consent()));
+    var permissions = new LinkedHashSet<Question>();
+    guarded.reliances().forEach(one -> permissions.add(one.permission()));
     Plan plan = guarded.plan();
     var situation = new ProjectedCluster(request.withPlan(plan));
     for (Step step : plan.steps()) {
-      Question consent = DestructiveRail.standing(step, situation);
-      if (consent != null) {
-        consents.add(consent);
+      Question permission = DestructiveRail.standingPermission(step, situation);
+      if (permission != null) {
+        permissions.add(permission);
       }
       situation.apply(step);
     }
-    return consents.stream()
+    return permissions.stream()
         .sorted(Comparator.comparing(Question::subject).thenComparing(Question::question))
         .toList();
   }

@@ -122,11 +122,12 @@ public final class ReviewedPlan {
    */
   public List<Question> choices() {
     List<Question> all = openConfirmations();
-    List<Question> own = all.stream().filter(one -> !one.isAboutAll()).toList();
+    List<Question> own = all.stream().filter(one -> !one.isAboutWholePlan()).toList();
     Stream<Question> others =
         all.stream()
-            .filter(Question::isAboutAll)
-            .flatMap(whole -> single.stream().filter(one -> whole.steps().containsAll(one.steps())))
+            .filter(Question::isAboutWholePlan)
+            .flatMap(combined ->
+                single.stream().filter(one -> combined.steps().containsAll(one.steps())))
             .filter(one -> !own.contains(one) && !blockedSteps.containsAll(one.steps()));
     return Stream.concat(own.stream(), others).toList();
   }
@@ -151,14 +152,14 @@ public final class ReviewedPlan {
    * True if every step that may run needs an answer, or is a prerequisite of such a step. Answering
    * the questions then approves the whole plan.
    */
-  public boolean asksAboutAll() {
-    var about = new TreeSet<>(unconfirmed);
+  public boolean questionsCoverAllSteps() {
+    var covered = new TreeSet<>(unconfirmed);
     openConfirmations()
         .forEach(question ->
             question
                 .steps()
-                .forEach(step -> about.addAll(StepOrder.withAncestors(plan.steps(), step))));
-    return runnable().stream().allMatch(step -> about.contains(step.id()));
+                .forEach(step -> covered.addAll(StepOrder.withAncestors(plan.steps(), step))));
+    return runnable().stream().allMatch(step -> covered.contains(step.id()));
   }
 
   /**
@@ -173,7 +174,7 @@ public final class ReviewedPlan {
    * True if the connected token is read-only. In that case nothing can run, and the rest of the
    * review assumes the read-write token.
    */
-  public boolean onlyLooks() {
+  public boolean isReadOnly() {
     return verdicts.stream().anyMatch(one -> one.rail() == Rail.TOKEN);
   }
 

@@ -28,15 +28,16 @@ final class ShownContent {
     var ids = new TreeSet<String>();
     asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
     ids.removeAll(inserted);
-    List<Step> about = plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
+    List<Step> askedSteps =
+        plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
     var content = new TextDigest();
     for (Step step : plan.steps()) {
-      if (ids.contains(step.id()) && about.stream().anyMatch(one -> sameObject(one, step))) {
+      if (ids.contains(step.id()) && askedSteps.stream().anyMatch(one -> sameObject(one, step))) {
         content.add(step.id()).add(done(step));
       }
     }
     for (Change change : plan.changes()) {
-      if (about.stream().anyMatch(step -> isAbout(change, step))) {
+      if (askedSteps.stream().anyMatch(step -> concerns(change, step))) {
         content.add(change.subject()).add(change.action().name()).add(change.fields().toString());
         change.lastingNotes().forEach(content::add);
       }
@@ -55,7 +56,7 @@ final class ShownContent {
   }
 
   /** The state of a guest is checked separately ({@link QuestionBinding}). */
-  private static boolean isAbout(Change change, Step step) {
+  private static boolean concerns(Change change, Step step) {
     return !step.onGuest()
         && step.operation() instanceof Work work
         && change.kind().equals(work.kind())

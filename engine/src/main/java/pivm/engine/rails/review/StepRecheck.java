@@ -65,14 +65,14 @@ final class StepRecheck {
               step.id(),
               step.id() + " was not allowed when the plan was reviewed; it is not run"));
     }
-    List<Verdict> said = new ArrayList<>();
+    List<Verdict> results = new ArrayList<>();
     var rights = new RightsRail(false);
     for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
-      said.addAll(rule.judge(situation));
-      said.addAll(rule.judge(step, situation));
+      results.addAll(rule.check(situation));
+      results.addAll(rule.check(step, situation));
     }
-    List<Verdict> worse = new ArrayList<>(Verdicts.worse(reviewed.verdicts(), said));
-    worse.removeIf(this::agreedTo);
+    List<Verdict> worse = new ArrayList<>(Verdicts.worse(reviewed.verdicts(), results));
+    worse.removeIf(this::isApproved);
     windowed(worse);
     unbound(worse);
     snapshots(worse);
@@ -103,7 +103,7 @@ final class StepRecheck {
    * A destructive step only reaches this check if it was approved. The guest's state is checked
    * separately.
    */
-  private boolean agreedTo(Verdict verdict) {
+  private boolean isApproved(Verdict verdict) {
     return verdict.rail() == Rail.DESTRUCTIVE
         && verdict.result() == Verdict.Result.CONFIRM
         && reviewed.verdicts().stream()
@@ -173,13 +173,13 @@ final class StepRecheck {
       case Operation.Backup backup -> room(backup, worse);
       case Operation.Migrate migrate -> {
         if (SnapshotRail.refusesToMove(guest, migrate.running(), facts.inventory())) {
-          inTheWay(guest, worse);
+          checkSnapshots(guest, worse);
         }
         immobile(guest, migrate, worse);
       }
       default -> {
         if (SnapshotRail.refusesSnapshots(step.operation())) {
-          inTheWay(guest, worse);
+          checkSnapshots(guest, worse);
         }
       }
     }
@@ -188,8 +188,8 @@ final class StepRecheck {
   private void immobile(ObservedGuest of, Operation.Migrate migrate, List<Verdict> worse) {
     GuestConfig config = of.config();
     if (config != null) {
-      for (MigrationObstacles.Hindrance hindrance :
-          MigrationObstacles.hindrances(
+      for (MigrationObstacles.MigrationObstacle obstacle :
+          MigrationObstacles.obstacles(
               of, config, migrate.running(), migrate.target(), facts.inventory())) {
         worse.add(
             Verdict.blocked(
@@ -199,12 +199,12 @@ final class StepRecheck {
                     + " can no longer be moved to "
                     + migrate.target()
                     + ": "
-                    + hindrance.sentence()));
+                    + obstacle.sentence()));
       }
     }
   }
 
-  private void inTheWay(ObservedGuest of, List<Verdict> worse) {
+  private void checkSnapshots(ObservedGuest of, List<Verdict> worse) {
     List<Snapshot> snapshots = of.snapshots();
     if (snapshots != null && !snapshots.isEmpty()) {
       blocked(
@@ -262,7 +262,7 @@ final class StepRecheck {
     String refusal =
         ledger.reserve(
             new MemoryLedger.Claim(
-                step.id(), step.vmid(), effect.node(), bytes, Math.max(1, effect.whole())),
+                step.id(), step.vmid(), effect.node(), bytes, Math.max(1, effect.total())),
             reading,
             facts.begun(),
             reviewed.request().policy());

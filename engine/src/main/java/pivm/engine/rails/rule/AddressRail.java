@@ -21,14 +21,14 @@ import pivm.engine.rails.Verdict;
 public final class AddressRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     AddressUse addresses = before.addresses();
     List<Verdict> clashes = new ArrayList<>();
     addresses
         .gained(step.vmid())
         .forEach((address, card) -> {
           for (AddressUse.Holder other : addresses.others(step.vmid(), address)) {
-            if (!meant(step.vmid(), other.guest().vmid(), address, before.request())) {
+            if (!isIntentional(step.vmid(), other.guest().vmid(), address, before.request())) {
               clashes.add(clash(step, address, card, other, before));
             }
           }
@@ -40,7 +40,7 @@ public final class AddressRail implements RailRule {
    * Two declared guests may share an address on purpose if only one runs at a time. The manifest
    * reader has already warned about the duplicate.
    */
-  private static boolean meant(
+  private static boolean isIntentional(
       int vmid, int other, AddressUse.Address address, ReviewRequest request) {
     return declares(request.entry(vmid), address) && declares(request.entry(other), address);
   }

@@ -149,7 +149,7 @@ public final class BlastRadiusRail implements RailRule {
   }
 
   @Override
-  public List<Verdict> judge(ProjectedCluster start) {
+  public List<Verdict> check(ProjectedCluster start) {
     String question = question(start, Set.of());
     return question.isEmpty()
         ? List.of()

@@ -42,13 +42,13 @@ public final class DestructiveActions {
   public static List<DestructiveAction> of(Step step, ProjectedCluster before) {
     List<DestructiveAction> own = ofItself(step, before);
     List<DestructiveAction> pending =
-        LostByStopping.of(step, before).stream().map(DestructiveActions::pending).toList();
+        PendingRemovals.of(step, before).stream().map(DestructiveActions::pending).toList();
     return pending.isEmpty() ? own : Stream.concat(own.stream(), pending.stream()).toList();
   }
 
   /** A permission in a manifest never covers pending changes that someone made manually. */
   private static DestructiveAction pending(PendingChange change) {
-    boolean deletes = change.losing() == PendingChange.Losing.DESTROYS;
+    boolean deletes = change.losing() == PendingChange.Removal.DESTROYS;
     return new DestructiveAction(deletes ? Kind.DELETE_VOLUME : Kind.DETACH, change.loss());
   }
 

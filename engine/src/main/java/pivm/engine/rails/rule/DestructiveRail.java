@@ -39,8 +39,8 @@ import pivm.engine.rails.review.Rails;
 public final class DestructiveRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
-    Verdict shared = step.onGuest() ? SharedVolumes.hindrance(step, before) : null;
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    Verdict shared = step.onGuest() ? SharedVolumes.obstacle(step, before) : null;
     if (shared != null) {
       return List.of(shared);
     }
@@ -49,55 +49,55 @@ public final class DestructiveRail implements RailRule {
     if (actions.stream().allMatch(one -> one.kind().ofAssistants() && !byAssistant)) {
       return List.of();
     }
-    ProjectedGuest made = before.guest(step.vmid());
-    if (step.operation().destroysGuest() && made != null && made.ours()) {
+    ProjectedGuest guest = before.guest(step.vmid());
+    if (step.operation().destroysGuest() && guest != null && guest.ours()) {
       return List.of(
           Verdict.allowed(
-              Rail.DESTRUCTIVE, step.id(), made.subject() + " only exists during this run"));
+              Rail.DESTRUCTIVE, step.id(), guest.subject() + " only exists during this run"));
     }
-    Verdict hindrance = hindrance(step, actions, before);
-    if (hindrance != null) {
-      return List.of(hindrance);
+    Verdict obstacle = obstacle(step, actions, before);
+    if (obstacle != null) {
+      return List.of(obstacle);
     }
-    Question consent = standing(step, actions, before);
+    Question permission = standingPermission(step, actions, before);
     List<String> unchecked = step.onGuest() ? unchecked(step, before) : List.of();
     List<String> affected = step.onGuest() ? affected(step, before) : List.of();
     List<String> backup = backup(step, before.request());
     List<String> all = Stream.of(unchecked, affected, backup).flatMap(List::stream).toList();
-    String what =
+    String description =
         words(actions)
             + " "
             + before.subject(step)
             + (all.isEmpty() ? "" : " (" + String.join("; ", all) + ")");
-    if (consent != null && before.request().counts(consent)) {
+    if (permission != null && before.request().counts(permission)) {
       return List.of(
-          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), what + "; " + consent.question()));
+          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), description + "; " + permission.question()));
     }
     List<String> remarks = new ArrayList<>();
     if (actions.size() > 1 || !actions.getFirst().obvious()) {
       remarks.add(words(actions));
     }
     remarks.addAll(affected);
-    if (consent != null) {
-      remarks.add(consent.question() + Question.ONLY_BY_PERSON);
-      what += "; " + remarks.getLast();
+    if (permission != null) {
+      remarks.add(permission.question() + Question.ONLY_BY_PERSON);
+      description += "; " + remarks.getLast();
     }
-    Verdict asks = Verdict.confirm(Rail.DESTRUCTIVE, step.id(), what);
+    Verdict asks = Verdict.confirm(Rail.DESTRUCTIVE, step.id(), description);
     List<String> checks = Stream.concat(unchecked.stream(), backup.stream()).toList();
     return List.of(
         step.onGuest() ? asks.with(new VerdictDetail.Disruption(remarks, checks)) : asks);
   }
 
   /** Returns the manifest's permanent permission that covers a step; null if there is none. */
-  public static @Nullable Question standing(Step step, ProjectedCluster before) {
-    return standing(step, DestructiveActions.of(step, before), before);
+  public static @Nullable Question standingPermission(Step step, ProjectedCluster before) {
+    return standingPermission(step, DestructiveActions.of(step, before), before);
   }
 
   public static String words(List<DestructiveAction> actions) {
     return actions.stream().map(DestructiveAction::words).collect(Collectors.joining(" and "));
   }
 
-  private static @Nullable Verdict hindrance(
+  private static @Nullable Verdict obstacle(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
     boolean destroys = step.operation().destroysGuest();
@@ -138,7 +138,7 @@ public final class DestructiveRail implements RailRule {
   }
 
   /** Returns the permanent permission in the manifest; null if there is none. */
-  private static @Nullable Question standing(
+  private static @Nullable Question standingPermission(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     String words = actions.isEmpty() ? null : words(step, actions, before);
     if (words == null) {
@@ -154,12 +154,12 @@ public final class DestructiveRail implements RailRule {
 
   private static @Nullable String words(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
-    if (!actions.stream().allMatch(one -> one.kind().standing())
+    if (!actions.stream().allMatch(one -> one.kind().isCoveredByRestartAllowed())
         || (step.onGuest() && !known(step.vmid(), before))) {
       return null;
     }
     if (step.operation() instanceof Work work) {
-      return work.consent();
+      return work.permission();
     }
     DesiredGuest entry = before.request().entry(step.vmid());
     if (entry == null) {

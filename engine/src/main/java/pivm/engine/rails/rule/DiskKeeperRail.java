@@ -18,7 +18,7 @@ import pivm.engine.rails.Verdict;
 public final class DiskKeeperRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     int vmid = step.vmid();
     ObservedGuest keeper = DiskKeeper.of(vmid, before.request().inventory());
     if (keeper == null || before.request().named().contains(vmid)) {

@@ -40,7 +40,7 @@ public final class ExistenceRail implements RailRule {
       Pattern.compile("(?:^|[:/])(?:vm|subvol|base|basevol)-(\\d+)-[^/]*$");
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     return switch (step.operation()) {
       case Operation.Create create when create.overwrites() -> present(step, before);
       case Operation.Create create ->
@@ -159,10 +159,10 @@ public final class ExistenceRail implements RailRule {
       if (left != null && !before.wasDestroyed(step.vmid())) {
         String recreate = "pivm guest recreate " + step.vmid();
         String remove = "pivm guest remove " + step.vmid();
-        String what = "not free: " + left + " is left over on " + storage.id();
+        String message = "not free: " + left + " is left over on " + storage.id();
         return before.request().named().contains(step.vmid())
-            ? allowed(step, what + "; the volume stays there and isn't used", false)
-            : Verdict.blocked(Rail.DECISION, step.id(), step.vmid() + " is " + what)
+            ? allowed(step, message + "; the volume stays there and isn't used", false)
+            : Verdict.blocked(Rail.DECISION, step.id(), step.vmid() + " is " + message)
                 .advising(
                     Advice.of(
                         "inspect it, then remove it (pvesm free "

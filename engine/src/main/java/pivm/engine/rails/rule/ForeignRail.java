@@ -15,7 +15,7 @@ import pivm.engine.rails.Verdict;
 public final class ForeignRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(ProjectedCluster start) {
+  public List<Verdict> check(ProjectedCluster start) {
     List<String> foreign = start.plan().foreign();
     if (foreign.isEmpty()) {
       return List.of();
@@ -45,7 +45,7 @@ public final class ForeignRail implements RailRule {
   }
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     ReviewRequest request = before.request();
     ProjectedGuest guest = before.guest(step.vmid());
     if (guest == null

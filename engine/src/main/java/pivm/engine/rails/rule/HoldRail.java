@@ -16,19 +16,19 @@ import pivm.engine.rails.Verdict;
 public final class HoldRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     ReviewRequest request = before.request();
     Hold hold = request.holds().get(step.vmid());
     DesiredGuest entry = request.entry(step.vmid());
-    if (hold == null || entry == null || !hold.stands(entry, request.now())) {
+    if (hold == null || entry == null || !hold.isActive(entry, request.now())) {
       return List.of();
     }
-    boolean goesOn =
-        hold.isByHand()
+    boolean proceeds =
+        hold.isManualChange()
             && request.actor() instanceof Actor.Human
             && (request.named().contains(step.vmid())
                 || request.overrides().reset().contains(step.vmid()));
-    if (goesOn) {
+    if (proceeds) {
       return List.of();
     }
     return List.of(

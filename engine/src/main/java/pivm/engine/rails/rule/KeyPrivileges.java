@@ -98,7 +98,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
           KeyPermissions.of(operation.type(), operation.vmid(), unprivileged)
               .toChange(key, from, to);
       if (needed.rootOnly() != null) {
-        rootOnly.add(new RootOnly(name + ": " + needed.rootOnly(), wayOut(operation.type(), key)));
+        rootOnly.add(new RootOnly(name + ": " + needed.rootOnly(), remedy(operation.type(), key)));
       }
       needed.needs().forEach(need -> requirements.add(requirement(need, name, guest, pool)));
     } catch (PropertyString.Malformed malformed) {
@@ -117,7 +117,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
     return new RequiredPrivileges(paths, need.anyOf(), "set " + name);
   }
 
-  private static String wayOut(GuestType type, GuestKey key) {
+  private static String remedy(GuestType type, GuestKey key) {
     String shell = "run pivm as root on a node with --via cli";
     Map<KeyAuthority, String> mappings =
         Map.of(

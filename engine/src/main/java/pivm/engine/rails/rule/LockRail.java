@@ -22,7 +22,7 @@ public final class LockRail implements RailRule {
   }
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(step.vmid());
     String lock = guest == null ? null : guest.lock();
     if (guest == null || lock == null) {

@@ -27,10 +27,10 @@ public final class MemoryLedger {
    *
    * @param step the id of the step that needs it
    * @param bytes additional memory to allocate on the node; never negative
-   * @param whole the guest's total memory afterwards: if the statistics show this amount, they
+   * @param total the guest's total memory afterwards: if the statistics show this amount, they
    *     include the step
    */
-  public record Claim(String step, int vmid, String node, long bytes, long whole) {}
+  public record Claim(String step, int vmid, String node, long bytes, long total) {}
 
   private static final class Reservation {
     final Claim claim;
@@ -44,7 +44,7 @@ public final class MemoryLedger {
     /** True if the node's statistics don't include the reserved memory yet. */
     boolean missingIn(NodeMemory.Known reading, Instant begun) {
       Long seen = reading.running().get(claim.vmid());
-      if (seen != null && seen >= claim.whole()) {
+      if (seen != null && seen >= claim.total()) {
         shown = shown == null || begun.isBefore(shown) ? begun : shown;
         return false;
       }

@@ -28,7 +28,7 @@ import pivm.proxmox.GuestType;
 public final class MissingGuestRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     boolean makes = step.operation().makesGuest();
     int vmid = step.vmid();
     if (!makes

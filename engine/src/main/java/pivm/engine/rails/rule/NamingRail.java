@@ -25,7 +25,7 @@ import pivm.proxmox.GuestType;
 public final class NamingRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     if (!(before.request().actor() instanceof Actor.Assistant)) {
       return List.of();
     }
@@ -36,18 +36,19 @@ public final class NamingRail implements RailRule {
               && ProjectedCluster.name(create.type(), create.parameters(), "").isEmpty() ->
           List.of();
       case Operation.Create create ->
-          made(
+          checkNewGuest(
               step,
               ProjectedCluster.name(create.type(), create.parameters(), ""),
               tags(create.parameters().get("tags")),
               before);
-      case Operation.Clone clone -> made(step, clone.name(), laterTags(step, before), before);
+      case Operation.Clone clone ->
+          checkNewGuest(step, clone.name(), laterTags(step, before), before);
       case Operation.Configure configure -> changed(step, configure, before);
       default -> List.of();
     };
   }
 
-  private static List<Verdict> made(
+  private static List<Verdict> checkNewGuest(
       Step step, String name, SortedSet<String> tags, ProjectedCluster before) {
     List<Verdict> verdicts = new ArrayList<>();
     if (!AutoName.isRight(name, step.vmid())) {

@@ -47,9 +47,9 @@ final class OperationPrivileges {
         all.add(RequiredPrivileges.on(guest, "move its disks", "VM.Config.Disk"));
         all.add(RequiredPrivileges.on("/storage/" + move.storage(), "put a disk there", SPACE));
       }
-      case Operation.HandOver hand -> {
+      case Operation.HandOver handOver -> {
         all.add(RequiredPrivileges.on(guest, "hand over its disks", "VM.Config.Disk"));
-        all.add(RequiredPrivileges.on("/vms/" + hand.to(), "give it a disk", "VM.Config.Disk"));
+        all.add(RequiredPrivileges.on("/vms/" + handOver.to(), "give it a disk", "VM.Config.Disk"));
       }
       case Operation.TakeSnapshot _, Operation.DeleteSnapshot _ ->
           all.add(RequiredPrivileges.on(guest, "take and remove its snapshots", "VM.Snapshot"));

@@ -13,7 +13,7 @@ public final class OtherManagersRail implements RailRule {
   private static final String POOLS = "/pool";
 
   @Override
-  public List<Verdict> judge(ProjectedCluster start) {
+  public List<Verdict> check(ProjectedCluster start) {
     AccessRights rights = start.inventory().rights();
     if (rights.has(POOLS, "Pool.Allocate") && rights.has(POOLS, "Pool.Audit")) {
       return List.of();

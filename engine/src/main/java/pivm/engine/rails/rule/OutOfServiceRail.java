@@ -15,7 +15,7 @@ import pivm.engine.rails.Verdict;
 public final class OutOfServiceRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     String node =
         step.operation() instanceof Operation.Migrate migrate
             ? migrate.target()

@@ -19,7 +19,7 @@ import pivm.engine.rails.Verdict;
 public final class QuorumRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(ProjectedCluster start) {
+  public List<Verdict> check(ProjectedCluster start) {
     if (start.plan().steps().isEmpty()) {
       return List.of();
     }
@@ -67,7 +67,7 @@ public final class QuorumRail implements RailRule {
   }
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     List<Verdict> verdicts = new ArrayList<>();
     offline(step, before.node(step), before, verdicts);
     String target =

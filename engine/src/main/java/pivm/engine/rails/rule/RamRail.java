@@ -19,7 +19,7 @@ import pivm.engine.rails.VerdictDetail;
 public final class RamRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     MemoryEffect effect = MemoryEffect.of(step, before);
     Long bytes = effect.bytes();
     if (bytes == null) {

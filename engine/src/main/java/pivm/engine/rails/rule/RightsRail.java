@@ -38,22 +38,22 @@ public final class RightsRail implements RailRule {
    */
   private static final String ALLOCATE = "Datastore.Allocate";
 
-  private static final RequiredPrivileges SIGHT =
+  private static final RequiredPrivileges VIEW_GUESTS =
       RequiredPrivileges.on("/vms", "see which guests exist", "VM.Audit");
 
-  private final boolean looks;
+  private final boolean readOnly;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
   /**
-   * @param looks true if the connected token is meant to be read-only, so that missing write
+   * @param readOnly true if the connected token is meant to be read-only, so that missing write
    *     privileges are not a problem
    */
-  public RightsRail(boolean looks) {
-    this.looks = looks;
+  public RightsRail(boolean readOnly) {
+    this.readOnly = readOnly;
   }
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     List<Verdict> verdicts = new ArrayList<>();
     String node = before.node(step);
     if (step.operation() instanceof Work work
@@ -77,7 +77,7 @@ public final class RightsRail implements RailRule {
     all.addAll(keys.requirements());
     for (RequiredPrivileges one : all) {
       if (!one.holds(rights)
-          && (!looks || one.privileges().stream().anyMatch(AccessRights::looks))) {
+          && (!readOnly || one.privileges().stream().anyMatch(AccessRights::isReadPrivilege))) {
         missing.add(one);
       }
     }
@@ -89,10 +89,10 @@ public final class RightsRail implements RailRule {
         byPath
             .computeIfAbsent(rail(one, step) + one.paths().getFirst(), _ -> new ArrayList<>())
             .add(one));
-    for (List<RequiredPrivileges> there : byPath.values()) {
-      Verdict verdict = blocked(rail(there.getFirst(), step), step.id(), there, before);
+    for (List<RequiredPrivileges> onPath : byPath.values()) {
+      Verdict verdict = blocked(rail(onPath.getFirst(), step), step.id(), onPath, before);
       verdicts.add(verdict);
-      lacking.put(verdict, there);
+      lacking.put(verdict, onPath);
     }
     return verdicts;
   }
@@ -130,10 +130,10 @@ public final class RightsRail implements RailRule {
    * misleading.
    */
   @Override
-  public List<Verdict> judge(ProjectedCluster start) {
+  public List<Verdict> check(ProjectedCluster start) {
     boolean unplanned = !start.request().plan().obstacles().isEmpty() || hidden(start);
-    return unplanned && !SIGHT.holds(start.inventory().rights())
-        ? List.of(blocked(Rail.RIGHTS, null, List.of(SIGHT), start))
+    return unplanned && !VIEW_GUESTS.holds(start.inventory().rights())
+        ? List.of(blocked(Rail.RIGHTS, null, List.of(VIEW_GUESTS), start))
         : List.of();
   }
 

@@ -10,7 +10,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.GuestRole.Vital;
+import pivm.engine.rails.GuestRole.VitalService;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -33,22 +33,22 @@ public final class SelfProtectionRail implements RailRule {
           Kind.TEMPLATE);
 
   /** Returns the essential service that runs in a step's guest; null if there is none. */
-  public static @Nullable Vital of(int vmid, ProjectedCluster before) {
+  public static @Nullable VitalService of(int vmid, ProjectedCluster before) {
     Preflight known = before.request().preflights().get(vmid);
     return known == null ? null : known.duty().vital();
   }
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
-    Vital vital = of(step.vmid(), before);
-    if (vital == null
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    VitalService role = of(step.vmid(), before);
+    if (role == null
         || DestructiveActions.of(step, before).stream()
             .noneMatch(one -> INTERRUPTS.contains(one.kind()))) {
       return List.of();
     }
     // Proxmox completes a reboot on its own. Any other operation would require PIVM to carry on
     // after being stopped.
-    if (vital == Vital.PIVM && !(step.operation() instanceof Operation.Reboot)) {
+    if (role == VitalService.PIVM && !(step.operation() instanceof Operation.Reboot)) {
       return blocked(
           step,
           "PIVM runs in "
@@ -62,7 +62,7 @@ public final class SelfProtectionRail implements RailRule {
         ? List.of()
         : blocked(
             step,
-            (vital == Vital.PIVM ? "PIVM runs in " : "The git server is ")
+            (role == VitalService.PIVM ? "PIVM runs in " : "The git server is ")
                 + before.subject(step)
                 + ", so only a person may interrupt it: "
                 + (actor instanceof Actor.Commit ? "pivm gitops reset " : "pivm apply ")

@@ -46,7 +46,7 @@ public final class SharedVolumes {
   }
 
   /** Returns the reason why a step would harm another guest; null if no problem is known. */
-  static @Nullable Verdict hindrance(Step step, ProjectedCluster before) {
+  static @Nullable Verdict obstacle(Step step, ProjectedCluster before) {
     VolumeUses uses = before.inventory().uses();
     if (uses == null || !concern(step.operation())) {
       return null;
@@ -93,7 +93,7 @@ public final class SharedVolumes {
     Predicate<Use> own = use -> use.isOf(vmid) && isReferenced(use, uses.by(vmid));
     return switch (step.operation()) {
       case Operation.DeleteVolume delete -> named(List.of(delete.key()), config, own);
-      case Operation.HandOver hand -> named(List.of(hand.disk()), config, own);
+      case Operation.HandOver handOver -> named(List.of(handOver.disk()), config, own);
       case Operation.Configure configure ->
           named(configure.delete().stream().filter(GuestDisk::isUnused).toList(), config, own);
       default -> own;

@@ -23,7 +23,7 @@ import pivm.engine.rails.WindowState;
 public final class WindowRail implements RailRule {
 
   @Override
-  public List<Verdict> judge(Step step, ProjectedCluster before) {
+  public List<Verdict> check(Step step, ProjectedCluster before) {
     ReviewRequest request = before.request();
     if (putOff(step, request)) {
       return List.of(

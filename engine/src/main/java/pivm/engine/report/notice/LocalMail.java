@@ -33,9 +33,9 @@ record LocalMail(String program, List<String> to) implements NoticeChannel {
         throw new IOException(program + " did not accept it within " + SECONDS + " s");
       }
       if (sending.exitValue() != 0) {
-        String said =
+        String output =
             new String(sending.getInputStream().readNBytes(500), StandardCharsets.UTF_8).strip();
-        String why = program + " ended with " + sending.exitValue() + ": " + said;
+        String why = program + " ended with " + sending.exitValue() + ": " + output;
         throw sending.exitValue() == LATER ? new IOException(why) : new NoticeRefused(why);
       }
     } finally {

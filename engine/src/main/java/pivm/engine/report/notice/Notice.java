@@ -83,18 +83,18 @@ public record Notice(Event event, String title, List<String> details, String nex
       int end = shorter.offsetByCodePoints(shorter.length(), -1);
       shorter = shorter.substring(0, end);
     }
-    var kept = new ArrayList<String>();
+    var included = new ArrayList<String>();
     for (String line : details) {
-      kept.add(line);
-      var all = new ArrayList<>(kept);
-      all.add(more(details.size() - kept.size()));
+      included.add(line);
+      var all = new ArrayList<>(included);
+      all.add(more(details.size() - included.size()));
       if (size(text(shorter, all)) > bytes) {
-        kept.removeLast();
+        included.removeLast();
         break;
       }
     }
-    kept.add(more(details.size() - kept.size()));
-    return text(shorter, kept);
+    included.add(more(details.size() - included.size()));
+    return text(shorter, included);
   }
 
   private String more(int lines) {

@@ -23,7 +23,7 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
@@ -39,7 +39,7 @@ import pivm.proxmox.json.Json;
  */
 public final class NoticeSender {
   private static final String DOCUMENT = "notices";
-  private static final Duration KEPT = Duration.ofDays(3);
+  private static final Duration RETENTION = Duration.ofDays(3);
 
   /** A rejected notification may be accepted once the token or address is corrected. */
   private static final Duration PAUSE_OF_REFUSED = Duration.ofHours(1);
@@ -114,7 +114,7 @@ public final class NoticeSender {
     String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
     String one = workspace.option(Workspace.CLUSTER);
     return new NoticeSender(
-        told(workspace),
+        noticeStore(workspace),
         one == null ? cluster : one,
         Set.copyOf(List.of(events.strip().split("[,\\s]+"))),
         channels,
@@ -141,8 +141,8 @@ public final class NoticeSender {
   }
 
   private static @Nullable String secret(Workspace workspace, SettingKey key) {
-    String kept = workspace.settings().text(key);
-    SecretReference reference = kept == null ? null : SecretReference.parse(kept);
+    String stored = workspace.settings().text(key);
+    SecretReference reference = stored == null ? null : SecretReference.parse(stored);
     return reference == null
         ? null
         : new SecretSource(workspace.environment(), workspace.directory()).read(reference);
@@ -165,7 +165,7 @@ public final class NoticeSender {
   }
 
   /** Returns the names of the configured channels. */
-  public List<String> ways() {
+  public List<String> channelNames() {
     return channels.stream().map(NoticeChannel::name).toList();
   }
 
@@ -228,7 +228,7 @@ public final class NoticeSender {
    */
   public static List<String> refused(Workspace workspace) {
     var refused = new TreeMap<String, List<Refusal>>();
-    for (Entry entry : entries(told(workspace).read(DOCUMENT))) {
+    for (Entry entry : entries(noticeStore(workspace).read(DOCUMENT))) {
       if (entry.refusal() != null) {
         refused.computeIfAbsent(entry.channel(), _ -> new ArrayList<>()).add(entry.refusal());
       }
@@ -244,11 +244,11 @@ public final class NoticeSender {
     return sentences;
   }
 
-  private static Store told(Workspace workspace) {
+  private static Store noticeStore(Workspace workspace) {
     String one = workspace.option(Workspace.CLUSTER);
-    Path told = StateFolder.of(workspace).resolve("notices");
+    Path directory = StateFolder.of(workspace).resolve("notices");
     // Each cluster has its own record of sent notifications.
-    return new FileStore(one == null ? told : told.resolve(one));
+    return new FileStore(one == null ? directory : directory.resolve(one));
   }
 
   /** Retries the notifications that could not be sent earlier. */
@@ -259,7 +259,7 @@ public final class NoticeSender {
   }
 
   /** Sends a notification, unless it was sent before. */
-  public void tell(Notice notice, Instant now) throws InterruptedException {
+  public void sendOnce(Notice notice, Instant now) throws InterruptedException {
     if (channels.isEmpty()) {
       return;
     }
@@ -300,18 +300,18 @@ public final class NoticeSender {
           || !take(entry, now)) {
         continue;
       }
-      boolean old = entry.at().plus(KEPT).isBefore(now);
+      boolean old = entry.at().plus(RETENTION).isBefore(now);
       Entry after;
       try {
         channel.send(notice, cluster);
         after = entry.after(true, null);
-      } catch (NoticeRefused alone) {
-        tell(channel, alone.partly() ? "" : ", the others are", alone);
+      } catch (NoticeRefused refused) {
+        sendOnce(channel, refused.partly() ? "" : ", the others are", refused);
         after =
             entry.after(
-                old || alone.partly(), new Refusal(now, String.valueOf(alone.getMessage())));
+                old || refused.partly(), new Refusal(now, String.valueOf(refused.getMessage())));
       } catch (IOException gone) {
-        tell(channel, ", will retry", gone);
+        sendOnce(channel, ", will retry", gone);
         away.add(channel);
         after = entry.after(old, entry.refusal());
       }
@@ -339,12 +339,12 @@ public final class NoticeSender {
       channel.send(notice, cluster);
       return true;
     } catch (IOException refused) {
-      tell(channel, next, refused);
+      sendOnce(channel, next, refused);
       return false;
     }
   }
 
-  private void tell(NoticeChannel channel, String next, IOException refused) {
+  private void sendOnce(NoticeChannel channel, String next, IOException refused) {
     trouble.accept("Not sent by " + channel.name() + next + ": " + refused.getMessage());
   }
 
@@ -362,9 +362,9 @@ public final class NoticeSender {
     return new ArrayList<>(CODEC.list(Entry.class, document));
   }
 
-  private static <T extends Record> Spelling<T> optional(Class<T> type, String member) {
+  private static <T extends Record> Adapter<T> optional(Class<T> type, String member) {
     Function<Json, @Nullable T> read =
         json -> json.asObject().has(member) ? MEMBERS.read(type, json.asObject()) : null;
-    return new Spelling<>(type, MEMBERS::write, read);
+    return new Adapter<>(type, MEMBERS::write, read);
   }
 }

@@ -23,9 +23,9 @@ public final class PlanNotices {
     List<String> blocked = new ArrayList<>();
     for (PlanGroup group : PlanGroup.of(report, dates)) {
       if (group.category().asks()) {
-        group.lines().forEach(line -> tell(line, asked));
+        group.lines().forEach(line -> addLines(line, asked));
       } else if (group.category() == Category.BLOCKED) {
-        group.lines().forEach(line -> tell(line, blocked));
+        group.lines().forEach(line -> addLines(line, blocked));
       }
     }
     List<Notice> notices = new ArrayList<>();
@@ -50,7 +50,7 @@ public final class PlanNotices {
     return notices;
   }
 
-  private static void tell(PlanGroup.Line line, List<String> lines) {
+  private static void addLines(PlanGroup.Line line, List<String> lines) {
     lines.add(
         line.names() + ": " + line.word() + (line.what().isEmpty() ? "" : ", " + line.what()));
     line.notes().forEach(note -> lines.add("  " + note));

@@ -55,14 +55,14 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       socket.connect(new InetSocketAddress(server.getHost(), port), MILLIS);
       socket.setSoTimeout(MILLIS);
       if (secure) {
-        try (var talk = new Talk(encrypted(socket))) {
+        try (var talk = new SmtpSession(encrypted(socket))) {
           talk.expect("2");
           talk.greet();
           deliver(talk, notice, cluster);
         }
         return;
       }
-      var talk = new Talk(socket);
+      var talk = new SmtpSession(socket);
       talk.expect("2");
       String offers = talk.greet();
       if (password == null) {
@@ -74,7 +74,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
             server.getHost() + " doesn't offer encryption, so the password was not sent");
       }
       talk.ask("STARTTLS", "2");
-      try (var hidden = new Talk(encrypted(socket))) {
+      try (var hidden = new SmtpSession(encrypted(socket))) {
         hidden.greet();
         deliver(hidden, notice, cluster);
       }
@@ -91,15 +91,15 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     return socket;
   }
 
-  private void deliver(Talk talk, Notice notice, String cluster) throws IOException {
+  private void deliver(SmtpSession talk, Notice notice, String cluster) throws IOException {
     try {
-      handOver(talk, notice, cluster);
-    } catch (Answered other) {
-      throw other.lasts() ? new NoticeRefused(String.valueOf(other.getMessage())) : other;
+      sendMessage(talk, notice, cluster);
+    } catch (UnexpectedReply other) {
+      throw other.isPermanent() ? new NoticeRefused(String.valueOf(other.getMessage())) : other;
     }
   }
 
-  private void handOver(Talk talk, Notice notice, String cluster) throws IOException {
+  private void sendMessage(SmtpSession talk, Notice notice, String cluster) throws IOException {
     if (password != null) {
       String user = Objects.requireNonNullElse(server.getUserInfo(), from);
       byte[] login = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
@@ -112,8 +112,9 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       try {
         talk.ask("RCPT TO:<" + one + ">", "2");
         taken++;
-      } catch (Answered other) {
-        refused = other.lasts() ? new NoticeRefused(other.getMessage() + " to " + one) : other;
+      } catch (UnexpectedReply other) {
+        refused =
+            other.isPermanent() ? new NoticeRefused(other.getMessage() + " to " + one) : other;
       }
     }
     if (refused != null && taken == 0) {
@@ -140,40 +141,40 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
             + NoticeMail.of(notice, cluster, to, END)
             + ".",
         "2");
-    talk.say("QUIT");
+    talk.writeLine("QUIT");
     if (refused != null) {
       throw new NoticeRefused(String.valueOf(refused.getMessage()), true);
     }
   }
 
   /** Thrown if the server's reply is not the expected one. */
-  private static final class Answered extends IOException {
+  private static final class UnexpectedReply extends IOException {
     private final String line;
 
-    Answered(String line) {
+    UnexpectedReply(String line) {
       super("the mail server replied: " + line);
       this.line = line;
     }
 
     /** True if the error is permanent (RFC 5321, section 4.2.1). */
-    boolean lasts() {
+    boolean isPermanent() {
       return line.startsWith("5");
     }
   }
 
   /** An SMTP session. */
-  private static final class Talk implements AutoCloseable {
+  private static final class SmtpSession implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader in;
 
-    Talk(Socket socket) throws IOException {
+    SmtpSession(Socket socket) throws IOException {
       this.socket = socket;
       this.in =
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
     }
 
-    private void say(String words) throws IOException {
+    private void writeLine(String words) throws IOException {
       socket.getOutputStream().write((words + END).getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().flush();
     }
@@ -184,24 +185,24 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     }
 
     String ask(String words, String good) throws IOException {
-      say(words);
+      writeLine(words);
       return expect(good);
     }
 
     /** Reads all lines of a reply. The last line has a space after its status code. */
     String expect(String good) throws IOException {
-      var said = new StringBuilder();
+      var reply = new StringBuilder();
       for (int i = 0; i < MOST_LINES; i++) {
         String line = in.readLine();
         if (line == null) {
           throw new IOException("the mail server closed the connection");
         }
-        said.append(line).append('\n');
+        reply.append(line).append('\n');
         if (line.length() < 4 || line.charAt(3) != '-') {
           if (!line.startsWith(good)) {
-            throw new Answered(line);
+            throw new UnexpectedReply(line);
           }
-          return said.toString();
+          return reply.toString();
         }
       }
       throw new IOException("the mail server's reply is too long");

@@ -24,10 +24,10 @@ public final class CompletedWork {
   public static String of(Run run, List<String> planned) {
     List<String> done = done(run, planned);
     int left = planned.size() - done.size();
-    String what = PastChanges.of(done);
+    String changes = PastChanges.of(done);
     String rest =
         left == 0 ? "" : left + (leftOnlyUnapproved(run) ? " left for approval" : " not done");
-    return what + (what.isEmpty() || rest.isEmpty() ? "" : "; ") + rest;
+    return changes + (changes.isEmpty() || rest.isEmpty() ? "" : "; ") + rest;
   }
 
   /**

@@ -72,11 +72,11 @@ final class ResultText {
     if (backup != null && any(done, ResultText::isRequestedBackup)) {
       facts.add(backup);
     }
-    boolean made = any(done, Operation::makesGuest);
+    boolean created = any(done, Operation::makesGuest);
     boolean images = any(done, Operation.Create.class::isInstance);
     for (Operation one : done) {
       if (backup != null && one.destroysGuest()) {
-        facts.add("backup " + backup + (made ? "" : back(one.vmid())));
+        facts.add("backup " + backup + (created ? "" : back(one.vmid())));
         break;
       }
     }
@@ -104,8 +104,8 @@ final class ResultText {
     return move.running() && move.type() == GuestType.QEMU;
   }
 
-  private static boolean any(List<Operation> done, Predicate<Operation> what) {
-    return done.stream().anyMatch(what);
+  private static boolean any(List<Operation> done, Predicate<Operation> predicate) {
+    return done.stream().anyMatch(predicate);
   }
 
   private ResultText() {}

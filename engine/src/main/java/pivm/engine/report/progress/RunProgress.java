@@ -23,8 +23,8 @@ import pivm.engine.run.progress.RunEvent;
 public final class RunProgress {
   private final List<TrackedObject> items = new ArrayList<>();
   private final Map<String, TrackedObject> ofStep = new HashMap<>();
-  private final List<PlanItem.Hindrance> blocked;
-  private final List<PlanItem.Hindrance> waiting;
+  private final List<PlanItem.BlockedChange> blocked;
+  private final List<PlanItem.BlockedChange> waiting;
   private final Set<String> later = new HashSet<>();
   private @Nullable Instant began;
 
@@ -36,7 +36,7 @@ public final class RunProgress {
     this.waiting = plan == null ? List.of() : PlanItem.waiting(plan, dates);
     if (plan != null) {
       plan.steps().stream()
-          .filter(line -> line.standing() == PlanReport.Standing.BLOCKED)
+          .filter(line -> line.state() == PlanReport.StepState.BLOCKED)
           .forEach(line -> later.add(line.id()));
       PlanItem.of(plan).stream()
           .filter(item -> !item.blocked())
@@ -62,8 +62,8 @@ public final class RunProgress {
    * @param answer {@code 37 of 40 guests done, 3 in progress}; empty if nothing is done yet
    * @param running current actions, the longest first
    */
-  public record Now(String answer, Duration passed, List<Running> running) {
-    public Now {
+  public record Status(String answer, Duration passed, List<Running> running) {
+    public Status {
       running = List.copyOf(running);
     }
   }
@@ -118,14 +118,14 @@ public final class RunProgress {
     return found;
   }
 
-  public synchronized Now at(Instant now) {
+  public synchronized Status at(Instant now) {
     List<Running> running =
         items.stream()
             .flatMap(item -> item.running().stream())
             .sorted(Comparator.comparing(Running::since))
             .toList();
     Duration passed = began == null ? Duration.ZERO : Duration.between(began, now);
-    return new Now(answer(running.size()), passed, running);
+    return new Status(answer(running.size()), passed, running);
   }
 
   private String answer(int running) {
@@ -140,7 +140,7 @@ public final class RunProgress {
     long done = begun.stream().filter(TrackedObject::done).count();
     return done
         + " of "
-        + things(begun)
+        + countWithNoun(begun)
         + " done"
         + (failed == 0 ? "" : ", " + failed + " failed")
         + (running == 0 ? "" : ", " + running + " in progress");
@@ -150,7 +150,7 @@ public final class RunProgress {
    * Returns a count with its noun, such as {@code 40 guests}, or just the number if the objects are
    * of different kinds.
    */
-  private static String things(List<TrackedObject> items) {
+  private static String countWithNoun(List<TrackedObject> items) {
     List<String> nouns = items.stream().map(TrackedObject::noun).distinct().toList();
     return nouns.size() == 1
         ? CountedNouns.of(items.size(), nouns.getFirst())
@@ -170,30 +170,30 @@ public final class RunProgress {
   private String summed(RunEvent.RunEnded end) {
     List<TrackedObject> done = items.stream().filter(TrackedObject::done).toList();
     String took = SpelledNumbers.took(end.took());
-    List<String> said = new ArrayList<>();
+    List<String> sentences = new ArrayList<>();
     if (end.result().interrupted()) {
-      said.add("Stopped as asked.");
+      sentences.add("Stopped as asked.");
     }
     if (items.size() == 1 && done.size() == 1) {
-      said.add(done.getFirst().sentence(took));
+      sentences.add(done.getFirst().sentence(took));
     } else if (!done.isEmpty()) {
-      said.add(things(done) + " done in " + took + ".");
+      sentences.add(countWithNoun(done) + " done in " + took + ".");
     } else {
-      said.add("Nothing was finished.");
+      sentences.add("Nothing was finished.");
     }
-    count(items.stream().filter(TrackedObject::failed).count(), "failed", "failed", said);
-    count(blocked.size(), "is blocked", "are blocked", said);
+    count(items.stream().filter(TrackedObject::failed).count(), "failed", "failed", sentences);
+    count(blocked.size(), "is blocked", "are blocked", sentences);
     long left = items.stream().filter(item -> !item.done() && !item.failed()).count();
-    count(left, "was left out", "were left out", said);
+    count(left, "was left out", "were left out", sentences);
     if (end.result().tooManyFailures()) {
-      said.add("Too many steps failed, so the remaining steps were not started.");
+      sentences.add("Too many steps failed, so the remaining steps were not started.");
     }
-    return String.join(" ", said);
+    return String.join(" ", sentences);
   }
 
-  private static void count(long number, String one, String several, List<String> said) {
+  private static void count(long number, String one, String several, List<String> sentences) {
     if (number > 0) {
-      said.add(CountedNouns.of(number, one, several) + ".");
+      sentences.add(CountedNouns.of(number, one, several) + ".");
     }
   }
 }

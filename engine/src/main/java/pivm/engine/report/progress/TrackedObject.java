@@ -20,7 +20,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PlanItem;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.progress.RunProgress.Running;
-import pivm.engine.run.progress.KeptBackup;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.StepResult;
 
@@ -87,7 +87,7 @@ final class TrackedObject {
       far(log.step(), far);
     }
     Step step = steps.get(log.step());
-    String written = step == null ? null : KeptBackup.volume(step.operation(), log.line());
+    String written = step == null ? null : CreatedBackup.volume(step.operation(), log.line());
     if (written != null) {
       backup = written;
     }
@@ -150,14 +150,14 @@ final class TrackedObject {
   /**
    * Details about the result.
    *
-   * @param alone true if it is the only object, so that the answer already contains its name and
-   *     result
+   * @param isOnlyObject true if it is the only object, so that the answer already contains its name
+   *     and result
    */
-  List<RunSummary.Line> lines(boolean alone) {
+  List<RunSummary.Line> lines(boolean isOnlyObject) {
     List<RunSummary.Line> lines = new ArrayList<>();
     if (done()) {
       List<String> facts = new ArrayList<>(ResultText.facts(done, wasDown, backup));
-      if (ResultText.isNotable(done) && !alone) {
+      if (ResultText.isNotable(done) && !isOnlyObject) {
         facts.addFirst(ResultText.word(done));
       }
       // For a rehearsal, the findings are the most important part of the result.
@@ -167,7 +167,7 @@ final class TrackedObject {
                   && steps.get(result.step()).operation() instanceof RehearsalOperation.Rehearse)
           .forEach(result -> facts.add(PrintableText.line(result.message())));
       if (!facts.isEmpty()) {
-        lines.add(RunSummary.Line.good(alone ? "" : item.name(), String.join(", ", facts)));
+        lines.add(RunSummary.Line.good(isOnlyObject ? "" : item.name(), String.join(", ", facts)));
       }
       results.stream()
           .flatMap(result -> result.warnings().stream())

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param by user or token, as Proxmox names it
  * @param vmid the guest that was changed; 0 for other objects
- * @param about {@code vm 103 db-01}, {@code node pve-1}; empty if {@code what} includes the object
- * @param what {@code started}, {@code memory 2048}
+ * @param subject {@code vm 103 db-01}, {@code node pve-1}; empty if {@code what} includes the
+ *     object
+ * @param description {@code started}, {@code memory 2048}
  * @param failed true if Proxmox reported an error
  * @param task the task's UPID; for an edit by PIVM without a task, the ID of its run; empty for
  *     others
@@ -22,8 +23,8 @@ public record ActivityEntry(
     Instant at,
     String by,
     int vmid,
-    String about,
-    String what,
+    String subject,
+    String description,
     boolean failed,
     String task,
     @Nullable ActivityType type,
@@ -46,25 +47,31 @@ public record ActivityEntry(
 
   /** Creates an entry that is for display only. */
   ActivityEntry(
-      Instant at, String by, int vmid, String about, String what, boolean failed, String task) {
-    this(at, by, vmid, about, what, failed, task, null, List.of());
+      Instant at,
+      String by,
+      int vmid,
+      String subject,
+      String description,
+      boolean failed,
+      String task) {
+    this(at, by, vmid, subject, description, failed, task, null, List.of());
   }
 
   /** Returns the entry for a change without a task. */
-  static ActivityEntry of(Instant at, String by, int vmid, String about, ActivityType type) {
-    return new ActivityEntry(at, by, vmid, about, type.words(), false, "", type, List.of());
+  static ActivityEntry of(Instant at, String by, int vmid, String subject, ActivityType type) {
+    return new ActivityEntry(at, by, vmid, subject, type.words(), false, "", type, List.of());
   }
 
   /**
    * Returns the entry for a change of settings; {@code edits} is empty if the individual settings
    * weren't logged.
    */
-  static ActivityEntry of(Instant at, String by, int vmid, String about, List<Edit> edits) {
+  static ActivityEntry of(Instant at, String by, int vmid, String subject, List<Edit> edits) {
     if (edits.isEmpty()) {
-      return of(at, by, vmid, about, ActivityType.CONFIGURED);
+      return of(at, by, vmid, subject, ActivityType.CONFIGURED);
     }
-    String what = String.join("; ", edits.stream().map(Edit::words).toList());
-    return new ActivityEntry(at, by, vmid, about, what, false, "", null, edits);
+    String description = String.join("; ", edits.stream().map(Edit::words).toList());
+    return new ActivityEntry(at, by, vmid, subject, description, false, "", null, edits);
   }
 
   /** Returns the keys of the settings that were logged for the change. */

@@ -23,7 +23,7 @@ public enum ActivityType {
     this.words = words;
   }
 
-  /** Returns the text for {@link ActivityEntry#what}. */
+  /** Returns the text for {@link ActivityEntry#description}. */
   String words() {
     return words;
   }

@@ -45,7 +45,7 @@ final class ApiLog {
    * Matches requests that can be ignored, because other sources describe them better or because
    * they change nothing: tasks, logins, consoles and everything else that is sent to a guest.
    */
-  private static final Pattern ELSEWHERE =
+  private static final Pattern IGNORED =
       Pattern.compile(
           "/access/(?:ticket|openid/.*|vncticket)"
               + "|/nodes/[^/]+/(?:qemu|lxc)(?:/.*)?"
@@ -62,20 +62,20 @@ final class ApiLog {
   private ApiLog() {}
 
   static List<ActivityEntry> of(String log, Instant since, IntFunction<String> name) {
-    List<ActivityEntry> deeds = new ArrayList<>();
+    List<ActivityEntry> entries = new ArrayList<>();
     for (String line : log.split("\n")) {
       Matcher parts = LINE.matcher(line);
       Instant at = parts.matches() ? time(parts.group(2)) : null;
       if (at != null && !at.isBefore(since)) {
-        ActivityEntry entry = deed(at, parts.group(1), parts.group(3), parts.group(4), name);
+        ActivityEntry entry = toEntry(at, parts.group(1), parts.group(3), parts.group(4), name);
         if (parts.group(5).startsWith(LOCK)) {
-          forgetPool(deeds, parts.group(1));
+          forgetPool(entries, parts.group(1));
         } else if (entry != null) {
-          deeds.add(entry);
+          entries.add(entry);
         }
       }
     }
-    return deeds;
+    return entries;
   }
 
   /**
@@ -83,11 +83,11 @@ final class ApiLog {
    * that records the removal names the lock; the entries for creating and renewing it come earlier
    * in the log.
    */
-  private static void forgetPool(List<ActivityEntry> deeds, String by) {
-    for (int i = deeds.size() - 1; i >= 0; i--) {
-      ActivityEntry entry = deeds.get(i);
-      if (entry.by().equals(by) && entry.about().equals("pools")) {
-        deeds.remove(i);
+  private static void forgetPool(List<ActivityEntry> entries, String by) {
+    for (int i = entries.size() - 1; i >= 0; i--) {
+      ActivityEntry entry = entries.get(i);
+      if (entry.by().equals(by) && entry.subject().equals("pools")) {
+        entries.remove(i);
         if (entry.type() == ActivityType.ADDED) {
           return;
         }
@@ -95,24 +95,24 @@ final class ApiLog {
     }
   }
 
-  private static @Nullable ActivityEntry deed(
+  private static @Nullable ActivityEntry toEntry(
       Instant at, String by, String method, String path, IntFunction<String> name) {
     for (Pattern guest : List.of(CONTAINER, VM)) {
-      Matcher about = guest.matcher(path);
-      if (about.matches()) {
-        List<Edit> edits = about.group(2).equals("config") ? List.of() : List.of(FIREWALL);
-        int vmid = Integer.parseInt(about.group(1));
+      Matcher matcher = guest.matcher(path);
+      if (matcher.matches()) {
+        List<Edit> edits = matcher.group(2).equals("config") ? List.of() : List.of(FIREWALL);
+        int vmid = Integer.parseInt(matcher.group(1));
         return ActivityEntry.of(at, by, vmid, name.apply(vmid), edits);
       }
     }
-    if (ELSEWHERE.matcher(path).matches()) {
+    if (IGNORED.matcher(path).matches()) {
       return null;
     }
     if (method.equals("POST")) {
       return ActivityEntry.of(at, by, 0, path.substring(1), ActivityType.ADDED);
     }
-    String what = method.equals("DELETE") ? "removed" : "changed";
-    return new ActivityEntry(at, by, 0, path.substring(1), what, false, "");
+    String description = method.equals("DELETE") ? "removed" : "changed";
+    return new ActivityEntry(at, by, 0, path.substring(1), description, false, "");
   }
 
   private static @Nullable Instant time(String text) {

@@ -36,7 +36,7 @@ public final class ChangeAuthors {
           ActivityType.SUSPENDED,
           ActivityType.RESUMED);
 
-  private final Way way;
+  private final ClusterAccess access;
   private final Store store;
 
   /**
@@ -44,10 +44,10 @@ public final class ChangeAuthors {
    *
    * @param self PIVM's own user, to recognise its own edits; null if unknown
    */
-  public record Way(Proxmox proxmox, NodeShell shell, @Nullable String self) {}
+  public record ClusterAccess(Proxmox proxmox, NodeShell shell, @Nullable String self) {}
 
-  public ChangeAuthors(Way way, Store store) {
-    this.way = way;
+  public ChangeAuthors(ClusterAccess access, Store store) {
+    this.access = access;
     this.store = store;
   }
 
@@ -63,8 +63,8 @@ public final class ChangeAuthors {
     if (!open.isEmpty()) {
       try {
         ClusterActivity activity =
-            ClusterActivity.since(now.minus(BACK), way.proxmox(), way.shell(), inventory);
-        log.authors(open, found(open, activity.deeds(), ownTasks(now.minus(BACK))));
+            ClusterActivity.since(now.minus(BACK), access.proxmox(), access.shell(), inventory);
+        log.authors(open, found(open, activity.entries(), ownTasks(now.minus(BACK))));
       } catch (ProxmoxException later) {
         // PIVM will search for the authors again next time.
       }
@@ -85,24 +85,24 @@ public final class ChangeAuthors {
   }
 
   /**
-   * @param deeds newest first
+   * @param entries newest first
    */
   private SortedMap<Field, String> found(
-      SortedSet<Field> fields, List<ActivityEntry> deeds, Set<String> ownTasks) {
+      SortedSet<Field> fields, List<ActivityEntry> entries, Set<String> ownTasks) {
     var found = new TreeMap<Field, String>();
-    SortedMap<Field, DriftLog.Changed> changed = new DriftLog(store).changed();
+    SortedMap<Field, DriftLog.ChangePeriod> changed = new DriftLog(store).changed();
     for (Field field : fields) {
-      DriftLog.Changed when = changed.get(field);
+      DriftLog.ChangePeriod when = changed.get(field);
       var people = new TreeSet<String>();
-      for (ActivityEntry entry : deeds) {
+      for (ActivityEntry entry : entries) {
         if (!entry.failed() && entry.vmid() == field.vmid()) {
-          boolean own = entry.by().equals(way.self()) || ownTasks.contains(entry.task());
-          if (own && isAbout(entry, field)) {
+          boolean own = entry.by().equals(access.self()) || ownTasks.contains(entry.task());
+          if (own && concerns(entry, field)) {
             // PIVM's own edit has corrected any older change, so stop searching here.
             break;
           }
           // A change can't be the cause if it was made before the field was last seen to match git.
-          if (!own && when != null && when.covers(entry.at()) && isAbout(entry, field)) {
+          if (!own && when != null && when.covers(entry.at()) && concerns(entry, field)) {
             people.add(entry.by());
             if (isCertain(entry, field)) {
               break;
@@ -117,7 +117,7 @@ public final class ChangeAuthors {
     return found;
   }
 
-  private static boolean isAbout(ActivityEntry entry, Field field) {
+  private static boolean concerns(ActivityEntry entry, Field field) {
     return field.path().equals("power")
         ? entry.isAny(POWER)
         : entry.type() == ActivityType.CONFIGURED || isCertain(entry, field);

@@ -21,12 +21,12 @@ import pivm.proxmox.json.Json;
 /**
  * The changes that were made to a cluster during a period.
  *
- * @param deeds newest first
+ * @param entries newest first
  * @param unread sources that could not be read
  */
-public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
+public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
   private static final int MOST = 10_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The maximum time between two log entries that describe the same edit in different logs. */
   private static final Duration CLOSE = Duration.ofSeconds(5);
@@ -44,7 +44,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   }
 
   public ClusterActivity {
-    deeds = List.copyOf(deeds);
+    entries = List.copyOf(entries);
     unread = List.copyOf(unread);
   }
 
@@ -62,7 +62,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   public static ClusterActivity since(
       Instant since, Proxmox proxmox, NodeShell shell, Inventory inventory)
       throws InterruptedException {
-    return new Reading(since, proxmox, shell, inventory).all();
+    return new Collector(since, proxmox, shell, inventory).all();
   }
 
   /**
@@ -73,7 +73,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
    */
   public ClusterActivity withOwnEdits(History history, Instant since, Inventory inventory) {
     List<ActivityEntry> own = OwnEdits.of(history, since, vmid -> name(inventory, "lxc", vmid));
-    List<ActivityEntry> all = new ArrayList<>(deeds);
+    List<ActivityEntry> all = new ArrayList<>(entries);
     all.removeIf(one -> one.task().isEmpty() && own.stream().anyMatch(edit -> isSame(one, edit)));
     all.addAll(own);
     all.sort(Comparator.comparing(ActivityEntry::at).reversed());
@@ -92,7 +92,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
 
   /** Returns true if another log entry, which lacks the values, describes the same edit. */
   private static boolean isSame(ActivityEntry logged, ActivityEntry edit) {
-    return logged.about().equals(edit.about())
+    return logged.subject().equals(edit.subject())
         && logged.by().equals(edit.by())
         && Duration.between(logged.at(), edit.at()).abs().compareTo(CLOSE) <= 0;
   }
@@ -107,15 +107,15 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
     return guest == null ? type + " " + vmid : guest.subject();
   }
 
-  private static final class Reading {
+  private static final class Collector {
     private final Instant since;
     private final Proxmox proxmox;
     private final NodeShell shell;
     private final Inventory inventory;
-    private final List<ActivityEntry> deeds = new ArrayList<>();
+    private final List<ActivityEntry> entries = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
 
-    Reading(Instant since, Proxmox proxmox, NodeShell shell, Inventory inventory) {
+    Collector(Instant since, Proxmox proxmox, NodeShell shell, Inventory inventory) {
       this.since = since;
       this.proxmox = proxmox;
       this.shell = shell;
@@ -148,8 +148,8 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
                         : "reading these requires root on a node"),
                 GuestType.LXC));
       }
-      deeds.sort(Comparator.comparing(ActivityEntry::at).reversed());
-      return new ClusterActivity(deeds, gaps);
+      entries.sort(Comparator.comparing(ActivityEntry::at).reversed());
+      return new ClusterActivity(entries, gaps);
     }
 
     private String name(int vmid) {
@@ -185,7 +185,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
                 GuestType.QEMU));
         return Instant.MAX;
       }
-      deeds.addAll(LoggedEdits.of(log, since, this::name));
+      entries.addAll(LoggedEdits.of(log, since, this::name));
       Instant begins = LoggedEdits.begins(log);
       if (begins != null && !begins.isAfter(since)) {
         return since;
@@ -228,8 +228,8 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
         String type = row.text("type", "");
         ActivityEntry task = task(node, row, type);
         boolean known = type.equals("qmconfig") && !task.at().isBefore(logged) && !task.failed();
-        if (!TaskWords.onlyLooks(type) && !known) {
-          deeds.add(task);
+        if (!TaskWords.isReadOnly(type) && !known) {
+          entries.add(task);
         }
       }
     }
@@ -267,9 +267,9 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
       }
       try {
         NodeShell.Result read =
-            shell.run(node, NodeShell.Task.script(ApiLog.SCRIPT).within(PATIENCE));
+            shell.run(node, NodeShell.Task.script(ApiLog.SCRIPT).within(TIMEOUT));
         if (read.ok()) {
-          deeds.addAll(ApiLog.of(read.output(), since, this::name));
+          entries.addAll(ApiLog.of(read.output(), since, this::name));
         }
         return read.ok();
       } catch (IOException noShell) {

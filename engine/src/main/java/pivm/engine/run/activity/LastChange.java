@@ -65,21 +65,21 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
    *     {@code ha.state}
    * @param now the field's current value; null if it isn't set
    * @param own PIVM's changes of the guest, newest first
-   * @param deeds all recorded changes since the last of them
+   * @param entries all recorded changes since the last of them
    */
   public static LastChange of(
       ObservedGuest guest,
       String field,
       @Nullable String now,
       List<OwnChange> own,
-      List<ActivityEntry> deeds) {
-    return new Search(guest, field, true, now, own).in(deeds);
+      List<ActivityEntry> entries) {
+    return new Search(guest, field, true, now, own).in(entries);
   }
 
   /** Finds the last recorded change of a field whose current value can't be read. */
   public static LastChange recorded(
-      ObservedGuest guest, String field, List<OwnChange> own, List<ActivityEntry> deeds) {
-    return new Search(guest, field, false, null, own).in(deeds);
+      ObservedGuest guest, String field, List<OwnChange> own, List<ActivityEntry> entries) {
+    return new Search(guest, field, false, null, own).in(entries);
   }
 
   /**
@@ -113,13 +113,13 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       return null;
     }
 
-    LastChange in(List<ActivityEntry> deeds) {
+    LastChange in(List<ActivityEntry> entries) {
       OwnChange run = run();
       Instant since = run == null ? Instant.MIN : run.at().minus(SKEW);
       Set<String> tasks = OwnChange.tasks(own);
       // Reversed first, so that changes within the same second keep their order.
       List<ActivityEntry> others =
-          deeds.reversed().stream()
+          entries.reversed().stream()
               .filter(
                   activityEntry -> activityEntry.vmid() == guest.vmid() && !activityEntry.failed())
               .filter(activityEntry ->

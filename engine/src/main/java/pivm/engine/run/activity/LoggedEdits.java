@@ -39,17 +39,17 @@ final class LoggedEdits {
    * @param name returns the display name of a guest
    */
   static List<ActivityEntry> of(List<Json.Obj> log, Instant since, IntFunction<String> name) {
-    List<ActivityEntry> deeds = new ArrayList<>();
+    List<ActivityEntry> entries = new ArrayList<>();
     for (Json.Obj entry : log) {
       Instant at = Instant.ofEpochSecond(entry.integer("time", 0));
       Matcher edit = EDIT.matcher(entry.text("msg", ""));
       if (!at.isBefore(since) && edit.matches()) {
         int vmid = Integer.parseInt(edit.group(1));
         List<Edit> edits = edits(edit.group(2).replace(LINE_BREAK, "\n"));
-        deeds.add(ActivityEntry.of(at, entry.text("user", ""), vmid, name.apply(vmid), edits));
+        entries.add(ActivityEntry.of(at, entry.text("user", ""), vmid, name.apply(vmid), edits));
       }
     }
-    return deeds;
+    return entries;
   }
 
   /** Returns the time of the oldest log entry; null if the log is empty. */

@@ -51,7 +51,7 @@ public record OwnChange(
   /** Returns the changes since the guest was created, newest first. */
   public static List<OwnChange> of(History history, int vmid) {
     List<OwnChange> all = new ArrayList<>();
-    for (Run run : history.runsAbout(vmid)) {
+    for (Run run : history.runsAffecting(vmid)) {
       for (OwnChange one : of(run, vmid).reversed()) {
         all.add(one);
         if (one.done() && one.action() == Action.CREATED) {

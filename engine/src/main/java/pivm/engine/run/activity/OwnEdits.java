@@ -35,15 +35,15 @@ final class OwnEdits {
    * @return the changes, with the run's ID in place of a task
    */
   static List<ActivityEntry> of(History history, Instant since, IntFunction<String> name) {
-    List<ActivityEntry> deeds = new ArrayList<>();
+    List<ActivityEntry> entries = new ArrayList<>();
     for (Run run : history.latestFirst()) {
       JournalRecord.RunEnded end = run.ended();
       if (end != null && end.at().isBefore(since)) {
         break;
       }
-      deeds.addAll(of(run, since, name));
+      entries.addAll(of(run, since, name));
     }
-    return deeds;
+    return entries;
   }
 
   private static List<ActivityEntry> of(Run run, Instant since, IntFunction<String> name) {
@@ -55,7 +55,7 @@ final class OwnEdits {
         fields.put(step, changed);
       }
     }
-    List<ActivityEntry> deeds = new ArrayList<>();
+    List<ActivityEntry> entries = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       List<FieldChange> changed = fields.getOrDefault(step.step(), List.of());
@@ -67,13 +67,13 @@ final class OwnEdits {
       }
       Operation operation = step.intents().getLast().operation();
       if (operation instanceof Work work && isListed(work)) {
-        String about = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
-        deeds.add(
+        String subject = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
+        entries.add(
             new ActivityEntry(
                 outcome.at(),
                 user,
                 work.vmid(),
-                about,
+                subject,
                 work.description().done(),
                 false,
                 run.id()));
@@ -84,12 +84,19 @@ final class OwnEdits {
           || call.type() != GuestType.LXC) {
         continue;
       }
-      String what = changed.stream().map(FieldChange::sentence).collect(Collectors.joining("; "));
-      deeds.add(
+      String description =
+          changed.stream().map(FieldChange::sentence).collect(Collectors.joining("; "));
+      entries.add(
           new ActivityEntry(
-              outcome.at(), user, call.vmid(), name.apply(call.vmid()), what, false, run.id()));
+              outcome.at(),
+              user,
+              call.vmid(),
+              name.apply(call.vmid()),
+              description,
+              false,
+              run.id()));
     }
-    return deeds;
+    return entries;
   }
 
   private static boolean isListed(Work work) {

@@ -78,7 +78,7 @@ final class TaskWords {
   private TaskWords() {}
 
   /** Returns true if tasks of this type change nothing relevant. */
-  static boolean onlyLooks(String type) {
+  static boolean isReadOnly(String type) {
     return NO_CHANGE.contains(type);
   }
 

@@ -23,19 +23,19 @@ public final class HaWatch {
   private final Proxmox proxmox;
   private final CurrentGuestReader guests;
   private final TaskFollower tasks;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final WaitLimits limits;
 
   public HaWatch(
       Proxmox proxmox,
       CurrentGuestReader guests,
       TaskFollower tasks,
-      RunWaits patience,
+      RunWaits waits,
       WaitLimits limits) {
     this.proxmox = proxmox;
     this.guests = guests;
     this.tasks = tasks;
-    this.patience = patience;
+    this.waits = waits;
     this.limits = limits;
   }
 
@@ -55,7 +55,7 @@ public final class HaWatch {
    * @throws ProxmoxException if the cluster can't be reached
    */
   public @Nullable String await(SentCall flight, Consumer<String> log, Consumer<String> waiting) {
-    Instant until = patience.now().plus(limits.haWait());
+    Instant until = waits.now().plus(limits.haWait());
     while (true) {
       ObservedGuest guest = guests.find(flight.operation().vmid());
       if (Postcondition.holdsAlready(flight.operation(), guest) && unlocked(guest)) {
@@ -65,7 +65,7 @@ public final class HaWatch {
       if (failure != null) {
         return failure;
       }
-      if (!patience.now().isBefore(until)) {
+      if (!waits.now().isBefore(until)) {
         return "HA did not finish within "
             + limits.haWait().toMinutes()
             + " minutes, but may still do so; check with: ha-manager status";
@@ -75,7 +75,7 @@ public final class HaWatch {
               + service(flight)
               + ", until "
               + until.truncatedTo(ChronoUnit.SECONDS));
-      patience.whileRunning(limits.lockPoll());
+      waits.whileRunning(limits.lockPoll());
     }
   }
 

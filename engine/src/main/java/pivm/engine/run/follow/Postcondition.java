@@ -37,7 +37,7 @@ public final class Postcondition {
    * @param now the guest, including its snapshots for operations on snapshots; null if it doesn't
    *     exist
    */
-  public static Judgement judge(
+  public static Judgement evaluate(
       Operation.Call operation,
       @Nullable String digestBefore,
       Duration sinceSent,
@@ -54,11 +54,11 @@ public final class Postcondition {
       };
     }
     return switch (operation) {
-      case Operation.Create create -> made(now, create, name(create));
-      case Operation.Clone clone -> made(now, clone, clone.name());
+      case Operation.Create create -> checkCreated(now, create, name(create));
+      case Operation.Clone clone -> checkCreated(now, clone, clone.name());
       case Operation.Destroy _ -> sameOrUnclear(digestBefore, now);
       case Operation.Configure configure -> configured(configure, digestBefore, now);
-      case Operation.HandOver hand -> truth(value(now, hand.disk()) == null);
+      case Operation.HandOver handOver -> truth(value(now, handOver.disk()) == null);
       case Operation.DeleteVolume delete -> truth(value(now, delete.key()) == null);
       case Operation.SetDiskOptions options -> optionsSet(options, digestBefore, now);
       case Operation.Resize resize -> resized(resize, now);
@@ -99,7 +99,7 @@ public final class Postcondition {
           Operation.ConvertToTemplate _ ->
           now != null
               && now.type() == operation.type()
-              && judge(operation, null, Duration.ZERO, now) == Judgement.DONE;
+              && evaluate(operation, null, Duration.ZERO, now) == Judgement.DONE;
       default -> false;
     };
   }
@@ -112,7 +112,7 @@ public final class Postcondition {
         : "";
   }
 
-  private static Judgement made(ObservedGuest now, Operation.Call operation, String name) {
+  private static Judgement checkCreated(ObservedGuest now, Operation.Call operation, String name) {
     if (now.type() != operation.type() || (!name.isEmpty() && !now.name().equals(name))) {
       return Judgement.NOT_DONE;
     }
@@ -151,8 +151,8 @@ public final class Postcondition {
       return Judgement.NOT_DONE;
     }
     GuestConfig config = now.config();
-    Operation.Configure whole = config == null ? null : options.on(config);
-    return whole == null ? Judgement.UNCLEAR : configured(whole, digestBefore, now);
+    Operation.Configure configure = config == null ? null : options.on(config);
+    return configure == null ? Judgement.UNCLEAR : configured(configure, digestBefore, now);
   }
 
   private static @Nullable String next(ObservedGuest now, java.util.Map.Entry<String, ?> entry) {

@@ -8,8 +8,8 @@ import pivm.proxmox.TimeSource;
 public final class RunWaits {
 
   /** Thrown if the user abandons running tasks. */
-  public static final class Left extends RuntimeException {
-    Left() {
+  public static final class Abandoned extends RuntimeException {
+    Abandoned() {
       super("left running", null, false, false);
     }
   }
@@ -36,7 +36,7 @@ public final class RunWaits {
   /** Waits for something that is already running. The first stop request doesn't end this wait. */
   public void whileRunning(Duration pause) {
     if (stop.leaving()) {
-      throw new Left();
+      throw new Abandoned();
     }
     sleep(pause);
   }

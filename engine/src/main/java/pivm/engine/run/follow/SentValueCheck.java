@@ -29,7 +29,7 @@ public final class SentValueCheck {
   /**
    * Matches the options that only control how a volume is created and aren't stored in the config.
    */
-  private static final Pattern MAKING = Pattern.compile("(?:format|import-from|size)=.*");
+  private static final Pattern CREATION_OPTIONS = Pattern.compile("(?:format|import-from|size)=.*");
 
   private SentValueCheck() {}
 
@@ -74,7 +74,7 @@ public final class SentValueCheck {
     if (part.startsWith("import-from=") || found.contains(part)) {
       return true;
     }
-    if (MAKING.matcher(part).matches()) {
+    if (CREATION_OPTIONS.matcher(part).matches()) {
       return true;
     }
     var volume = NEW_VOLUME.matcher(part);

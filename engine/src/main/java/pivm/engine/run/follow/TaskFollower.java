@@ -25,7 +25,7 @@ import pivm.proxmox.json.Json;
 /** Waits for tasks to end, and finds tasks in a node's task list. */
 public final class TaskFollower {
 
-  private static final int LOG_KEPT = 50;
+  private static final int MAX_LOG_LINES = 50;
   private static final int MOST = 500;
   private static final Duration TURN = Duration.ofSeconds(2);
 
@@ -33,13 +33,13 @@ public final class TaskFollower {
   private static final Duration SKEW = Duration.ofSeconds(60);
 
   private final Proxmox proxmox;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final pivm.proxmox.ProxmoxTasks tasks;
 
-  public TaskFollower(Proxmox proxmox, RunWaits patience) {
+  public TaskFollower(Proxmox proxmox, RunWaits waits) {
     this.proxmox = proxmox;
-    this.patience = patience;
-    this.tasks = new pivm.proxmox.ProxmoxTasks(proxmox, new PatientTime(patience));
+    this.waits = waits;
+    this.tasks = new pivm.proxmox.ProxmoxTasks(proxmox, new AbortableTime(waits));
   }
 
   /**
@@ -48,35 +48,36 @@ public final class TaskFollower {
    *
    * @param log receives the lines of the task's log
    * @throws ProxmoxException if the node stays unreachable, or doesn't know the task
-   * @throws RunWaits.Left if the user abandoned the task
+   * @throws RunWaits.Abandoned if the user abandoned the task
    */
   public TaskEnd follow(Upid upid, Consumer<String> log) {
-    Deque<String> kept = new ArrayDeque<>();
+    Deque<String> logTail = new ArrayDeque<>();
     Consumer<String> keeping =
         line -> {
           log.accept(line);
-          kept.addLast(line);
-          if (kept.size() > LOG_KEPT) {
-            kept.removeFirst();
+          logTail.addLast(line);
+          if (logTail.size() > MAX_LOG_LINES) {
+            logTail.removeFirst();
           }
         };
     try {
       return switch (tasks.await(upid, keeping)) {
-        case pivm.proxmox.ProxmoxTasks.Outcome.Ok _ -> new TaskEnd(true, "OK", List.copyOf(kept));
+        case pivm.proxmox.ProxmoxTasks.Outcome.Ok _ ->
+            new TaskEnd(true, "OK", List.copyOf(logTail));
         case pivm.proxmox.ProxmoxTasks.Outcome.Warnings(int count) ->
-            new TaskEnd(true, "WARNINGS: " + count, List.copyOf(kept));
+            new TaskEnd(true, "WARNINGS: " + count, List.copyOf(logTail));
       };
     } catch (ProxmoxException.TaskFailed failed) {
-      List<String> lines = List.copyOf(kept);
+      List<String> lines = List.copyOf(logTail);
       String reason = BackupErrors.reason(String.valueOf(failed.getMessage()), lines);
       return new TaskEnd(false, LongCommands.shortened(reason), lines);
-    } catch (InterruptedException onlyPatienceWaits) {
-      throw new IllegalStateException(onlyPatienceWaits);
+    } catch (InterruptedException unexpected) {
+      throw new IllegalStateException(unexpected);
     }
   }
 
   /** Makes the Proxmox client stop waiting when the user abandons a task. */
-  private record PatientTime(RunWaits patience) implements TimeSource {
+  private record AbortableTime(RunWaits patience) implements TimeSource {
     @Override
     public Instant now() {
       return patience.now();
@@ -123,7 +124,7 @@ public final class TaskFollower {
           proxmox.call(ApiCall.get("/nodes/" + node + "/time")).asObject().integer("time");
       return seconds == null
           ? SKEW.negated()
-          : Duration.between(patience.now(), Instant.ofEpochSecond(seconds));
+          : Duration.between(waits.now(), Instant.ofEpochSecond(seconds));
     } catch (ProxmoxException.Forbidden notForUs) {
       return SKEW.negated();
     }
@@ -143,17 +144,17 @@ public final class TaskFollower {
   }
 
   /** An entry of a node's task list. */
-  private record Listed(Upid upid, @Nullable Long end) {
+  private record ListedTask(Upid upid, @Nullable Long end) {
     boolean ended() {
       return end != null;
     }
   }
 
-  private List<Listed> listed(String node, ApiCall call) {
+  private List<ListedTask> listed(String node, ApiCall call) {
     return proxmox.call(call.with("limit", MOST)).objects().stream()
         .map(entry -> {
           Upid upid = Upid.parse(entry.text("upid"));
-          return upid == null ? null : new Listed(upid, entry.integer("endtime"));
+          return upid == null ? null : new ListedTask(upid, entry.integer("endtime"));
         })
         .filter(Objects::nonNull)
         .filter(task -> task.upid().node().equals(node))
@@ -176,7 +177,7 @@ public final class TaskFollower {
    * this task started. Finished tasks that were started by the same user are ignored. A node shows
    * other users' tasks only to users with audit permission.
    */
-  public boolean alone(Upid own, int vmid, List<String> types) {
+  public boolean isOnlyTask(Upid own, int vmid, List<String> types) {
     String path = "/nodes/" + own.node();
     Json.Obj rights =
         proxmox
@@ -189,7 +190,7 @@ public final class TaskFollower {
     }
     for (String type : types) {
       ApiCall all = ApiCall.get(path + "/tasks").with("source", "all").with("typefilter", type);
-      List<Listed> tasks = listed(own.node(), all);
+      List<ListedTask> tasks = listed(own.node(), all);
       boolean rival =
           tasks.stream()
               .filter(task -> !task.upid().text().equals(own.text()))
@@ -208,7 +209,7 @@ public final class TaskFollower {
   }
 
   /** Returns the tasks on a node that have created or are creating a guest with this VMID. */
-  public List<Upid> makers(String node, int vmid, Instant since) {
+  public List<Upid> creationTasks(String node, int vmid, Instant since) {
     List<Upid> found = new ArrayList<>();
     Json list =
         proxmox.call(
@@ -241,7 +242,7 @@ public final class TaskFollower {
    */
   public boolean isBackupWith(Upid upid, String notes) {
     while (true) {
-      pivm.proxmox.ProxmoxTasks.Listed now = tasks.status(upid);
+      pivm.proxmox.ProxmoxTasks.TaskEntry now = tasks.status(upid);
       for (String line : tasks.log(upid)) {
         if (line.contains("starting new backup job: ")) {
           return line.contains(notes);
@@ -250,7 +251,7 @@ public final class TaskFollower {
       if (now == null || !now.running()) {
         return false;
       }
-      patience.whileRunning(TURN);
+      waits.whileRunning(TURN);
     }
   }
 

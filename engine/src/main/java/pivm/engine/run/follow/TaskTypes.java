@@ -71,8 +71,8 @@ public final class TaskTypes {
       case Operation.Clone clone -> Integer.toString(clone.source());
       case Operation.RemoveBackup remove ->
           remove.vmid() + "@" + remove.volume().substring(0, remove.volume().indexOf(':'));
-      case Operation.HandOver hand ->
-          hand.vmid() + "-" + hand.disk() + ">" + hand.to() + "-" + hand.disk();
+      case Operation.HandOver handOver ->
+          handOver.vmid() + "-" + handOver.disk() + ">" + handOver.to() + "-" + handOver.disk();
       default -> Integer.toString(operation.vmid());
     };
   }

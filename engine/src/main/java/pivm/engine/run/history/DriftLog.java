@@ -28,7 +28,7 @@ import pivm.proxmox.json.Json;
  */
 public final class DriftLog {
   private static final String DOCUMENT = "drift";
-  private static final String LOOKS = "drift-looks";
+  private static final String CHECKS_DOCUMENT = "drift-looks";
   private static final Duration A_DAY = Duration.ofDays(1);
 
   /**
@@ -61,7 +61,7 @@ public final class DriftLog {
    * @param by the user who changed it; empty if unknown, null if not looked up yet
    * @param good time at which it was last seen as declared; null if it was never checked before
    */
-  private record Known(
+  private record FieldHistory(
       @Nullable Instant since,
       @Nullable Instant corrected,
       @Nullable String by,
@@ -105,7 +105,7 @@ public final class DriftLog {
   public SortedMap<Field, Instant> seen(
       SortedSet<Field> differ, SortedSet<Integer> compared, Instant now) {
     var since = new TreeMap<Field, Instant>();
-    SortedMap<Integer, Instant> looked = looks(store.read(LOOKS));
+    SortedMap<Integer, Instant> looked = checkTimes(store.read(CHECKS_DOCUMENT));
     change(known -> {
       var after = new TreeMap<>(known);
       known.forEach((field, one) -> {
@@ -113,19 +113,19 @@ public final class DriftLog {
           boolean recent = one.corrected() != null && one.corrected().plus(A_DAY).isAfter(now);
           after.remove(field);
           if (recent) {
-            after.put(field, new Known(null, one.corrected(), null, null));
+            after.put(field, new FieldHistory(null, one.corrected(), null, null));
           }
         }
       });
       for (Field field : differ) {
-        Known before = known.get(field);
+        FieldHistory before = known.get(field);
         Instant first = before == null || before.since() == null ? now : before.since();
         Instant corrected = before == null ? null : before.corrected();
         after.put(
             field,
             before == null || before.since() == null
-                ? new Known(now, corrected, null, looked.get(field.vmid()))
-                : new Known(first, corrected, before.by(), before.good()));
+                ? new FieldHistory(now, corrected, null, looked.get(field.vmid()))
+                : new FieldHistory(first, corrected, before.by(), before.good()));
         since.put(field, first);
       }
       return after;
@@ -143,12 +143,12 @@ public final class DriftLog {
       return;
     }
     store.change(
-        LOOKS,
+        CHECKS_DOCUMENT,
         before -> {
-          SortedMap<Integer, Instant> looks = looks(before);
-          compared.forEach(vmid -> looks.put(vmid, now));
+          SortedMap<Integer, Instant> checkTimes = checkTimes(before);
+          compared.forEach(vmid -> checkTimes.put(vmid, now));
           var together = new TreeMap<Instant, List<Integer>>();
-          looks.forEach(
+          checkTimes.forEach(
               (vmid, at) -> together.computeIfAbsent(at, _ -> new ArrayList<>()).add(vmid));
           return RecordCodec.COMMON.json(together);
         });
@@ -158,16 +158,16 @@ public final class DriftLog {
    * Most guests are compared at the same moment, so each timestamp is stored only once, with a list
    * of guests.
    */
-  private static SortedMap<Integer, Instant> looks(Json document) {
-    var looks = new TreeMap<Integer, Instant>();
+  private static SortedMap<Integer, Instant> checkTimes(Json document) {
+    var times = new TreeMap<Integer, Instant>();
     document
         .asObject()
         .members()
         .forEach((at, guests) -> {
           Instant time = Instant.parse(at);
-          RecordCodec.COMMON.set(Integer.class, guests).forEach(vmid -> looks.put(vmid, time));
+          RecordCodec.COMMON.set(Integer.class, guests).forEach(vmid -> times.put(vmid, time));
         });
-    return looks;
+    return times;
   }
 
   /** Records the differences in a plan. All guests with a known configuration count as compared. */
@@ -187,7 +187,7 @@ public final class DriftLog {
    * @param after time at which it was last seen as declared; null if unknown
    * @param until time at which the difference was first seen
    */
-  public record Changed(@Nullable Instant after, Instant until) {
+  public record ChangePeriod(@Nullable Instant after, Instant until) {
     /** True if an event at that time could have caused the change. */
     public boolean covers(Instant moment) {
       return after != null && moment.isAfter(after) && !moment.isAfter(until);
@@ -195,12 +195,12 @@ public final class DriftLog {
   }
 
   /** Returns, for each field that differs, the period in which it was changed. */
-  public SortedMap<Field, Changed> changed() {
-    var changed = new TreeMap<Field, Changed>();
+  public SortedMap<Field, ChangePeriod> changed() {
+    var changed = new TreeMap<Field, ChangePeriod>();
     read(store.read(DOCUMENT))
         .forEach((field, one) -> {
           if (one.since() != null) {
-            changed.put(field, new Changed(one.good(), one.since()));
+            changed.put(field, new ChangePeriod(one.good(), one.since()));
           }
         });
     return changed;
@@ -245,7 +245,8 @@ public final class DriftLog {
         after.computeIfPresent(
             field,
             (_, one) ->
-                new Known(one.since(), one.corrected(), found.getOrDefault(field, ""), one.good()));
+                new FieldHistory(
+                    one.since(), one.corrected(), found.getOrDefault(field, ""), one.good()));
       }
       return after;
     });
@@ -255,7 +256,7 @@ public final class DriftLog {
    * True if the field was reset within the last day, which means that something keeps changing it.
    */
   public boolean wasCorrected(Field field, Instant now) {
-    Known known = read(store.read(DOCUMENT)).get(field);
+    FieldHistory known = read(store.read(DOCUMENT)).get(field);
     Instant corrected = known == null ? null : known.corrected();
     return corrected != null && corrected.plus(A_DAY).isAfter(now);
   }
@@ -264,12 +265,12 @@ public final class DriftLog {
   public void correct(SortedSet<Field> fields, Instant now) {
     change(known -> {
       var after = new TreeMap<>(known);
-      fields.forEach(field -> after.put(field, new Known(null, now, null, null)));
+      fields.forEach(field -> after.put(field, new FieldHistory(null, now, null, null)));
       return after;
     });
   }
 
-  private void change(UnaryOperator<SortedMap<Field, Known>> change) {
+  private void change(UnaryOperator<SortedMap<Field, FieldHistory>> change) {
     store.change(
         DOCUMENT,
         before -> {
@@ -277,10 +278,10 @@ public final class DriftLog {
         });
   }
 
-  private static SortedMap<Field, Known> read(Json document) {
-    var known = new TreeMap<Field, Known>();
+  private static SortedMap<Field, FieldHistory> read(Json document) {
+    var known = new TreeMap<Field, FieldHistory>();
     RecordCodec.COMMON
-        .map(Known.class, document)
+        .map(FieldHistory.class, document)
         .forEach((name, one) -> known.put(Field.of(name), one));
     return known;
   }

@@ -77,7 +77,7 @@ public final class History {
    * Returns the runs whose steps affected the given guest, newest first. Each run's journal is only
    * read when it is needed.
    */
-  public Iterable<Run> runsAbout(int vmid) {
+  public Iterable<Run> runsAffecting(int vmid) {
     return () ->
         newestFirst().stream()
             .filter(name -> store.journal(name).contains("\"" + vmid + "/"))

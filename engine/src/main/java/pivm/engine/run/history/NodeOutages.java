@@ -25,7 +25,8 @@ public final class NodeOutages {
       SortedMap<String, Instant> known = read(store.read(DOCUMENT));
       SortedMap<String, Instant> after = after(known, inventory, now);
       if (!after.equals(known)) {
-        store.change(DOCUMENT, kept -> RecordCodec.COMMON.json(after(read(kept), inventory, now)));
+        store.change(
+            DOCUMENT, stored -> RecordCodec.COMMON.json(after(read(stored), inventory, now)));
       }
       after.keySet().retainAll(inventory.nodes().keySet());
       return Collections.unmodifiableSortedMap(after);
@@ -35,8 +36,8 @@ public final class NodeOutages {
     }
   }
 
-  private static SortedMap<String, Instant> read(Json kept) {
-    return RecordCodec.COMMON.map(Instant.class, kept);
+  private static SortedMap<String, Instant> read(Json stored) {
+    return RecordCodec.COMMON.map(Instant.class, stored);
   }
 
   private static SortedMap<String, Instant> after(

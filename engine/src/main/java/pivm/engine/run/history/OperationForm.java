@@ -8,7 +8,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.RecordVariants;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -31,15 +31,15 @@ final class OperationForm {
                   // The first versions of PIVM didn't record the guest type, because only
                   // containers were
                   // supported.
-                  new Spelling<>(
+                  new Adapter<>(
                       GuestType.class,
                       type -> Json.of(type.apiName()),
                       json -> "qemu".equals(json.asText()) ? GuestType.QEMU : GuestType.LXC),
-                  new Spelling<>(
+                  new Adapter<>(
                       Duration.class,
                       time -> Json.of(time.toSeconds()),
                       json -> Duration.ofSeconds(Long.parseLong(String.valueOf(json.asText())))),
-                  new Spelling<>(Setting.class, OperationForm::setting, OperationForm::setting)),
+                  new Adapter<>(Setting.class, OperationForm::setting, OperationForm::setting)),
           "do",
           words());
 

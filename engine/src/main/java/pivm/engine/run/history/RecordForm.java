@@ -11,7 +11,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.RecordVariants;
 import pivm.proxmox.json.Json;
 
@@ -22,8 +22,8 @@ import pivm.proxmox.json.Json;
 final class RecordForm {
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          Spelling.word(Rail.class, Rail::word),
-          Spelling.word(Verdict.Result.class, Verdict.Result::word));
+          Adapter.word(Rail.class, Rail::word),
+          Adapter.word(Verdict.Result.class, Verdict.Result::word));
 
   /** Earlier releases named the approver only at the end of the message. */
   private static final Pattern EARLIER_APPROVER =
@@ -33,12 +33,12 @@ final class RecordForm {
       new RecordVariants<>(
           JournalRecord.class,
           CODEC.with(
-              new Spelling<>(
+              new Adapter<>(
                   Operation.class,
                   OperationForm::write,
                   json -> OperationForm.read(json.asObject())),
-              new Spelling<>(Verdict.class, RecordForm::verdict, RecordForm::verdict),
-              new Spelling<>(FieldChange.class, RecordForm::field, RecordForm::field)),
+              new Adapter<>(Verdict.class, RecordForm::verdict, RecordForm::verdict),
+              new Adapter<>(FieldChange.class, RecordForm::field, RecordForm::field)),
           "record",
           Map.of(
               "run-started", JournalRecord.RunStarted.class,

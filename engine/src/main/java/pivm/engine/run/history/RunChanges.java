@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
-import pivm.engine.kinds.collection.DoneToObject;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.DoneToGuest;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
@@ -31,7 +31,7 @@ import pivm.proxmox.GuestType;
  * @param works the work done on nodes and images, and inside containers
  */
 public record RunChanges(
-    SortedMap<Integer, DoneToGuest> guests, List<DoneToObject> objects, List<Work> works) {
+    SortedMap<Integer, GuestRunChanges> guests, List<ObjectRunChanges> objects, List<Work> works) {
   /** The results after which a step may have had an effect. */
   private static final Set<String> MAYBE = Set.of("done", "failed", "unsettled");
 
@@ -49,21 +49,21 @@ public record RunChanges(
   public static RunChanges of(List<Run> runs) {
     var guests = new TreeMap<Integer, GuestSteps>();
     List<Work> works = new ArrayList<>();
-    var objects = new TreeMap<String, DoneToObject>();
+    var objects = new TreeMap<String, ObjectRunChanges>();
     runs.forEach(run -> add(run, guests, objects, works));
-    var told = new TreeMap<Integer, DoneToGuest>();
+    var byGuest = new TreeMap<Integer, GuestRunChanges>();
     guests.forEach((vmid, one) -> {
       if (one.any) {
-        told.put(vmid, one.done());
+        byGuest.put(vmid, one.done());
       }
     });
-    return new RunChanges(told, List.copyOf(objects.values()), works);
+    return new RunChanges(byGuest, List.copyOf(objects.values()), works);
   }
 
   private static void add(
       Run run,
       SortedMap<Integer, GuestSteps> guests,
-      SortedMap<String, DoneToObject> objects,
+      SortedMap<String, ObjectRunChanges> objects,
       List<Work> works) {
     var fields = new TreeMap<String, List<FieldChange>>();
     for (JournalRecord one : run.records()) {
@@ -82,7 +82,7 @@ public record RunChanges(
         case ObjectOperation write when fields.containsKey(step.step()) ->
             objects.putIfAbsent(
                 write.subject(),
-                new DoneToObject(
+                new ObjectRunChanges(
                     ClusterCollections.get(write.kind().word()),
                     write.id(),
                     Objects.requireNonNull(fields.get(step.step()))));
@@ -114,7 +114,7 @@ public record RunChanges(
 
   /** True if an undo would restore anything. */
   public boolean canBeUndone() {
-    return !objects.isEmpty() || guests.values().stream().anyMatch(DoneToGuest::canBeUndone);
+    return !objects.isEmpty() || guests.values().stream().anyMatch(GuestRunChanges::canBeUndone);
   }
 
   /** Combines the changes of a guest's steps. */
@@ -122,8 +122,8 @@ public record RunChanges(
     private final GuestType type;
     private final int vmid;
     private final SortedMap<String, FieldChange> fields = new TreeMap<>();
-    private final TreeSet<String> untold = new TreeSet<>();
-    private boolean made;
+    private final TreeSet<String> undescribed = new TreeSet<>();
+    private boolean created;
     private String name = "";
     private boolean destroyed;
     private boolean restarted;
@@ -137,12 +137,12 @@ public record RunChanges(
     void add(Operation.Call call, @Nullable List<FieldChange> changed, String step, boolean done) {
       switch (call) {
         case Operation.Create create -> {
-          made(done, name(create));
+          markCreated(done, name(create));
           // A restore that has failed may have overwritten a part of the guest.
           destroyed |= create.overwrites();
           any |= create.overwrites();
         }
-        case Operation.Clone clone -> made(done, clone.name());
+        case Operation.Clone clone -> markCreated(done, clone.name());
         case Operation.Destroy _ -> {
           destroyed |= done;
           any |= done;
@@ -173,8 +173,8 @@ public record RunChanges(
       }
     }
 
-    private void made(boolean done, String called) {
-      made |= done;
+    private void markCreated(boolean done, String called) {
+      created |= done;
       any |= done;
       name = done ? called : name;
     }
@@ -188,7 +188,7 @@ public record RunChanges(
       any = true;
       restarted |= call.stopsGuest() || call instanceof Operation.Migrate;
       if (changed == null) {
-        untold.add(step);
+        undescribed.add(step);
         return;
       }
       for (FieldChange one : changed) {
@@ -200,8 +200,9 @@ public record RunChanges(
       }
     }
 
-    DoneToGuest done() {
-      return new DoneToGuest(type, vmid, made, name, destroyed, restarted, fields, untold);
+    GuestRunChanges done() {
+      return new GuestRunChanges(
+          type, vmid, created, name, destroyed, restarted, fields, undescribed);
     }
   }
 }

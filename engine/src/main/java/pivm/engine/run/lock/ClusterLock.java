@@ -30,7 +30,7 @@ public interface ClusterLock {
 
   /** Called each time a waiting manager checks whether the lock is free. */
   @FunctionalInterface
-  interface Waiting {
+  interface WaitListener {
 
     /**
      * @param reason the reason for waiting, as the end of a sentence: {@code for … to end}
@@ -39,7 +39,7 @@ public interface ClusterLock {
     boolean goOn(String reason);
 
     /** Waits silently and sets no time limit of its own. */
-    static Waiting patiently() {
+    static WaitListener patiently() {
       return _ -> true;
     }
   }
@@ -60,14 +60,14 @@ public interface ClusterLock {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached
    * @throws InterruptedException if the thread is interrupted
    */
-  Held take(Duration wait, Waiting waiting) throws InterruptedException;
+  Held take(Duration wait, WaitListener waiting) throws InterruptedException;
 
   /**
    * Acquires the lock, waiting long enough for a crashed manager's lock to expire.
    *
    * @throws Busy as {@link #take}
    */
-  default Held takeToChange(Waiting waiting) throws InterruptedException {
+  default Held takeToChange(WaitListener waiting) throws InterruptedException {
     return take(OTHER_MANAGER, waiting);
   }
 

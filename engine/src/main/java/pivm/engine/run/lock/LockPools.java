@@ -21,7 +21,7 @@ final class LockPools {
   private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{1,15})(?:/(.+))?");
 
   /** The result of creating a pool. */
-  enum Made {
+  enum CreateResult {
     DONE,
     /** The pool already existed, or its parent didn't. */
     REFUSED,
@@ -96,7 +96,7 @@ final class LockPools {
     return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
   }
 
-  View look() {
+  View read() {
     var pools = new TreeMap<>(reading.get());
     pools.keySet().removeIf(pool -> !NAME.matcher(pool).matches());
     return new View(pools);
@@ -117,15 +117,15 @@ final class LockPools {
     }
   }
 
-  Made make(String pool, String comment) {
+  CreateResult make(String pool, String comment) {
     try {
       proxmox.call(ApiCall.post("/pools").with("poolid", pool).with("comment", comment));
-      return Made.DONE;
+      return CreateResult.DONE;
     } catch (ProxmoxException.AlreadyExists | ProxmoxException.NotFound refused) {
-      return Made.REFUSED;
+      return CreateResult.REFUSED;
     } catch (ProxmoxException other) {
       if (mayHaveTakenEffect(other)) {
-        return Made.UNKNOWN;
+        return CreateResult.UNKNOWN;
       }
       throw other;
     }

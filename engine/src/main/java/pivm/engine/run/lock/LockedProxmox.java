@@ -46,19 +46,19 @@ public final class LockedProxmox implements Proxmox {
   }
 
   @Override
-  public Answer answer(ApiCall call) {
+  public Response answer(ApiCall call) {
     check(call);
     return proxmox.answer(call);
   }
 
   @Override
-  public Answer answer(ApiCall call, Consumer<String> lines) {
+  public Response answer(ApiCall call, Consumer<String> lines) {
     check(call);
     return proxmox.answer(call, lines);
   }
 
   @Override
-  public Answer upload(ApiCall call, FileUpload file) {
+  public Response upload(ApiCall call, FileUpload file) {
     check(call);
     return proxmox.upload(call, file);
   }

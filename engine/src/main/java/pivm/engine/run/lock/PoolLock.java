@@ -48,44 +48,44 @@ public final class PoolLock implements ClusterLock {
    */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(45);
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration SOON = Duration.ofSeconds(1);
   private static final int TRIES_TO_SEE = 10;
 
-  private static final SecureRandom DICE = new SecureRandom();
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   /** Renews a lock at intervals until it is closed. */
   @FunctionalInterface
-  interface Keeper {
+  interface Renewer {
 
     /** Stops the renewal. */
     @FunctionalInterface
-    interface Kept {
+    interface Renewal {
       void end();
     }
 
-    Kept keep(Runnable renewal);
+    Renewal keep(Runnable renewal);
   }
 
   private final LockPools pools;
   private final TimeSource time;
   private final String holder;
   private final OwnLocks own;
-  private final RandomGenerator dice;
-  private final Keeper keeper;
+  private final RandomGenerator random;
+  private final Renewer keeper;
 
   PoolLock(
       LockPools pools,
       TimeSource time,
       String holder,
       OwnLocks own,
-      RandomGenerator dice,
-      Keeper keeper) {
+      RandomGenerator random,
+      Renewer keeper) {
     this.pools = pools;
     this.time = time;
     this.holder = holder;
     this.own = own;
-    this.dice = dice;
+    this.random = random;
     this.keeper = keeper;
   }
 
@@ -115,11 +115,11 @@ public final class PoolLock implements ClusterLock {
         time,
         holder,
         new OwnLocks(store),
-        DICE,
+        RANDOM,
         PoolLock::inBackground);
   }
 
-  private static Keeper.Kept inBackground(Runnable renewal) {
+  private static Renewer.Renewal inBackground(Runnable renewal) {
     Thread thread =
         WorkThreads.start(
             "cluster lock",
@@ -137,13 +137,13 @@ public final class PoolLock implements ClusterLock {
   }
 
   @Override
-  public Held take(Duration wait, Waiting waiting) throws InterruptedException {
+  public Held take(Duration wait, WaitListener waiting) throws InterruptedException {
     Instant until = time.now().plus(wait);
     LockPools.View before = null;
     Duration pause = Duration.ZERO;
     Duration unchanged = Duration.ZERO;
     while (true) {
-      LockPools.View seen = pools.look();
+      LockPools.View seen = pools.read();
       unchanged = seen.equals(before) ? unchanged.plus(pause) : Duration.ZERO;
       boolean free = seen.isEmpty() || unchanged.compareTo(LIFETIME) >= 0 || leftByUs(seen);
       Held held = free ? tryToTake(seen) : null;
@@ -161,7 +161,7 @@ public final class PoolLock implements ClusterLock {
       // other, frequent checks are needed to find the lock free.
       boolean often =
           free || (before != null && !seen.pools().keySet().equals(before.pools().keySet()));
-      pause = often ? Duration.ofMillis(dice.nextInt(200, 3000)) : LOOK_EVERY;
+      pause = often ? Duration.ofMillis(random.nextInt(200, 3000)) : POLL_INTERVAL;
       before = free ? null : seen;
       time.sleep(pause);
     }
@@ -172,13 +172,13 @@ public final class PoolLock implements ClusterLock {
     // Without the store's lock, record nothing, or the next run would mistake this lock for a stale
     // one.
     PoolLock lock =
-        storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), dice, keeper);
-    return SeizedLock.take(() -> lock.tryToTake(pools.look()));
+        storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), random, keeper);
+    return SeizedLock.take(() -> lock.tryToTake(pools.read()));
   }
 
   @Override
   public @Nullable String holder() {
-    LockPools.View seen = pools.look();
+    LockPools.View seen = pools.read();
     if (seen.isEmpty() || leftByUs(seen)) {
       return null;
     }
@@ -201,7 +201,7 @@ public final class PoolLock implements ClusterLock {
   }
 
   private @Nullable Held tryToTake(LockPools.View seen) throws InterruptedException {
-    var lock = new HeldPools(seen, "m" + HexFormat.of().toHexDigits(dice.nextLong()));
+    var lock = new HeldPools(seen, "m" + HexFormat.of().toHexDigits(random.nextLong()));
     try {
       return lock.take();
     } catch (ProxmoxException failed) {
@@ -241,7 +241,7 @@ public final class PoolLock implements ClusterLock {
     private final long number;
     private final String mark;
     private final String place;
-    private Keeper.@Nullable Kept kept;
+    private Renewer.@Nullable Renewal renewalHandle;
     private volatile Instant renewed = Instant.MIN;
     private volatile boolean lost;
 
@@ -260,19 +260,19 @@ public final class PoolLock implements ClusterLock {
     @Nullable Held take() throws InterruptedException {
       own.add(mark);
       renewed = time.now();
-      LockPools.Made numbered = pools.make(LockPools.name(number), comment());
-      if (numbered == LockPools.Made.REFUSED) {
+      LockPools.CreateResult numbered = pools.make(LockPools.name(number), comment());
+      if (numbered == LockPools.CreateResult.REFUSED) {
         own.remove(mark);
         return null;
       }
-      if (numbered == LockPools.Made.UNKNOWN && !comesToLight()) {
+      if (numbered == LockPools.CreateResult.UNKNOWN && !comesToLight()) {
         return null;
       }
-      LockPools.Made marked = pools.make(place, comment());
-      LockPools.View now = marked == LockPools.Made.REFUSED ? null : untilSeen(place);
-      if (now != null && isAlone(now)) {
+      LockPools.CreateResult marked = pools.make(place, comment());
+      LockPools.View now = marked == LockPools.CreateResult.REFUSED ? null : untilSeen(place);
+      if (now != null && isSoleHolder(now)) {
         clear();
-        kept = keeper.keep(this::renewQuietly);
+        renewalHandle = keeper.keep(this::renewQuietly);
         return this;
       }
       boolean unseen = now == null && pools.isHidden(LockPools.name(number));
@@ -295,7 +295,7 @@ public final class PoolLock implements ClusterLock {
      */
     private LockPools.@Nullable View untilSeen(String pool) throws InterruptedException {
       for (int tries = 0; tries < TRIES_TO_SEE; tries++) {
-        LockPools.View now = pools.look();
+        LockPools.View now = pools.read();
         if (now.has(pool)) {
           return now;
         }
@@ -304,7 +304,7 @@ public final class PoolLock implements ClusterLock {
       return null;
     }
 
-    private boolean isAlone(LockPools.View now) {
+    private boolean isSoleHolder(LockPools.View now) {
       return now.highest() == number
           && !now.othersWithin(number, place)
           && now.below(number).equals(expired);
@@ -355,7 +355,7 @@ public final class PoolLock implements ClusterLock {
     }
 
     private boolean shows() {
-      LockPools.View now = pools.look();
+      LockPools.View now = pools.read();
       return now.has(place) && now.highest() == number;
     }
 
@@ -366,8 +366,8 @@ public final class PoolLock implements ClusterLock {
 
     @Override
     public void close() {
-      if (kept != null) {
-        kept.end();
+      if (renewalHandle != null) {
+        renewalHandle.end();
       }
       // Keep this pool while a lower-numbered one exists, whose holder may only be paused.
       if (!lost && clear()) {

@@ -40,7 +40,7 @@ public final class RunRecorder {
     journal.write(journalRecord);
   }
 
-  public synchronized void tell(RunEvent event) {
+  public synchronized void publish(RunEvent event) {
     listener.on(event);
   }
 
@@ -49,7 +49,7 @@ public final class RunRecorder {
     write(
         new JournalRecord.Intent(
             now(), step.id(), attempt, step.operation(), node, digest, command));
-    tell(new RunEvent.StepStarted(now(), step.id(), node, command));
+    publish(new RunEvent.StepStarted(now(), step.id(), node, command));
   }
 
   /**
@@ -79,7 +79,7 @@ public final class RunRecorder {
   }
 
   public void log(Step step, String line) {
-    String backup = KeptBackup.remark(step.operation(), line);
+    String backup = CreatedBackup.remark(step.operation(), line);
     if (backup != null) {
       backups.put(step.id(), backup);
     }
@@ -87,11 +87,11 @@ public final class RunRecorder {
   }
 
   public void log(String step, String line) {
-    tell(new RunEvent.StepLog(now(), step, line));
+    publish(new RunEvent.StepLog(now(), step, line));
   }
 
   public void progress(String step, long done, long total, RunEvent.Unit unit) {
-    tell(new RunEvent.StepProgress(now(), step, done, total, unit));
+    publish(new RunEvent.StepProgress(now(), step, done, total, unit));
   }
 
   public void waiting(Step step, String reason) {
@@ -101,7 +101,7 @@ public final class RunRecorder {
   /** Reports why a step is waiting. The reason is only reported again if it changes. */
   public void waiting(String step, String reason) {
     if (!reason.equals(waits.put(step, reason))) {
-      tell(new RunEvent.Waiting(now(), step, reason));
+      publish(new RunEvent.Waiting(now(), step, reason));
     }
   }
 
@@ -118,12 +118,12 @@ public final class RunRecorder {
     if (settled) {
       outcome(result);
     }
-    tell(new RunEvent.StepEnded(now(), result));
+    publish(new RunEvent.StepEnded(now(), result));
   }
 
   public void skipped(StepResult result) {
     outcome(result);
-    tell(new RunEvent.StepSkipped(now(), result));
+    publish(new RunEvent.StepSkipped(now(), result));
   }
 
   private void outcome(StepResult result) {

@@ -33,7 +33,7 @@ public final class CallSettler {
 
   private final CurrentGuestReader guests;
   private final TaskFollower tasks;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final WaitLimits limits;
   private final @Nullable String user;
   private final Set<String> claimed = ConcurrentHashMap.newKeySet();
@@ -41,12 +41,12 @@ public final class CallSettler {
   public CallSettler(
       CurrentGuestReader guests,
       TaskFollower tasks,
-      RunWaits patience,
+      RunWaits waits,
       WaitLimits limits,
       @Nullable String user) {
     this.guests = guests;
     this.tasks = tasks;
-    this.patience = patience;
+    this.waits = waits;
     this.limits = limits;
     this.user = user;
   }
@@ -62,20 +62,20 @@ public final class CallSettler {
    *
    * @param log receives the lines of the task's log
    * @param found receives the task once it is known
-   * @throws RunWaits.Left if the user abandoned the task
+   * @throws RunWaits.Abandoned if the user abandoned the task
    */
   public CallSettlement settle(SentCall flight, Consumer<String> log, Consumer<Upid> found) {
-    Instant answered = patience.now();
+    Instant answered = waits.now();
     for (int tries = 1; ; tries++) {
       try {
-        boolean quiet = !patience.now().isBefore(flight.sent().plus(limits.quiet()));
-        CallSettlement settlement = look(flight, quiet, log, found);
+        boolean quiet = !waits.now().isBefore(flight.sent().plus(limits.quiet()));
+        CallSettlement settlement = trySettle(flight, quiet, log, found);
         if (settlement != null) {
           return settlement;
         }
-        answered = patience.now();
+        answered = waits.now();
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable outOfReach) {
-        if (patience.now().isAfter(answered.plus(limits.settleWait()))) {
+        if (waits.now().isAfter(answered.plus(limits.settleWait()))) {
           return new CallSettlement.OutOfReach(
               "node " + flight.node() + " can't be reached: " + outOfReach.getMessage());
         }
@@ -83,11 +83,11 @@ public final class CallSettler {
         return new CallSettlement.OutOfReach(
             "Proxmox refused to report the result: " + refused.getMessage());
       }
-      patience.whileRunning(limits.pauseAfter(tries));
+      waits.whileRunning(limits.pauseAfter(tries));
     }
   }
 
-  private @Nullable CallSettlement look(
+  private @Nullable CallSettlement trySettle(
       SentCall flight, boolean quiet, Consumer<String> log, Consumer<Upid> found) {
     Upid upid = flight.upid();
     if (upid != null) {
@@ -116,7 +116,7 @@ public final class CallSettler {
 
   private CallSettlement withoutRecord(SentCall flight, Upid upid) {
     String gone = "Proxmox no longer has a record of task " + upid.text();
-    return switch (judge(flight)) {
+    return switch (checkPostcondition(flight)) {
       case DONE ->
           new CallSettlement.Done(gone + ", and the guest is in the expected state", List.of());
       case NOT_DONE ->
@@ -130,7 +130,7 @@ public final class CallSettler {
 
   private @Nullable CallSettlement withoutTask(SentCall flight, boolean quiet) {
     Operation.Call operation = flight.operation();
-    Postcondition.Judgement judgement = judge(flight);
+    Postcondition.Judgement judgement = checkPostcondition(flight);
     if (judgement == Postcondition.Judgement.DONE && !operation.makesGuest()) {
       return new CallSettlement.Done("the guest is in the expected state", List.of());
     }
@@ -154,7 +154,7 @@ public final class CallSettler {
         : new CallSettlement.Unclear("the guest has changed, but not as requested");
   }
 
-  private Postcondition.Judgement judge(SentCall flight) {
+  private Postcondition.Judgement checkPostcondition(SentCall flight) {
     ObservedGuest guest = guests.find(flight.operation().vmid());
     boolean needsSnapshots =
         flight.operation() instanceof Operation.TakeSnapshot
@@ -162,11 +162,8 @@ public final class CallSettler {
     if (guest != null && needsSnapshots) {
       guest = guest.withSnapshots(guests.snapshots(guest));
     }
-    return Postcondition.judge(
-        flight.operation(),
-        flight.digest(),
-        Duration.between(flight.sent(), patience.now()),
-        guest);
+    return Postcondition.evaluate(
+        flight.operation(), flight.digest(), Duration.between(flight.sent(), waits.now()), guest);
   }
 
   private @Nullable Upid find(SentCall flight) {
@@ -179,12 +176,12 @@ public final class CallSettler {
         tasks.begun(flight.node(), TaskTypes.id(flight.operation()), types, since).stream()
             .filter(upid -> !claimed.contains(upid.text()))
             .filter(upid -> user == null || user.equals(upid.user()))
-            .filter(upid -> isAbout(flight.operation(), upid))
+            .filter(upid -> belongsTo(flight.operation(), upid))
             .toList();
     return begun.isEmpty() ? null : begun.getLast();
   }
 
-  private boolean isAbout(Operation.Call operation, Upid upid) {
+  private boolean belongsTo(Operation.Call operation, Upid upid) {
     return switch (operation) {
       case Operation.Clone clone -> tasks.isCloneTo(upid, clone.vmid());
       case Operation.Backup backup -> tasks.isBackupWith(upid, backup.notes());

@@ -62,7 +62,8 @@ public final class RestartSettlement {
    * @param hold the hold on the container; null for none
    * @throws ProxmoxException if it can't be read
    */
-  public Finding look(JournalRecord.Intent shutdown, Collection<String> own, @Nullable Hold hold) {
+  public Finding inspect(
+      JournalRecord.Intent shutdown, Collection<String> own, @Nullable Hold hold) {
     int vmid = shutdown.operation().vmid();
     ObservedGuest guest = guests.find(vmid);
     return guest == null

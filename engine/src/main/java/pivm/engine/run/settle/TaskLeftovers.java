@@ -37,7 +37,7 @@ import pivm.proxmox.json.Json;
  */
 public final class TaskLeftovers {
 
-  private static final Set<String> MAKING = new TreeSet<>(List.of("create", "clone"));
+  private static final Set<String> CREATION_LOCKS = new TreeSet<>(List.of("create", "clone"));
 
   /** Volume times have a resolution of one second and use the node's clock. */
   private static final Duration CLOCKS = Duration.ofSeconds(5);
@@ -45,7 +45,7 @@ public final class TaskLeftovers {
   private final Proxmox proxmox;
   private final CurrentGuestReader guests;
   private final TaskFollower tasks;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final WaitLimits limits;
   private final GuestUnlocker unlocker;
 
@@ -53,13 +53,13 @@ public final class TaskLeftovers {
       Proxmox proxmox,
       CurrentGuestReader guests,
       TaskFollower tasks,
-      RunWaits patience,
+      RunWaits waits,
       WaitLimits limits,
       GuestUnlocker unlocker) {
     this.proxmox = proxmox;
     this.guests = guests;
     this.tasks = tasks;
-    this.patience = patience;
+    this.waits = waits;
     this.limits = limits;
     this.unlocker = unlocker;
   }
@@ -70,13 +70,13 @@ public final class TaskLeftovers {
    * @param remarks about objects that were removed, or that an administrator has to remove
    * @param finished false if it must be repeated later
    */
-  public record Cleared(List<String> remarks, boolean finished) {
-    static final Cleared NOTHING = new Cleared(List.of(), true);
+  public record CleanupResult(List<String> remarks, boolean finished) {
+    static final CleanupResult NOTHING = new CleanupResult(List.of(), true);
   }
 
   /** Thrown if an object still exists, but another attempt might be able to remove it. */
-  private static final class StillThere extends RuntimeException {
-    StillThere(String message) {
+  private static final class StillExists extends RuntimeException {
+    StillExists(String message) {
       super(message, null, false, false);
     }
   }
@@ -88,49 +88,49 @@ public final class TaskLeftovers {
    * @param removing the fingerprint of an incomplete guest whose removal had started; null for none
    * @param removal receives the fingerprint of an incomplete guest just before its lock is removed
    */
-  public Cleared clear(SentCall flight, @Nullable String removing, Consumer<String> removal) {
+  public CleanupResult clear(SentCall flight, @Nullable String removing, Consumer<String> removal) {
     Upid upid = flight.upid();
     if (upid == null) {
-      return Cleared.NOTHING;
+      return CleanupResult.NOTHING;
     }
-    var clearing = new Clearing(flight, upid, removing, removal);
-    Instant until = patience.now().plus(limits.settleWait());
+    var clearing = new Cleanup(flight, upid, removing, removal);
+    Instant until = waits.now().plus(limits.settleWait());
     for (int tries = 1; ; tries++) {
       try {
-        return new Cleared(clearing.look(), true);
-      } catch (ProxmoxException | StillThere failed) {
-        if (patience.now().isAfter(until)) {
-          return new Cleared(
+        return new CleanupResult(clearing.cleanUp(), true);
+      } catch (ProxmoxException | StillExists failed) {
+        if (waits.now().isAfter(until)) {
+          return new CleanupResult(
               List.of("the failed task's leftovers could not be removed: " + failed.getMessage()),
               false);
         }
       }
-      patience.whileRunning(limits.pauseAfter(tries));
+      waits.whileRunning(limits.pauseAfter(tries));
     }
   }
 
   /** The cleanup after one task. */
-  private final class Clearing {
+  private final class Cleanup {
     private final SentCall flight;
     private final Upid upid;
     private final Consumer<String> removal;
     private @Nullable String removing;
 
-    Clearing(SentCall flight, Upid upid, @Nullable String removing, Consumer<String> removal) {
+    Cleanup(SentCall flight, Upid upid, @Nullable String removing, Consumer<String> removal) {
       this.flight = flight;
       this.upid = upid;
       this.removing = removing;
       this.removal = removal;
     }
 
-    List<String> look() {
+    List<String> cleanUp() {
       return switch (flight.operation()) {
         case Operation.Create create when create.overwrites() -> halfOverwritten(create.vmid());
-        case Operation.Create create -> halfMade(create.vmid());
+        case Operation.Create create -> removeIncomplete(create.vmid());
         case Operation.Clone clone -> {
-          List<String> said = new ArrayList<>(halfMade(clone.vmid()));
-          said.addAll(staleLock(clone.source(), clone, upid));
-          yield said;
+          List<String> remarks = new ArrayList<>(removeIncomplete(clone.vmid()));
+          remarks.addAll(staleLock(clone.source(), clone, upid));
+          yield remarks;
         }
         default -> staleLock(flight.operation().vmid(), flight.operation(), upid);
       };
@@ -139,24 +139,24 @@ public final class TaskLeftovers {
     /** The guest stays locked, because its disks may be either intact or only half restored. */
     private List<String> halfOverwritten(int vmid) {
       ObservedGuest guest = guests.find(vmid);
-      return guest == null || !guest.beingMade()
+      return guest == null || !guest.isBeingCreated()
           ? List.of()
           : List.of(
               guest.subject()
                   + " may be incomplete, so it stays locked; unlock it, then restore it again");
     }
 
-    private List<String> halfMade(int vmid) {
+    private List<String> removeIncomplete(int vmid) {
       ObservedGuest guest = guests.find(vmid);
       if (guest != null) {
         return isOurs(guest) ? removeGuest(guest) : notOurs(guest);
       }
-      List<String> said = new ArrayList<>();
+      List<String> remarks = new ArrayList<>();
       if (removing != null) {
-        said.add("removed the incomplete guest " + vmid);
+        remarks.add("removed the incomplete guest " + vmid);
       }
-      said.addAll(removeVolumes(flight, upid));
-      return said;
+      remarks.addAll(removeVolumes(flight, upid));
+      return remarks;
     }
 
     private List<String> notOurs(ObservedGuest guest) {
@@ -176,16 +176,16 @@ public final class TaskLeftovers {
       }
       String lock = guest.lock();
       return lock != null
-          && MAKING.contains(lock)
+          && CREATION_LOCKS.contains(lock)
           && guest.type() == flight.operation().type()
           && guest.node().equals(flight.node())
-          && tasks.makers(guest.node(), guest.vmid(), upid.startTime()).stream()
+          && tasks.creationTasks(guest.node(), guest.vmid(), upid.startTime()).stream()
               .allMatch(task -> task.text().equals(upid.text()));
     }
 
     private List<String> removeGuest(ObservedGuest guest) {
       if (tasks.working(guest.node(), guest.vmid())) {
-        throw new StillThere("a task is still working on " + guest.subject());
+        throw new StillExists("a task is still working on " + guest.subject());
       }
       GuestConfig config = guest.config();
       if (removing == null && config != null) {
@@ -194,12 +194,12 @@ public final class TaskLeftovers {
       }
       if (guest.lock() != null && guest.type() == GuestType.QEMU) {
         if (!unlocker.destroyLocked(guest.node(), guest.vmid())) {
-          return List.of(byHand(guest));
+          return List.of(manualRemovalHint(guest));
         }
-        return halfMade(guest.vmid());
+        return removeIncomplete(guest.vmid());
       }
       if (guest.lock() != null && !unlocker.unlock(guest.node(), guest.type(), guest.vmid())) {
-        return List.of(byHand(guest));
+        return List.of(manualRemovalHint(guest));
       }
       // Don't purge: if a restore was interrupted, backup jobs should still list the guest.
       ApiCall destroy =
@@ -208,9 +208,9 @@ public final class TaskLeftovers {
       Upid task = Upid.parse(proxmox.call(destroy).asText());
       TaskEnd end = task == null ? null : tasks.follow(task, _ -> {});
       if (end != null && !end.ok()) {
-        throw new StillThere(guest.subject() + ": " + end.exitStatus());
+        throw new StillExists(guest.subject() + ": " + end.exitStatus());
       }
-      return halfMade(guest.vmid());
+      return removeIncomplete(guest.vmid());
     }
   }
 
@@ -247,9 +247,9 @@ public final class TaskLeftovers {
       return List.of();
     }
     if (!atWork.isEmpty()) {
-      throw new StillThere("a task is still working on " + guest.subject());
+      throw new StillExists("a task is still working on " + guest.subject());
     }
-    if (!tasks.alone(own, vmid, takers(lock, guest.type()))) {
+    if (!tasks.isOnlyTask(own, vmid, takers(lock, guest.type()))) {
       return List.of(
           guest.subject()
               + " has the lock \""
@@ -262,11 +262,11 @@ public final class TaskLeftovers {
               + "` on "
               + guest.node());
     }
-    String what = "the lock \"" + lock + "\" that the task left on " + guest.subject();
+    String description = "the lock \"" + lock + "\" that the task left on " + guest.subject();
     return List.of(
         unlocker.unlock(guest.node(), guest.type(), vmid)
-            ? "removed " + what
-            : what
+            ? "removed " + description
+            : description
                 + " can only be removed by root on "
                 + guest.node()
                 + ": `"
@@ -290,7 +290,7 @@ public final class TaskLeftovers {
     };
   }
 
-  private static String byHand(ObservedGuest guest) {
+  private static String manualRemovalHint(ObservedGuest guest) {
     String command = guest.type().command();
     return "the incomplete "
         + guest.subject()
@@ -316,23 +316,23 @@ public final class TaskLeftovers {
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();
-    List<String> said = new ArrayList<>();
+    List<String> remarks = new ArrayList<>();
     for (String storage : storages(flight.operation())) {
       List<String> orphans =
           volumes(upid.node(), storage, vmid).stream()
-              .filter(volume -> madeSince(volume, upid.startTime()))
+              .filter(volume -> isCreatedSince(volume, upid.startTime()))
               .map(volume -> volume.text("volid", ""))
               .toList();
-      if (!orphans.isEmpty() && nobodyMakes(vmid, upid)) {
-        orphans.forEach(volume -> said.add(removeVolume(upid.node(), storage, volume)));
+      if (!orphans.isEmpty() && noOtherTaskCreates(vmid, upid)) {
+        orphans.forEach(volume -> remarks.add(removeVolume(upid.node(), storage, volume)));
       }
     }
-    return said;
+    return remarks;
   }
 
-  private boolean nobodyMakes(int vmid, Upid own) {
+  private boolean noOtherTaskCreates(int vmid, Upid own) {
     return guests.locate(vmid) == null
-        && tasks.makers(own.node(), vmid, own.startTime()).stream()
+        && tasks.creationTasks(own.node(), vmid, own.startTime()).stream()
             .allMatch(task -> task.text().equals(own.text()));
   }
 
@@ -347,10 +347,10 @@ public final class TaskLeftovers {
     }
   }
 
-  private static boolean madeSince(Json.Obj volume, Instant start) {
-    Long made = volume.integer("ctime");
+  private static boolean isCreatedSince(Json.Obj volume, Instant start) {
+    Long created = volume.integer("ctime");
     boolean disk = Set.of("images", "rootdir").contains(volume.text("content", ""));
-    return disk && made != null && !Instant.ofEpochSecond(made).plus(CLOCKS).isBefore(start);
+    return disk && created != null && !Instant.ofEpochSecond(created).plus(CLOCKS).isBefore(start);
   }
 
   private String removeVolume(String node, String storage, String volume) {

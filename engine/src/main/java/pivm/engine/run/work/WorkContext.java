@@ -23,24 +23,24 @@ import pivm.proxmox.Upid;
  * context.
  */
 public final class WorkContext {
-  private static final int LOG_KEPT = 50;
+  private static final int MAX_LOG_LINES = 50;
 
   private final String step;
   private final Proxmox proxmox;
   private final Observer observer;
   private final RunRecorder recorder;
-  private final RunWaits patience;
+  private final RunWaits waits;
   private final TaskFollower tasks;
   private final Deque<String> log = new ArrayDeque<>();
 
   public WorkContext(
-      String step, Proxmox proxmox, Observer observer, RunRecorder recorder, RunWaits patience) {
+      String step, Proxmox proxmox, Observer observer, RunRecorder recorder, RunWaits waits) {
     this.step = step;
     this.proxmox = proxmox;
     this.observer = observer;
     this.recorder = recorder;
-    this.patience = patience;
-    this.tasks = new TaskFollower(proxmox, patience);
+    this.waits = waits;
+    this.tasks = new TaskFollower(proxmox, waits);
   }
 
   public Proxmox proxmox() {
@@ -70,7 +70,7 @@ public final class WorkContext {
    * @throws RuntimeException if the user abandoned the run; must not be caught
    */
   public void pause(Duration pause) {
-    patience.whileRunning(pause);
+    waits.whileRunning(pause);
   }
 
   /** Returns the run's clock, whose {@code sleep} method behaves like {@link #pause}. */
@@ -90,14 +90,14 @@ public final class WorkContext {
 
   /** Returns true if the user has stopped the run. Check this before each part of the work. */
   public boolean stopping() {
-    return patience.stopping();
+    return waits.stopping();
   }
 
   /** Reports a log line; the last few lines are recorded in the journal. */
   public void log(String line) {
     synchronized (log) {
       log.addLast(line);
-      if (log.size() > LOG_KEPT) {
+      if (log.size() > MAX_LOG_LINES) {
         log.removeFirst();
       }
     }

@@ -30,7 +30,7 @@ public final class AgeFile {
   private static final int TAG = 16;
   private static final int CHUNK = 64 * 1024;
   private static final Base64.Encoder TEXT = Base64.getEncoder().withoutPadding();
-  private static final SecureRandom DICE = new SecureRandom();
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   private AgeFile() {}
 
@@ -53,7 +53,7 @@ public final class AgeFile {
         throw new IllegalArgumentException(recipient + " is not an age recipient");
       }
       AgeKey once = AgeKey.fresh();
-      byte[] wrapped = wrapping(once.agreed(point), once.point(), point);
+      byte[] wrapped = wrapping(once.sharedSecret(point), once.point(), point);
       header
           .append("-> X25519 ")
           .append(TEXT.encodeToString(once.point()))
@@ -128,7 +128,7 @@ public final class AgeFile {
 
   private static byte @Nullable [] opened(byte[] once, byte[] body, AgeKey identity) {
     try {
-      byte[] wrapped = wrapping(identity.agreed(once), once, identity.point());
+      byte[] wrapped = wrapping(identity.sharedSecret(once), once, identity.point());
       return cipher(Cipher.DECRYPT_MODE, wrapped, new byte[12], body);
     } catch (IllegalArgumentException forAnotherKey) {
       return null;
@@ -201,7 +201,7 @@ public final class AgeFile {
 
   private static byte[] random(int length) {
     byte[] bytes = new byte[length];
-    DICE.nextBytes(bytes);
+    RANDOM.nextBytes(bytes);
     return bytes;
   }
 }

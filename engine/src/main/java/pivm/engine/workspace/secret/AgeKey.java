@@ -26,7 +26,7 @@ public final class AgeKey {
     this.scalar = scalar;
     byte[] base = new byte[BYTES];
     base[0] = 9;
-    this.point = agreed(scalar, base);
+    this.point = sharedSecret(scalar, base);
   }
 
   public static AgeKey fresh() {
@@ -70,11 +70,11 @@ public final class AgeKey {
   }
 
   /** Returns the shared secret of this key and another public key. */
-  byte[] agreed(byte[] other) {
-    return agreed(scalar, other);
+  byte[] sharedSecret(byte[] other) {
+    return sharedSecret(scalar, other);
   }
 
-  private static byte[] agreed(byte[] scalar, byte[] point) {
+  private static byte[] sharedSecret(byte[] scalar, byte[] point) {
     try {
       KeyFactory keys = KeyFactory.getInstance("X25519");
       PrivateKey own =

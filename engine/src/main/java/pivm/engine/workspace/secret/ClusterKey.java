@@ -18,7 +18,7 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
   private static final String DOCUMENT = "secret-key";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          new RecordCodec.Spelling<>(
+          new RecordCodec.Adapter<>(
               AgeKey.class,
               key -> Json.of(key.secret()),
               json -> AgeKey.read(String.valueOf(json.asText()))));
@@ -56,10 +56,10 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
           AgeKey key = AgeKey.fresh();
           return CODEC.write(new ClusterKey(key, List.of(key.recipient(), offline)));
         });
-    ClusterKey made = read(store);
-    if (made == null) {
+    ClusterKey created = read(store);
+    if (created == null) {
       throw new IllegalStateException("the new key can't be read");
     }
-    return made;
+    return created;
   }
 }

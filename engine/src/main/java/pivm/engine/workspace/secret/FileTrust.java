@@ -77,7 +77,7 @@ public final class FileTrust {
    * Returns a sentence that names the user or group that could have modified the file; null if the
    * file is trusted.
    */
-  public @Nullable String flaw(Path file) {
+  public @Nullable String problem(Path file) {
     Path path = file.toAbsolutePath();
     if (self < 0 || allowed.stream().anyMatch(path.normalize()::startsWith)) {
       return null;
@@ -94,14 +94,14 @@ public final class FileTrust {
     Path root = Objects.requireNonNull(path.getRoot());
     Deque<Path> ahead = names(path);
     Path at = root;
-    String flaw = flawOf(root, false);
-    for (int links = 0; flaw == null && !ahead.isEmpty(); ) {
+    String problem = problemOf(root, false);
+    for (int links = 0; problem == null && !ahead.isEmpty(); ) {
       Path name = ahead.pop();
       Path next = at.resolve(name).normalize();
       boolean link = Files.isSymbolicLink(next);
       try {
-        flaw = flawOf(next, link);
-      } catch (NoSuchFileException nothingThere) {
+        problem = problemOf(next, link);
+      } catch (NoSuchFileException missing) {
         return null;
       }
       if (!link) {
@@ -115,7 +115,7 @@ public final class FileTrust {
       names(target).descendingIterator().forEachRemaining(ahead::push);
       at = target.isAbsolute() ? root : at;
     }
-    return flaw;
+    return problem;
   }
 
   private static Deque<Path> names(Path path) {
@@ -124,7 +124,7 @@ public final class FileTrust {
     return names;
   }
 
-  private @Nullable String flawOf(Path path, boolean link) throws IOException {
+  private @Nullable String problemOf(Path path, boolean link) throws IOException {
     int owner = uid(path);
     if (owner != 0 && owner != self) {
       return path + " belongs to " + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName();

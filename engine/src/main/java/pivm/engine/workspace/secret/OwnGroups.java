@@ -21,7 +21,7 @@ record OwnGroups(List<String> users, List<String> groups) {
     try {
       return new OwnGroups(
           Files.readAllLines(Path.of("/etc/passwd")), Files.readAllLines(Path.of("/etc/group")));
-    } catch (IOException untold) {
+    } catch (IOException unreadable) {
       return new OwnGroups(List.of(), List.of());
     }
   }

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -24,8 +24,8 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
   /** Only a JSON number counts as a VMID; any other element grants nothing. */
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          Spelling.TEXT_OR_EMPTY,
-          new Spelling<>(Integer.class, vmid -> Json.of(vmid), SealedSecret::vmid));
+          Adapter.TEXT_OR_EMPTY,
+          new Adapter<>(Integer.class, vmid -> Json.of(vmid), SealedSecret::vmid));
 
   public SealedSecret {
     vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));

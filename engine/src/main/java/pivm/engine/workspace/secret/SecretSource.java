@@ -146,11 +146,11 @@ public final class SecretSource implements SecretReader {
   private String file(SecretReference reference) {
     try {
       Path file = folder.resolve(reference.locator());
-      String flaw = new FileTrust(FileTrust.allowed(environment, folder)).flaw(file);
-      if (flaw != null) {
+      String problem = new FileTrust(FileTrust.allowed(environment, folder)).problem(file);
+      if (problem != null) {
         throw new SecretUnavailable(
             reference,
-            "another user could have modified it: " + flaw,
+            "another user could have modified it: " + problem,
             "if you trust it anyway: export " + FileTrust.VARIABLE + "=" + file);
       }
       return content(

@@ -260,7 +260,10 @@ class PatchingTest {
       boolean begin = task.command().contains("begin");
       if (begin && begins.incrementAndGet() == 1) {
         // The command reached the container; only its response was lost.
-        world.cluster.shell(node).run(task.command(), new pivm.simulator.command.Terminal.Kept());
+        world
+            .cluster
+            .shell(node)
+            .run(task.command(), new pivm.simulator.command.Terminal.Buffered());
         return "connection reset";
       }
       return null;

@@ -249,7 +249,7 @@ final class PatchingWorld {
             entries,
             prepared.guests(),
             prepared::plan,
-            Pipeline.ReviewInput.about(prepared.guests()));
+            Pipeline.ReviewInput.forGuests(prepared.guests()));
   }
 
   RunResult patch(String manifest, Integer... named) throws InterruptedException {

@@ -41,7 +41,7 @@ class RealAptTest {
     system.run("apt-get", "-q", "update");
     assertThat(ContainerProbe.parse(system.verb("probe", "pending")))
         .isInstanceOfSatisfying(
-            ContainerProbe.Found.Runs.class,
+            ContainerProbe.ProbeResult.Running.class,
             found -> {
               assertThat(found.manager()).isEqualTo("apt");
               assertThat(found.name()).contains("Debian");
@@ -185,7 +185,7 @@ class RealAptTest {
     assertThat(system.verb("restart").strip()).isEqualTo("libc6");
     assertThat(ContainerProbe.parse(system.verb("probe")))
         .isInstanceOfSatisfying(
-            ContainerProbe.Found.Runs.class,
+            ContainerProbe.ProbeResult.Running.class,
             found -> assertThat(found.restart()).isEqualTo("libc6"));
     assertThat(system.upgrade("again", 60, "").reboot()).isEqualTo("libc6");
     system.shell("sed -i 's/^[^ ]*/another-start/' /var/lib/pivm-patch/restart");

@@ -13,7 +13,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.rails.Answer;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunResult;
@@ -179,7 +178,7 @@ class SettledPatchingTest {
    */
   private record Killed(Proxmox proxmox, String path, boolean sent) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       if (!call.path().endsWith(path)) {
         return proxmox.answer(call);
       }

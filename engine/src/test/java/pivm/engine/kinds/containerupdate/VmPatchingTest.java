@@ -21,7 +21,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.rails.Answer;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -133,7 +132,7 @@ class VmPatchingTest {
           private boolean begun;
 
           @Override
-          public Answer answer(ApiCall call) {
+          public Response answer(ApiCall call) {
             if (begun && call.path().contains("/agent/")) {
               throw new ProxmoxException.Unreachable(call, "no route", false, null);
             }

@@ -204,7 +204,7 @@ class ChangeOfGuestTest {
   @Test
   void aGuestThatWasTheDeclaredOneIsRenamed() {
     PlanOptions known =
-        PlanOptions.defaults().with(DeclaredBefore.whole(310).withName(310, "web-new"));
+        PlanOptions.defaults().with(DeclaredBefore.complete(310).withName(310, "web-new"));
     Plan plan = PlanningWorld.standard().options(known).change("running vm", "name: web-new", null);
     assertThat(fields(plan)).isEqualTo("name: web-new → db LIVE");
     Plan other = PlanningWorld.standard().options(known).change("running vm", "name: mail", null);

@@ -170,7 +170,7 @@ final class WholeKeysPropertyTest {
         .plan(
             read.value(),
             inventory,
-            PlanOptions.defaults().with(DeclaredBefore.whole(found.vmid())));
+            PlanOptions.defaults().with(DeclaredBefore.complete(found.vmid())));
   }
 
   private static ObservedGuest guest(Inventory inventory, RandomFoundGuest found) {

@@ -24,7 +24,7 @@ import pivm.engine.model.plan.PlanOptions;
  * Proxmox.
  */
 class WholeKeysTest {
-  private static final DeclaredBefore WHOLE = DeclaredBefore.whole(210, 310);
+  private static final DeclaredBefore WHOLE = DeclaredBefore.complete(210, 310);
 
   private static Plan container(String value, String declared, DeclaredBefore before) {
     String key = value.substring(0, value.indexOf(':'));

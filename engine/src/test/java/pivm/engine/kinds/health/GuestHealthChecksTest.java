@@ -43,7 +43,7 @@ class GuestHealthChecksTest {
   private final Proxmox proxmox =
       new Proxmox() {
         @Override
-        public Answer answer(ApiCall call) {
+        public Response answer(ApiCall call) {
           if (!time.now().isBefore(away)) {
             throw new ProxmoxException.Unreachable(call, "no route to host", false, null);
           }

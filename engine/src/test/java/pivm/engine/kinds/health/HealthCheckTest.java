@@ -84,7 +84,7 @@ class HealthCheckTest {
       return "gone";
     }
     HealthDiagnosis found =
-        check.look(guest, new GuestHealth(tcp, http, false, command, Duration.ZERO));
+        check.diagnose(guest, new GuestHealth(tcp, http, false, command, Duration.ZERO));
     return found.works() ? null : found.reason();
   }
 

@@ -94,7 +94,7 @@ class ImageNamesTest {
   })
   void aNameThatProxmoxWouldRefuseIsToldBefore(String source, String content, String words) {
     assertThatThrownBy(() -> ImageFile.of(source, null, content))
-        .isInstanceOf(ImageFile.Unfit.class)
+        .isInstanceOf(ImageFile.InvalidNameException.class)
         .hasMessageContaining(words);
   }
 
@@ -137,13 +137,13 @@ class ImageNamesTest {
     URI image = URI.create("https://h/d/a.iso");
     List<OfferedFile> listed =
         List.of(OfferedFile.of("SHA512SUMS", "x"), OfferedFile.of("a.iso", "y"));
-    assertThat(ChecksumList.beside(image, listed))
+    assertThat(ChecksumList.candidateUrls(image, listed))
         .containsExactly(URI.create("https://h/d/SHA512SUMS"));
-    assertThat(ChecksumList.beside(image, null)).hasSize(2);
+    assertThat(ChecksumList.candidateUrls(image, null)).hasSize(2);
   }
 
   private static List<String> beside(String image, String... listed) {
-    return ChecksumList.beside(
+    return ChecksumList.candidateUrls(
             URI.create("https://h/d/" + image),
             Stream.of(listed).map(name -> OfferedFile.of(name, name)).toList())
         .stream()

@@ -96,13 +96,13 @@ abstract class ImagePlanScene {
 
   ImagePlanner planner(DesiredImages declared) {
     Map<DesiredImage, ImageObservation.Source> sources = new HashMap<>();
-    SortedMap<ImagePlace, ImageObservation.Held> places = new TreeMap<>();
+    SortedMap<ImagePlace, ImageObservation.StorageContent> places = new TreeMap<>();
     for (DesiredImage image : declared.images()) {
       sources.put(
           image,
           silent == null
               ? new ImageObservation.Source.Offers(offer)
-              : new ImageObservation.Source.Silent(silent));
+              : new ImageObservation.Source.Unavailable(silent));
       for (ImagePlace place : ImagePlaces.of(image, declared, "local", inventory()).places()) {
         places.put(place, held(place));
       }
@@ -112,7 +112,7 @@ abstract class ImagePlanScene {
         declared, "local", new ImageObservation("", sources, places, records, uses));
   }
 
-  ImageObservation.Held held(ImagePlace place) {
+  ImageObservation.StorageContent held(ImagePlace place) {
     SortedMap<String, Storage.Volume> volumes = new TreeMap<>();
     for (String id : files.getOrDefault(place.node(), Set.of())) {
       if (id.startsWith(place.storage() + ":")) {
@@ -120,7 +120,7 @@ abstract class ImagePlanScene {
         volumes.put(id, new Storage.Volume(id, content, null, 1000, "iso", 1));
       }
     }
-    return new ImageObservation.Held.Files(volumes);
+    return new ImageObservation.StorageContent.Files(volumes);
   }
 
   KindPlanner.Fragment plan(DesiredImages declared) {

@@ -71,7 +71,7 @@ class ImagePlannerTest extends ImagePlanScene {
         declared("\"obsolete\": \"delete\", ", ENTRY + ", \"node\": \"pve-1\"}");
     KindPlanner.Fragment plan = plan(declared);
     assertThat(ids(plan)).containsExactly("images/pve-1/local:iso/os-1.1.iso/replace");
-    assertThat(((ImageOperation.Transfer) plan.steps().getFirst().operation()).consent())
+    assertThat(((ImageOperation.Transfer) plan.steps().getFirst().operation()).permission())
         .isNotNull();
     used.add(new ImageObservation.Uses.Used("vm 100 a", "pve-1", NEW));
     assertThat(plan(declared).steps()).isEmpty();

@@ -28,7 +28,7 @@ class ObsoleteImagesTest extends ImagePlanScene {
     assertThat(plan.steps().getLast().after())
         .containsExactly("images/pve-1/local:iso/os-1.1.iso/fetch");
     var delete = (ImageOperation.Delete) plan.steps().getLast().operation();
-    assertThat(delete.consent()).isEqualTo("its manifest says obsolete: delete");
+    assertThat(delete.permission()).isEqualTo("its manifest says obsolete: delete");
   }
 
   @Test

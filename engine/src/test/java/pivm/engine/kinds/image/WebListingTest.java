@@ -112,7 +112,7 @@ class WebListingTest {
   void aPatternThatTriesForEverIsEnded() {
     NamePattern slow = NamePattern.of("(.*a){20}b");
     org.assertj.core.api.Assertions.assertThatThrownBy(() -> slow.fits("a".repeat(60)))
-        .isInstanceOf(ImageFile.Unfit.class)
+        .isInstanceOf(ImageFile.InvalidNameException.class)
         .hasMessageContaining("simplify it");
   }
 }

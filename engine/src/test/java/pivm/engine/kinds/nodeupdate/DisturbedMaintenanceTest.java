@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.rails.Answer;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.simulator.api.call.SimResponse;
@@ -88,11 +87,11 @@ class DisturbedMaintenanceTest extends MaintenanceScene {
   /** Kills the manager right after one of its changes has taken effect. */
   private record Dying(Proxmox proxmox, AtomicInteger left) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       if (left.get() == 0) {
         throw new Killed();
       }
-      Answer answer = proxmox.answer(call);
+      Response answer = proxmox.answer(call);
       if (!call.isRead() && left.decrementAndGet() == 0) {
         throw new Killed();
       }

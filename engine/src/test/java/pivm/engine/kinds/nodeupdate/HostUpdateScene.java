@@ -163,7 +163,7 @@ abstract class HostUpdateScene {
             new DesiredState(List.of()),
             new TreeSet<>(),
             (_, _) -> prepared.plan(),
-            Pipeline.ReviewInput.about(new TreeSet<>()));
+            Pipeline.ReviewInput.forGuests(new TreeSet<>()));
   }
 
   RunResult run(String manifest, @Nullable String local, String... named)

@@ -189,7 +189,7 @@ class KilledHostUpdateTest {
                   new DesiredState(List.of()),
                   new TreeSet<>(),
                   (_, _) -> prepared.plan(),
-                  Pipeline.ReviewInput.about(new TreeSet<>()));
+                  Pipeline.ReviewInput.forGuests(new TreeSet<>()));
       assertThat(planned.reviewed().blocked())
           .as(planned.reviewed().verdicts().toString())
           .isFalse();
@@ -235,7 +235,7 @@ class KilledHostUpdateTest {
     }
 
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       if (call.isRead()) {
         if (said >= last) {
           throw new Killed();
@@ -243,7 +243,7 @@ class KilledHostUpdateTest {
         return proxmox.answer(call);
       }
       boolean dying = dies();
-      Answer answer = proxmox.answer(call);
+      Response answer = proxmox.answer(call);
       if (dying) {
         throw new Killed();
       }

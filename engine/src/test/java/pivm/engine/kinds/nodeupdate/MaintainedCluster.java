@@ -145,7 +145,7 @@ final class MaintainedCluster {
   void leaveNoSpareRoom(MaintenanceForecast forecast) {
     var arriving = new TreeMap<String, Long>();
     forecast.guests().fates().stream()
-        .filter(Evacuation.Fate::moves)
+        .filter(Evacuation.GuestMove::moves)
         .forEach(fate -> arriving.merge(fate.target(), fate.guest().maxMemory(), Long::sum));
     arriving.forEach((node, more) -> {
       NodeMemory.Known memory =
@@ -186,8 +186,8 @@ final class MaintainedCluster {
     return new GuestRelations(declared, groups);
   }
 
-  private NodeMaintenance.Terms terms(String node, StayingGuests chosen) {
-    return new NodeMaintenance.Terms(
+  private NodeMaintenance.Parameters terms(String node, StayingGuests chosen) {
+    return new NodeMaintenance.Parameters(
         node, relations(), chosen, Set.of(), false, window, proxmox.now());
   }
 

@@ -80,9 +80,9 @@ class NodeMaintenanceTest extends MaintenanceScene {
             world
                 .emptying(NODE, NONE)
                 .guests()
-                .vmids(fate -> fate.way() == Evacuation.Way.SHUT_DOWN))
+                .vmids(fate -> fate.way() == Evacuation.MoveMethod.SHUT_DOWN))
         .containsExactly(204);
-    assertThat(world.emptying(NODE, NONE.and(204, false)).guests().of(Evacuation.Way.STAYS))
+    assertThat(world.emptying(NODE, NONE.and(204, false)).guests().of(Evacuation.MoveMethod.STAYS))
         .hasSize(1);
 
     world.declare(entry("\"immovable\": \"refuse\""));
@@ -132,7 +132,8 @@ class NodeMaintenanceTest extends MaintenanceScene {
       assertThat(world.review(plan).reviewed().verdicts())
           .anyMatch(one -> one.isBlocked() && one.rail() == Rail.MAINTENANCE);
     }
-    var need = new NodePlacement.Need(1 << 20, new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+    var need =
+        new NodePlacement.Requirements(1 << 20, new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     assertThat(NodePlacement.choose(need, seen, RailPolicy.defaults(), Map.of()))
         .isInstanceOfSatisfying(
             NodePlacement.Chosen.class, chosen -> assertThat(chosen.node()).isNotEqualTo(NODE));

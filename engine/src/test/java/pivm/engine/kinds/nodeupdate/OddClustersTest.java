@@ -151,7 +151,7 @@ class OddClustersTest {
     StayingGuests chosen = StayingGuests.NONE;
     MaintenanceForecast forecast = world.emptying(node, chosen);
     Inventory before = forecast.inventory();
-    for (Evacuation.Fate fate : forecast.guests().of(Evacuation.Way.UNDECIDED)) {
+    for (Evacuation.GuestMove fate : forecast.guests().of(Evacuation.MoveMethod.UNDECIDED)) {
       chosen = chosen.and(fate.guest().vmid(), fate.guest().byHa() || random.nextBoolean());
       stayed.incrementAndGet();
     }
@@ -160,12 +160,12 @@ class OddClustersTest {
       world.leaveNoSpareRoom(forecast);
     }
     StepResult result = world.run(forecast.plan());
-    List<Integer> byHa = forecast.guests().vmids(fate -> fate.way() == Evacuation.Way.BY_HA);
+    List<Integer> byHa = forecast.guests().vmids(fate -> fate.way() == Evacuation.MoveMethod.BY_HA);
     // HA may take room that was planned for others. Those then stay, and need a choice.
     if (result.status() != StepStatus.DONE && !byHa.isEmpty()) {
       world.cluster.advance(Duration.ofSeconds(15));
-      for (Evacuation.Fate fate :
-          world.emptying(node, chosen).guests().of(Evacuation.Way.UNDECIDED)) {
+      for (Evacuation.GuestMove fate :
+          world.emptying(node, chosen).guests().of(Evacuation.MoveMethod.UNDECIDED)) {
         chosen = chosen.and(fate.guest().vmid(), true);
       }
       result = world.empty(node, chosen);

@@ -41,7 +41,7 @@ class RehearsalTest {
   /** Collects the configuration of each copy at its start, and which guests exist then. */
   private List<String> watchStarts() {
     List<String> starts = new ArrayList<>();
-    Function<ApiCall, Proxmox.Answer> before = world.way;
+    Function<ApiCall, Proxmox.Response> before = world.way;
     world.way =
         call -> {
           if (call.path().endsWith("/status/start")) {
@@ -141,7 +141,7 @@ class RehearsalTest {
     assertThat(world.result(201).output()).contains("tar: Unexpected EOF in archive");
     assertThat(world.result(201).proven()).isEqualTo(proven);
     assertThat(world.result(202).reason()).isEqualTo("it depends on db, which didn't come back up");
-    assertThat(world.result(203).cameBack()).isTrue();
+    assertThat(world.result(203).passed()).isTrue();
     assertThat(world.state()).isEqualTo(before);
   }
 
@@ -169,7 +169,7 @@ class RehearsalTest {
     world.manifest = world.manifest.replace("[\"db\"]", "[\"db\", \"mail\"]");
     world.backups(201, backup -> backup.damaged(true));
     world.rehearse();
-    assertThat(world.result(203).cameBack()).isTrue();
+    assertThat(world.result(203).passed()).isTrue();
     assertThat(world.result(202).reason()).isEqualTo("it depends on db, which didn't come back up");
   }
 
@@ -216,11 +216,11 @@ class RehearsalTest {
     assertThat(world.rehearse(203).succeeded()).isTrue();
     assertThat(starts).singleElement().asString().doesNotContain("vmbr0");
 
-    Function<ApiCall, Proxmox.Answer> before = world.way;
+    Function<ApiCall, Proxmox.Response> before = world.way;
     world.way =
         call ->
             call.method() == ApiCall.Method.PUT
-                ? new Proxmox.Answer(Json.object().build())
+                ? new Proxmox.Response(Json.object().build())
                 : before.apply(call);
     assertThat(world.rehearse(203).steps().getFirst().message())
         .contains("its copy was not started, because it shares net0");
@@ -235,7 +235,7 @@ class RehearsalTest {
     var calls = new AtomicInteger();
     world.way =
         call -> {
-          Proxmox.Answer answer = world.proxmox.answer(call);
+          Proxmox.Response answer = world.proxmox.answer(call);
           if (counted.test(call) && calls.incrementAndGet() == after) {
             throw new AssertionError("killed");
           }

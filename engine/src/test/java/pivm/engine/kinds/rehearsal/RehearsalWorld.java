@@ -37,7 +37,6 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Answer;
 import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunServices;
 import pivm.engine.run.RunSettings;
@@ -82,7 +81,7 @@ final class RehearsalWorld {
   String manifest = MANIFEST;
 
   /** Sees each call of PIVM, and may change it or its answer. */
-  Function<ApiCall, Proxmox.Answer> way;
+  Function<ApiCall, Proxmox.Response> way;
 
   RehearsalWorld(Path folder) {
     var builder =
@@ -173,7 +172,7 @@ final class RehearsalWorld {
     Proxmox seen =
         new Proxmox() {
           @Override
-          public Answer answer(ApiCall call) {
+          public Response answer(ApiCall call) {
             requireBridges(call);
             return way.apply(call);
           }
@@ -239,7 +238,7 @@ final class RehearsalWorld {
                 (seen, all) ->
                     new RehearsalPlanning(context(), all, settings)
                         .triedFirst(prepared.plan(seen, all), seen),
-                Pipeline.ReviewInput.about(prepared.guests()));
+                Pipeline.ReviewInput.forGuests(prepared.guests()));
     try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
       return applier.run(planned, new StopSignal(), RunEventListener.none());
     }

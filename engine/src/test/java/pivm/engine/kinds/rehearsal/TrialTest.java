@@ -73,7 +73,7 @@ class TrialTest {
             "packages upgraded",
             "web breaks with the change: port 22 doesn't answer",
             "mail may or may not work with the change: even without the change");
-    assertThat(world.result(202).cameBack()).isTrue();
+    assertThat(world.result(202).passed()).isTrue();
     assertThat(world.state()).isEqualTo(before);
   }
 
@@ -98,7 +98,7 @@ class TrialTest {
             "\"hostname\": \"mail\",",
             "\"hostname\": \"mail\", \"net0\": \"name=eth0,bridge=vmbr0,tag=20,ip=10.0.0.203/24\",");
     String before = world.state();
-    assertThat(world.tryOut(false).results()).singleElement().matches(RehearsalResult::cameBack);
+    assertThat(world.tryOut(false).results()).singleElement().matches(RehearsalResult::passed);
     assertThat(world.state()).isEqualTo(before);
   }
 }

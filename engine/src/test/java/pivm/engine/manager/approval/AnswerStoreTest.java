@@ -179,6 +179,6 @@ class AnswerStoreTest {
     var hold = new Hold(210, NOW, Hold.Cause.HELD, "started by mara, leave it", "e");
     store().hold(hold);
     assertThat(store().holds()).containsEntry(210, hold);
-    assertThat(hold.isByHand()).isFalse();
+    assertThat(hold.isManualChange()).isFalse();
   }
 }

@@ -35,7 +35,7 @@ class AddressClashTest {
   private Proxmox noting(SimulatedProxmox proxmox) {
     return new Proxmox() {
       @Override
-      public Answer answer(ApiCall call) {
+      public Response answer(ApiCall call) {
         paths.add(call.path());
         return proxmox.answer(call);
       }

@@ -37,9 +37,9 @@ class BackgroundObservationTest {
             return proxmox.answer(call);
           }));
 
-  private record Way(Function<ApiCall, Answer> answers) implements Proxmox {
+  private record Way(Function<ApiCall, Response> answers) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       return answers.apply(call);
     }
 

@@ -141,7 +141,7 @@ class BackupBeforeDestroyTest {
                         manager.pipeline.options(),
                         (backup, type, node) ->
                             SavedConfig.in(manager.proxmox, backup, type, node)),
-            Pipeline.ReviewInput.about(new TreeSet<>(List.of(210))));
+            Pipeline.ReviewInput.forGuests(new TreeSet<>(List.of(210))));
     assertThat(manager.run(back).succeeded()).isTrue();
     assertThat(manager.config("/nodes/pve-01/lxc/210", "hostname")).isEqualTo("web");
   }

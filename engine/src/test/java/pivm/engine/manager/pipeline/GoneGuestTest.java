@@ -178,7 +178,7 @@ class GoneGuestTest {
       throws InterruptedException {
     var named = new TreeSet<>(List.of(210, SPARE));
     return manager.pipeline.planDirectly(
-        Manager.read(manifest), named, make, Pipeline.ReviewInput.about(named));
+        Manager.read(manifest), named, make, Pipeline.ReviewInput.forGuests(named));
   }
 
   @Test

@@ -72,8 +72,8 @@ class JudgedAgainTest {
         proxmox ->
             new Proxmox() {
               @Override
-              public Answer answer(ApiCall call) {
-                Answer answer = proxmox.answer(call);
+              public Response answer(ApiCall call) {
+                Response answer = proxmox.answer(call);
                 if (!call.isRead() && call.path().endsWith(pathEnd)) {
                   meanwhile.run();
                 }

@@ -67,7 +67,7 @@ class ManagersApartTest {
   private record Before(Proxmox way, Predicate<ApiCall> call, Runnable once, AtomicBoolean done)
       implements Proxmox {
     @Override
-    public Answer answer(ApiCall asked) {
+    public Response answer(ApiCall asked) {
       if (!done.get() && call.test(asked)) {
         done.set(true);
         once.run();

@@ -14,7 +14,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 import pivm.simulator.state.Task;
 
 /** Kills PIVM at every call during a network change. */
@@ -42,7 +42,7 @@ class NetworkKilledTest extends NetworkScene {
     }
 
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       if (call.isRead()) {
         return proxmox.answer(call);
       }
@@ -50,7 +50,7 @@ class NetworkKilledTest extends NetworkScene {
       if (dying && !heard) {
         throw new Killed();
       }
-      Answer answer = proxmox.answer(call);
+      Response answer = proxmox.answer(call);
       if (dying) {
         throw new Killed();
       }
@@ -95,7 +95,7 @@ class NetworkKilledTest extends NetworkScene {
               .as("killed at %d, heard %s", last, heard)
               .allSatisfy(report -> assertThat(report.settled()).isTrue());
         }
-        assertThat(back().state()).isNotEqualTo(NetworkBack.State.ARMED);
+        assertThat(back().state()).isNotEqualTo(NetworkRollbackTimer.State.ARMED);
         PlanningResult planned = next.plan();
         if (!planned.plan().isEmpty()) {
           assertThat(Manager.run(next.pipeline, next.context, planned).succeeded())

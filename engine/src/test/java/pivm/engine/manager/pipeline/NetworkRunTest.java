@@ -24,7 +24,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 
 /** Applies networks from manifests, including all possible failures. */
 class NetworkRunTest extends NetworkScene {
@@ -38,7 +38,7 @@ class NetworkRunTest extends NetworkScene {
     assertThat(result.succeeded()).as(result.toString()).isTrue();
     assertThat(result.steps().getFirst().log()).contains("+auto vmbr5", "+#lab");
     assertThat(file()).contains("iface vmbr5 inet static\n\taddress 10.5.0.1/24");
-    assertThat(back().state()).isEqualTo(NetworkBack.State.CONFIRMED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.CONFIRMED);
     assertThat(keeping(BRIDGE).plan().plan().isEmpty()).isTrue();
   }
 
@@ -76,7 +76,7 @@ class NetworkRunTest extends NetworkScene {
     RunResult kept = person.goBack(true);
     assertThat(kept.succeeded()).as(kept.toString()).isTrue();
     assertThat(file()).doesNotContain("vmbr5");
-    assertThat(back().state()).isEqualTo(NetworkBack.State.CONFIRMED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.CONFIRMED);
     assertThat(pending()).isEmpty();
   }
 
@@ -108,7 +108,7 @@ class NetworkRunTest extends NetworkScene {
   }
 
   /** Answers the question after some time. */
-  private NetworkConfirmation saying(NetworkConfirmation.Word word) {
+  private NetworkConfirmation saying(NetworkConfirmation.Decision word) {
     return new NetworkConfirmation() {
       private int asked;
 
@@ -118,7 +118,7 @@ class NetworkRunTest extends NetworkScene {
       }
 
       @Override
-      public NetworkConfirmation.@Nullable Word said(String node) {
+      public NetworkConfirmation.@Nullable Decision decision(String node) {
         return ++asked == 20 ? word : null;
       }
     };
@@ -126,16 +126,16 @@ class NetworkRunTest extends NetworkScene {
 
   @Test
   void thePersonBeforeTheRunKeepsItByAWord() throws Exception {
-    attendant = saying(NetworkConfirmation.Word.KEEP);
+    attendant = saying(NetworkConfirmation.Decision.KEEP);
     RunResult result = person(BRIDGE, NetworkOptions.DEFAULT).apply();
     assertThat(result.succeeded()).as(result.toString()).isTrue();
-    assertThat(back().state()).isEqualTo(NetworkBack.State.CONFIRMED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.CONFIRMED);
     assertThat(file()).contains("vmbr5");
   }
 
   @Test
   void thePersonBeforeTheRunTakesItBackByAWord() throws Exception {
-    attendant = saying(NetworkConfirmation.Word.TAKE_BACK);
+    attendant = saying(NetworkConfirmation.Decision.TAKE_BACK);
     RunResult result = person(BRIDGE, NetworkOptions.DEFAULT).apply();
     assertThat(last(result).message()).contains("declined", "restored");
     assertThat(file()).isEqualTo(before);
@@ -143,7 +143,7 @@ class NetworkRunTest extends NetworkScene {
 
   @Test
   void aWordKeepsNothingWhileTheNodeIsSilent() throws Exception {
-    attendant = saying(NetworkConfirmation.Word.KEEP);
+    attendant = saying(NetworkConfirmation.Decision.KEEP);
     var options = new NetworkOptions(90, false, false);
     RunResult result = person(DEAD_CARD, options).apply();
     assertThat(last(result).status()).isEqualTo(StepStatus.FAILED);
@@ -156,7 +156,7 @@ class NetworkRunTest extends NetworkScene {
     RunResult result = keeping(BRIDGE).apply();
     assertThat(last(result).message()).contains("ifreload").contains("restored");
     assertThat(file()).isEqualTo(before);
-    assertThat(back().state()).isEqualTo(NetworkBack.State.REVERTED);
+    assertThat(back().state()).isEqualTo(NetworkRollbackTimer.State.REVERTED);
   }
 
   @Test
@@ -260,7 +260,7 @@ class NetworkRunTest extends NetworkScene {
   /** Fails on any write. */
   private record Reading(Proxmox proxmox) implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       assertThat(call.method()).as(call.toString()).isEqualTo(ApiCall.Method.GET);
       return proxmox.answer(call);
     }

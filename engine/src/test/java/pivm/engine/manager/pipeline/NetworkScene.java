@@ -33,7 +33,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
-import pivm.simulator.state.NetworkBack;
+import pivm.simulator.state.NetworkRollbackTimer;
 import pivm.simulator.state.Node;
 
 /** Changes the network of a node with PIVM through different connections. */
@@ -68,8 +68,8 @@ abstract class NetworkScene {
     return file[0];
   }
 
-  NetworkBack back() {
-    var back = new AtomicReference<NetworkBack>();
+  NetworkRollbackTimer back() {
+    var back = new AtomicReference<NetworkRollbackTimer>();
     change(node -> back.set(node.network().back()));
     return back.get();
   }
@@ -142,7 +142,7 @@ abstract class NetworkScene {
               (inventory, _) -> {
                 try {
                   return worker.returning().plan(NODE, kind, inventory, options);
-                } catch (NodeRollback.Refused | InterruptedException refused) {
+                } catch (NodeRollback.CommandFailedException | InterruptedException refused) {
                   throw new IllegalStateException(refused);
                 }
               },

@@ -71,7 +71,7 @@ class PendingByOthersTest {
         Manager.read(manifest),
         named,
         (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(vmid)), inventory),
-        Pipeline.ReviewInput.about(named));
+        Pipeline.ReviewInput.forGuests(named));
   }
 
   private static List<String> questions(PlanningResult planned) {

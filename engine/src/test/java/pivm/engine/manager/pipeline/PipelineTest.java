@@ -375,7 +375,7 @@ class PipelineTest {
               return new GuestActionPlanner.Rollback("pre_automation_backup")
                   .plan(guest, inventory);
             },
-            Pipeline.ReviewInput.about(new TreeSet<>(List.of(210))));
+            Pipeline.ReviewInput.forGuests(new TreeSet<>(List.of(210))));
     RunResult result = manager.run(rollback);
 
     assertThat(result.succeeded()).as("%s", result.steps()).isTrue();

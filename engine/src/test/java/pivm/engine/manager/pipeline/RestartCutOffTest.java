@@ -21,7 +21,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.OpenPart;
+import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.FileStore;
@@ -56,9 +56,9 @@ class RestartCutOffTest {
     }
 
     @Override
-    public Proxmox.Answer answer(ApiCall call) {
+    public Proxmox.Response answer(ApiCall call) {
       before.accept(call);
-      Proxmox.Answer answer = proxmox.answer(call);
+      Proxmox.Response answer = proxmox.answer(call);
       after.accept(call);
       return answer;
     }
@@ -98,7 +98,7 @@ class RestartCutOffTest {
     Files.createDirectories(pve.resolve("priv"));
     return new Manager(
         cluster,
-        OpenPart.onNode(new FileStore(folder.resolve(node)), pve),
+        UnfinishedJournal.onNode(new FileStore(folder.resolve(node)), pve),
         "root@pam on " + node,
         Watched::new,
         Manager.TOKEN,
@@ -117,7 +117,7 @@ class RestartCutOffTest {
             Manager.read("[]"),
             named,
             (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
-            Pipeline.ReviewInput.about(named));
+            Pipeline.ReviewInput.forGuests(named));
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
             .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))

@@ -65,7 +65,7 @@ class RollbackOnZfsTest {
                 named,
                 (inventory, _) ->
                     action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
-                Pipeline.ReviewInput.about(named)))
+                Pipeline.ReviewInput.forGuests(named)))
         .succeeded();
   }
 

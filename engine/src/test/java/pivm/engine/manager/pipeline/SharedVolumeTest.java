@@ -59,7 +59,7 @@ class SharedVolumeTest {
           }
           return action.plan(guest, inventory);
         },
-        Pipeline.ReviewInput.about(named));
+        Pipeline.ReviewInput.forGuests(named));
   }
 
   private static List<String> refusals(PlanningResult planned) {

@@ -65,7 +65,7 @@ class StubbornGuestTest {
         Manager.read("[]"),
         named,
         (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(vmid)), inventory),
-        Pipeline.ReviewInput.about(named));
+        Pipeline.ReviewInput.forGuests(named));
   }
 
   private static String question(PlanningResult planned) {

@@ -13,8 +13,8 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.OpenPart;
 import pivm.engine.run.history.Run;
+import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.ApiCall;
@@ -49,12 +49,12 @@ class TakeOverTest {
   private record Dying(Proxmox proxmox, int last, boolean arrives, AtomicInteger writes)
       implements Proxmox {
     @Override
-    public Answer answer(ApiCall call) {
+    public Response answer(ApiCall call) {
       int write = call.isRead() ? writes.get() : writes.incrementAndGet();
       if (write > last || (write == last && !arrives)) {
         throw new Killed();
       }
-      Answer answer = proxmox.answer(call);
+      Response answer = proxmox.answer(call);
       if (write == last && !call.isRead()) {
         writes.incrementAndGet();
         throw new Killed();
@@ -67,7 +67,7 @@ class TakeOverTest {
   }
 
   private Manager on(SimulatedCluster cluster, Path place, String node, int last, boolean arrives) {
-    var store = OpenPart.onNode(new FileStore(place.resolve(node)), place.resolve("pve"));
+    var store = UnfinishedJournal.onNode(new FileStore(place.resolve(node)), place.resolve("pve"));
     return new Manager(
         cluster,
         store,

@@ -27,7 +27,7 @@ public final class Shown {
       case JsonTree.Text value -> "\"" + value.value() + "\"";
       case JsonTree.Num value -> value.literal();
       case JsonTree.Flag value -> Boolean.toString(value.value());
-      case JsonTree.Nothing _ -> "null";
+      case JsonTree.Null _ -> "null";
     };
   }
 
@@ -43,7 +43,7 @@ public final class Shown {
       case JsonTree.Text value -> Json.of(value.value());
       case JsonTree.Num value -> new Json.Num(value.literal());
       case JsonTree.Flag value -> Json.of(value.value());
-      case JsonTree.Nothing _ -> Json.Null.NULL;
+      case JsonTree.Null _ -> Json.Null.NULL;
     };
   }
 

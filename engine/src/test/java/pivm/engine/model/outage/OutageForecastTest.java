@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutageText;
 import pivm.proxmox.ApiCall;
@@ -122,7 +122,7 @@ final class OutageForecastTest {
   void aGuestOnAReplicaLosesItsNewestData() {
     OutageLab lab = new OutageLab(3).vm(100, "n1", "tank", HA, true).replicated(100, "n1", "n2");
     GuestOutcome outcome = lab.failure("n1").guests().getFirst();
-    assertThat(outcome.fate()).isEqualTo(Fate.STARTS);
+    assertThat(outcome.fate()).isEqualTo(Result.STARTS);
     assertThat(outcome.dataFrom()).isEqualTo("2026-11-24T03:00:00Z");
   }
 
@@ -178,7 +178,7 @@ final class OutageForecastTest {
       assertThat(lab.failure("n1").guests())
           .as(path)
           .extracting(GuestOutcome::fate)
-          .containsExactly(Fate.UNKNOWN);
+          .containsExactly(Result.UNKNOWN);
     }
   }
 

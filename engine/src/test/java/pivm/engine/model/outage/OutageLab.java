@@ -119,7 +119,7 @@ final class OutageLab {
     SortedMap<Integer, String> expected = running();
     outage.guests().forEach(one -> expected.remove(one.guest().vmid()));
     outage
-        .with(GuestOutcome.Fate.STARTS)
+        .with(GuestOutcome.Result.STARTS)
         .forEach(one -> expected.put(one.guest().vmid(), requireNonNull(one.node())));
     return expected;
   }

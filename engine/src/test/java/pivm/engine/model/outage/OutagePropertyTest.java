@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.GuestOutcome.Result;
 
 /**
  * Predicts an outage of a random cluster, lets it happen in the simulator, and compares what runs
@@ -35,8 +35,8 @@ final class OutagePropertyTest {
         lab.crash("n1");
       }
       SortedMap<Integer, String> running = lab.running();
-      outage.with(Fate.UNKNOWN).forEach(one -> running.remove(one.guest().vmid()));
-      assertThat(outage.with(Fate.UNKNOWN)).hasSizeLessThan(powerCut ? 2 : 1);
+      outage.with(Result.UNKNOWN).forEach(one -> running.remove(one.guest().vmid()));
+      assertThat(outage.with(Result.UNKNOWN)).hasSizeLessThan(powerCut ? 2 : 1);
       assertThat(running).as("-Dpivm.seed=%d: %s", seed, lab.failedTasks()).isEqualTo(expected);
     }
     if (cases >= 100) {

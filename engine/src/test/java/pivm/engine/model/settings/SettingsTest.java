@@ -25,11 +25,12 @@ class SettingsTest {
     Map<String, String> environment = Map.of("PIVM_RAILS_RAM_HEADROOM_PERCENT", "40");
     var option = Map.of(SettingKeys.RAM_HEADROOM, Map.entry("--headroom", "50"));
 
-    assertThat(ofFile("{}").whole(SettingKeys.RAM_HEADROOM)).isEqualTo(20);
-    assertThat(ofFile(file).whole(SettingKeys.RAM_HEADROOM)).isEqualTo(30);
-    assertThat(resolve(Map.of(), environment, file).whole(SettingKeys.RAM_HEADROOM)).isEqualTo(40);
+    assertThat(ofFile("{}").integer(SettingKeys.RAM_HEADROOM)).isEqualTo(20);
+    assertThat(ofFile(file).integer(SettingKeys.RAM_HEADROOM)).isEqualTo(30);
+    assertThat(resolve(Map.of(), environment, file).integer(SettingKeys.RAM_HEADROOM))
+        .isEqualTo(40);
     Settings all = resolve(option, environment, file);
-    assertThat(all.whole(SettingKeys.RAM_HEADROOM)).isEqualTo(50);
+    assertThat(all.integer(SettingKeys.RAM_HEADROOM)).isEqualTo(50);
     assertThat(all.source(SettingKeys.RAM_HEADROOM).label()).isEqualTo("option --headroom");
   }
 
@@ -120,7 +121,7 @@ class SettingsTest {
         ofFile("{ // ours\n \"//\": \"note\", \"rails\": {\"//\": 1, \"maxFailures\": 7,},}");
 
     assertThat(settings.findings()).isEmpty();
-    assertThat(settings.whole(SettingKeys.MAX_FAILURES)).isEqualTo(7);
+    assertThat(settings.integer(SettingKeys.MAX_FAILURES)).isEqualTo(7);
   }
 
   @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.rails.GuestRole;
-import pivm.engine.rails.GuestRole.Vital;
+import pivm.engine.rails.GuestRole.VitalService;
 import pivm.engine.rails.World;
 
 /** Detects guests that serve PIVM or the cluster, without a guest agent. */
@@ -19,7 +19,7 @@ class GuestRolesTest {
   private static final String MAC = "BC:24:11:0A:0B:0C";
 
   /** A machine with a network card that has connected to 10.0.0.8 and knows git.example.org. */
-  private record Known(String card) implements GuestRoles.Surroundings {
+  private record Known(String card) implements GuestRoles.LocalNetwork {
     @Override
     public Set<String> cards() {
       return Set.of(card);
@@ -56,7 +56,7 @@ class GuestRolesTest {
         "git@10.0.0.8:infra/proxmox.git"
       })
   void aServerWhoseAddressIsSetWithinItIsKnownByItsCard(String repository) {
-    assertThat(duty(repository, "02:00:00:00:00:01", MAC).vital()).isEqualTo(Vital.GIT);
+    assertThat(duty(repository, "02:00:00:00:00:01", MAC).vital()).isEqualTo(VitalService.GIT);
     assertThat(duty(repository, "02:00:00:00:00:01", "BC:24:11:00:00:01"))
         .isEqualTo(GuestRole.NONE);
   }
@@ -70,6 +70,6 @@ class GuestRolesTest {
 
   @Test
   void theGuestThatPivmRunsInHasThisMachinesCard() {
-    assertThat(duty(null, MAC.toLowerCase(Locale.ROOT), MAC).vital()).isEqualTo(Vital.PIVM);
+    assertThat(duty(null, MAC.toLowerCase(Locale.ROOT), MAC).vital()).isEqualTo(VitalService.PIVM);
   }
 }

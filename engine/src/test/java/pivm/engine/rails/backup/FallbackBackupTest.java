@@ -104,7 +104,7 @@ class FallbackBackupTest {
         .contains("change without a snapshot or backup");
     assertThat(reviewed.runnable()).isEmpty();
 
-    var agreed = Rails.consents(world.request());
+    var agreed = Rails.permissions(world.request());
     ReviewedPlan after = Rails.review(world.request().withApprovals(World.standing(agreed)));
     assertThat(ids(after.runnable())).containsExactly("310/configure");
   }

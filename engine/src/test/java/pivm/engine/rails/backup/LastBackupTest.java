@@ -30,7 +30,7 @@ class LastBackupTest {
                 backup("e", 210, 1, "mine: lxc 210 as it was before it was replaced"),
                 PlanningWorld.backup("local:backup/f", 210, 1))
             .inventory();
-    assertThat(LastBackup.kept(210, inventory)).containsExactly(older, newer);
+    assertThat(LastBackup.findAll(210, inventory)).containsExactly(older, newer);
   }
 
   @Test

@@ -73,7 +73,7 @@ class SmallEditTest {
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/configure"))
         .contains("disks-only, which applies to assistants once a person has approved");
 
-    ReviewRequest agreed = request.withApprovals(World.standing(Rails.consents(request)));
+    ReviewRequest agreed = request.withApprovals(World.standing(Rails.permissions(request)));
     assertThat(ids(Rails.review(agreed).plan().steps())).containsExactly("210/configure");
   }
 }

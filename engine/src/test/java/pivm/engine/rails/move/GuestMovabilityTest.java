@@ -25,7 +25,7 @@ class GuestMovabilityTest {
     return GuestMovability.of(Objects.requireNonNull(world.guests.get(vmid)), world.inventory());
   }
 
-  private NodePlacement.Need need(int vmid) {
+  private NodePlacement.Requirements need(int vmid) {
     return GuestMovability.need(Objects.requireNonNull(world.guests.get(vmid)));
   }
 
@@ -33,15 +33,15 @@ class GuestMovabilityTest {
   void whatHoldsItIsJudgedByTheNodeThatItCouldMostEasilyGoTo() {
     world.vm(310, "db", "pve-01", true, "scsi0: nfs:310/vm-310-disk-0.qcow2");
     world.only("nfs", "pve-01", "pve-03");
-    assertThat(of(310).hindrances()).isEmpty();
+    assertThat(of(310).obstacles()).isEmpty();
 
     world.offline("pve-03");
-    assertThat(of(310).hindrances())
+    assertThat(of(310).obstacles())
         .singleElement()
         .asString()
         .contains("pve-02 has no storage nfs");
     world.offline("pve-02");
-    assertThat(of(310).hindrances()).as("where there is no other node").isEmpty();
+    assertThat(of(310).obstacles()).as("where there is no other node").isEmpty();
   }
 
   @Test
@@ -49,19 +49,19 @@ class GuestMovabilityTest {
     world.vm(310, "db", "pve-01", true, "scsi0: thin:vm-310-disk-0");
     world.snapshots(310, ours(), snapshot("mine", ""));
     assertThat(of(310).own()).containsExactly(OwnSnapshot.NAME);
-    assertThat(of(310).hindrances())
+    assertThat(of(310).obstacles())
         .containsExactly("its snapshot mine uses a volume that only exists on pve-01");
 
     world.snapshots(310, snapshot(OwnSnapshot.NAME, "made by hand"));
     assertThat(of(310).own()).isEmpty();
-    assertThat(of(310).hindrances()).hasSize(1);
+    assertThat(of(310).obstacles()).hasSize(1);
   }
 
   @Test
   void whatWasNotReadHoldsNothing() {
     world.stranger(900, "theirs", "pve-01", true, 512);
     assertThat(of(900)).isEqualTo(new GuestMovability(java.util.List.of(), java.util.List.of()));
-    assertThat(need(900)).isEqualTo(new NodePlacement.Need(GIB / 2, set(), set(), set()));
+    assertThat(need(900)).isEqualTo(new NodePlacement.Requirements(GIB / 2, set(), set(), set()));
     world.stranger(900, "theirs", "pve-01", true, 0);
     assertThat(need(900).memory()).isZero();
   }
@@ -88,6 +88,7 @@ class GuestMovabilityTest {
         "net1: name=eth1,bridge=vmbr7",
         "net2: name=eth2");
     assertThat(need(210))
-        .isEqualTo(new NodePlacement.Need(GIB, set("thin", "nfs"), set("vmbr0", "vmbr7"), set()));
+        .isEqualTo(
+            new NodePlacement.Requirements(GIB, set("thin", "nfs"), set("vmbr0", "vmbr7"), set()));
   }
 }

@@ -26,10 +26,10 @@ class MigrationObstaclesTest {
   private List<String> hindrances(int vmid) {
     world.only("other", "pve-01").only("gone", "pve-01");
     ObservedGuest guest = Objects.requireNonNull(world.guests.get(vmid));
-    return MigrationObstacles.hindrances(
+    return MigrationObstacles.obstacles(
             guest, Objects.requireNonNull(guest.config()), true, "pve-02", world.inventory())
         .stream()
-        .map(MigrationObstacles.Hindrance::sentence)
+        .map(MigrationObstacles.MigrationObstacle::sentence)
         .toList();
   }
 

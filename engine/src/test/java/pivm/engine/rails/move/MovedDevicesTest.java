@@ -14,7 +14,7 @@ import pivm.engine.rails.World;
 /** Devices that prevent a migration: live, offline, and by HA. */
 class MovedDevicesTest {
 
-  private static List<MigrationObstacles.Hindrance> hindrances(
+  private static List<MigrationObstacles.MigrationObstacle> hindrances(
       String line, boolean running, boolean ha) {
     World world =
         new World()
@@ -25,7 +25,7 @@ class MovedDevicesTest {
       world.replace(310, Guests::managed);
     }
     ObservedGuest guest = Objects.requireNonNull(world.guests.get(310));
-    return MigrationObstacles.hindrances(
+    return MigrationObstacles.obstacles(
         guest, Objects.requireNonNull(guest.config()), running, "pve-02", world.inventory());
   }
 

@@ -31,11 +31,11 @@ class NodePlacementTest {
     return world;
   }
 
-  private static NodePlacement.Need need(long memory) {
-    return new NodePlacement.Need(memory, set("fast"), set("vmbr0"), set(TEMPLATE));
+  private static NodePlacement.Requirements need(long memory) {
+    return new NodePlacement.Requirements(memory, set("fast"), set("vmbr0"), set(TEMPLATE));
   }
 
-  private static NodePlacement.Choice choose(World world, NodePlacement.Need need) {
+  private static NodePlacement.Choice choose(World world, NodePlacement.Requirements need) {
     return NodePlacement.choose(need, world.inventory(), world.policy, new TreeMap<>());
   }
 
@@ -58,7 +58,7 @@ class NodePlacementTest {
   void newGuestsAreSpreadOverTheNodesThatFit() {
     var made = new TreeMap<String, Integer>();
     for (int i = 0; i < 6; i++) {
-      var planned = new NodePlacement.Planned(new TreeMap<>(), made);
+      var planned = new NodePlacement.Allocations(new TreeMap<>(), made);
       NodePlacement.Choice choice =
           NodePlacement.choose(need(GIB), world().inventory(), RailPolicy.defaults(), planned);
       assertThat(choice).isInstanceOf(NodePlacement.Chosen.class);
@@ -85,31 +85,31 @@ class NodePlacementTest {
   @Test
   void everyNodeThatWillNotDoIsNamedWithItsReason() {
     World world = world().offline("pve-03");
-    NodePlacement.Need need =
-        new NodePlacement.Need(30 * GIB, set("nowhere"), set("vmbr7"), set(TEMPLATE));
+    NodePlacement.Requirements need =
+        new NodePlacement.Requirements(30 * GIB, set("nowhere"), set("vmbr7"), set(TEMPLATE));
     assertThat(choose(world, need))
         .isInstanceOfSatisfying(
-            NodePlacement.None.class,
+            NodePlacement.NoneSuitable.class,
             none ->
                 assertThat(none.reason())
                     .contains("pve-01 has no storage nowhere")
                     .contains("pve-03 is offline"));
-    NodePlacement.Need bridge =
-        new NodePlacement.Need(GIB, set("fast"), set("vmbr7"), set(TEMPLATE));
+    NodePlacement.Requirements bridge =
+        new NodePlacement.Requirements(GIB, set("fast"), set("vmbr7"), set(TEMPLATE));
     assertThat(choose(world, bridge))
         .isInstanceOfSatisfying(
-            NodePlacement.None.class,
+            NodePlacement.NoneSuitable.class,
             none -> assertThat(none.reason()).contains("pve-02 has no bridge vmbr7"));
     assertThat(choose(world, need(60 * GIB)))
         .isInstanceOfSatisfying(
-            NodePlacement.None.class,
+            NodePlacement.NoneSuitable.class,
             none -> assertThat(none.reason()).contains("pve-02 would have only 10 % free"));
   }
 
   @Test
   void aGuestThatIsNotToRunNeedsNoMemory() {
     World world = new World().node("pve-01", 100, 95).storage("fast", "zfspool", "rootdir");
-    NodePlacement.Need need = new NodePlacement.Need(0, set("fast"), set(), set());
+    NodePlacement.Requirements need = new NodePlacement.Requirements(0, set("fast"), set(), set());
     assertThat(choose(world, need))
         .isEqualTo(new NodePlacement.Chosen("pve-01", "the only node that fits: 5 % free after"));
   }
@@ -132,12 +132,12 @@ class NodePlacementTest {
     World world = without(world(), "local", "pve-01", "pve-02", "pve-03");
     assertThat(choose(world, need(GIB)))
         .isInstanceOfSatisfying(
-            NodePlacement.None.class,
+            NodePlacement.NoneSuitable.class,
             none -> assertThat(none.reason()).contains("pve-02 has no " + TEMPLATE));
-    var elsewhere = new NodePlacement.Need(GIB, set(), set(), set("nowhere:vztmpl/a.tar"));
+    var elsewhere = new NodePlacement.Requirements(GIB, set(), set(), set("nowhere:vztmpl/a.tar"));
     assertThat(choose(world(), elsewhere))
         .isInstanceOfSatisfying(
-            NodePlacement.None.class,
+            NodePlacement.NoneSuitable.class,
             none -> assertThat(none.reason()).contains("pve-02 has no nowhere:vztmpl/a.tar"));
   }
 
@@ -145,8 +145,8 @@ class NodePlacementTest {
   void aTemplateOnSharedStorageIsThereForAllNodes() {
     World world = world().storage("nfs", "nfs", true, "vztmpl");
     String shared = "nfs:vztmpl/a.tar";
-    var need = new NodePlacement.Need(GIB, set(), set(), set(shared));
-    assertThat(choose(world, need)).isInstanceOf(NodePlacement.None.class);
+    var need = new NodePlacement.Requirements(GIB, set(), set(), set(shared));
+    assertThat(choose(world, need)).isInstanceOf(NodePlacement.NoneSuitable.class);
     world.volume("pve-01", new Storage.Volume(shared, "vztmpl", null, 1, "tar", 0));
     assertThat(choose(world, need))
         .isEqualTo(new NodePlacement.Chosen("pve-03", "most headroom: 89 % free after"));
@@ -194,7 +194,7 @@ class NodePlacementTest {
 
   @Test
   void aNodeThatStrugglesIsUsedToKeepGuestsApartOnlyIfOneOtherIsLeft() {
-    var planned = new NodePlacement.Planned(Map.of(), Map.of("pve-01", 1, "pve-02", 1));
+    var planned = new NodePlacement.Allocations(Map.of(), Map.of("pve-01", 1, "pve-02", 1));
     assertThat(
             NodePlacement.choose(
                 need(GIB), struggling("pve-03").inventory(), RailPolicy.defaults(), planned))

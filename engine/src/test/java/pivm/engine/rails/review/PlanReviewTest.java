@@ -96,9 +96,9 @@ class PlanReviewTest {
     world.step(
         "configure", new Operation.Configure(LXC, 210, World.settings("cores=2"), World.set()));
     world.step("destroy", new Operation.Destroy(LXC, 210), "configure");
-    assertThat(world.review().asksAboutAll()).isTrue();
-    assertThat(world.configure(211, "cores=2").review().asksAboutAll()).isFalse();
-    assertThat(world().configure(211, "cores=2").review().asksAboutAll()).isFalse();
+    assertThat(world.review().questionsCoverAllSteps()).isTrue();
+    assertThat(world.configure(211, "cores=2").review().questionsCoverAllSteps()).isFalse();
+    assertThat(world().configure(211, "cores=2").review().questionsCoverAllSteps()).isFalse();
   }
 
   @Test
@@ -109,7 +109,7 @@ class PlanReviewTest {
     assertThat(Rails.targets(world.request())).isEmpty();
     world.step("reboot", new Operation.Reboot(LXC, 212, 60), "start");
     assertThat(Rails.targets(world.request())).containsExactly(212);
-    assertThat(Rails.consents(world.request()))
+    assertThat(Rails.permissions(world.request()))
         .extracting(Question::subject)
         .containsExactly("lxc 212 rests");
   }

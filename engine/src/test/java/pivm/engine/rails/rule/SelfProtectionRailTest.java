@@ -12,7 +12,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.GuestRole;
-import pivm.engine.rails.GuestRole.Vital;
+import pivm.engine.rails.GuestRole.VitalService;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.World;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -20,7 +20,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 /** Protects the guests that PIVM depends on. */
 class SelfProtectionRailTest {
 
-  private static World world(Vital vital) {
+  private static World world(VitalService vital) {
     World world =
         new World()
             .node("pve-01", 64, 8)
@@ -45,7 +45,7 @@ class SelfProtectionRailTest {
 
   @Test
   void noCommitRestartsItThoughItsEntryAllowsThat() {
-    for (Vital vital : Vital.values()) {
+    for (VitalService vital : VitalService.values()) {
       World world = world(vital);
       world.actor = new Actor.Commit("3f2a91c");
       world.step("reboot", new Operation.Reboot(QEMU, 105, 60));
@@ -57,7 +57,7 @@ class SelfProtectionRailTest {
 
   @Test
   void aPersonRestartsItAfterAllElse() {
-    World world = world(Vital.GIT);
+    World world = world(VitalService.GIT);
     world.step("reboot", new Operation.Reboot(QEMU, 105, 60));
     world.step("reboot", new Operation.Reboot(LXC, 210, 60));
     ReviewedPlan reviewed = world.review();
@@ -69,7 +69,7 @@ class SelfProtectionRailTest {
   /** Updates are configured by administrators and run at night without them. */
   @Test
   void theGitServerGetsItsUpdates() {
-    World world = world(Vital.GIT).lxc(105, "git", "pve-01", true);
+    World world = world(VitalService.GIT).lxc(105, "git", "pve-01", true);
     world.actor = new Actor.Timer("pivm-containers");
     var terms = new PatchOperation.Terms(null, true, false, 60, 60);
     world.step("upgrade", new PatchOperation.Upgrade(105, "apt", false, terms));
@@ -80,10 +80,10 @@ class SelfProtectionRailTest {
   /** No service would start the guest again. */
   @Test
   void nobodyHasPivmShutDownTheGuestThatItRunsIn() {
-    World world = world(Vital.PIVM);
+    World world = world(VitalService.PIVM);
     world.step("shutdown", new Operation.Shutdown(QEMU, 105, 60));
     assertThat(against(world)).contains("PIVM runs in vm 105 git", "another machine");
-    World other = world(Vital.GIT);
+    World other = world(VitalService.GIT);
     other.step("shutdown", new Operation.Shutdown(QEMU, 105, 60));
     assertThat(against(other)).isEmpty();
   }

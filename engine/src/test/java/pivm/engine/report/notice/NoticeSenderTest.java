@@ -68,11 +68,11 @@ class NoticeSenderTest {
   @Test
   void eachIsToldOnceAndAgainAfterAWeek() throws Exception {
     var way = new Way();
-    notices(way).tell(NOTICE, NOW);
-    notices(way).tell(NOTICE, NOW.plusSeconds(60));
-    notices(way).tell(new Notice(Notice.Event.DONE, "All done", List.of(), ""), NOW);
+    notices(way).sendOnce(NOTICE, NOW);
+    notices(way).sendOnce(NOTICE, NOW.plusSeconds(60));
+    notices(way).sendOnce(new Notice(Notice.Event.DONE, "All done", List.of(), ""), NOW);
     assertThat(way.taken).containsExactly(NOTICE);
-    notices(way).tell(NOTICE, NOW.plus(Duration.ofDays(8)));
+    notices(way).sendOnce(NOTICE, NOW.plus(Duration.ofDays(8)));
     assertThat(way.taken).hasSize(2);
   }
 
@@ -90,7 +90,7 @@ class NoticeSenderTest {
             throw new IllegalStateException("killed");
           }
         };
-    assertThatThrownBy(() -> notices(killed).tell(NOTICE, NOW)).hasMessage("killed");
+    assertThatThrownBy(() -> notices(killed).sendOnce(NOTICE, NOW)).hasMessage("killed");
     var way = new Way();
     notices(way).again(NOW.plusSeconds(30));
     assertThat(way.taken).isEmpty();
@@ -102,10 +102,11 @@ class NoticeSenderTest {
   void whatWasNotTakenIsSentWithTheNext() throws Exception {
     var way = new Way();
     way.away = true;
-    notices(way).tell(NOTICE, NOW);
+    notices(way).sendOnce(NOTICE, NOW);
     assertThat(trouble).containsExactly("Not sent by way, will retry: it is away");
     way.away = false;
-    notices(way).tell(new Notice(Notice.Event.FAILED, "more", List.of(), ""), NOW.plusSeconds(9));
+    notices(way)
+        .sendOnce(new Notice(Notice.Event.FAILED, "more", List.of(), ""), NOW.plusSeconds(9));
     assertThat(way.taken).extracting(Notice::title).containsExactly(NOTICE.title(), "more");
   }
 
@@ -113,7 +114,7 @@ class NoticeSenderTest {
   void whatWasNotTakenIsSentLaterWithoutAnotherNotice() throws Exception {
     var way = new Way();
     way.away = true;
-    notices(way).tell(NOTICE, NOW);
+    notices(way).sendOnce(NOTICE, NOW);
     notices(way).again(NOW.plusSeconds(120));
     way.away = false;
     notices(way).again(NOW.plus(Duration.ofDays(2)));
@@ -137,7 +138,7 @@ class NoticeSenderTest {
             way.send(notice, cluster);
           }
         };
-    notices(slow).tell(NOTICE, NOW);
+    notices(slow).sendOnce(NOTICE, NOW);
     assertThat(way.taken).containsExactly(NOTICE);
   }
 
@@ -146,11 +147,11 @@ class NoticeSenderTest {
     var way = new Way();
     way.away = true;
     for (int i = 0; i < 3; i++) {
-      notices(way).tell(new Notice(Notice.Event.FAILED, "no " + i, List.of(), ""), NOW);
+      notices(way).sendOnce(new Notice(Notice.Event.FAILED, "no " + i, List.of(), ""), NOW);
     }
     assertThat(trouble).hasSize(3);
     way.away = false;
-    notices(way).tell(NOTICE, NOW);
+    notices(way).sendOnce(NOTICE, NOW);
     assertThat(way.taken).hasSize(4);
   }
 
@@ -177,7 +178,7 @@ class NoticeSenderTest {
                   folder.resolve("state").toString()),
               Map.of(),
               trouble::add);
-      NoticeSender.of(site, "pve-1").tell(NOTICE, NOW);
+      NoticeSender.of(site, "pve-1").sendOnce(NOTICE, NOW);
     }
     assertThat(trouble).hasSize(2).allMatch(line -> line.startsWith("No webhook was called: "));
     assertThat(trouble).noneMatch(line -> line.contains("canary"));
@@ -261,8 +262,8 @@ class NoticeSenderTest {
   @Test
   void whatIsRefusedHoldsUpNoOtherAndIsSeen() throws Exception {
     var way = new Picky();
-    notices(way).tell(notice("bad"), NOW);
-    notices(way).tell(notice("good"), NOW.plusSeconds(1));
+    notices(way).sendOnce(notice("bad"), NOW);
+    notices(way).sendOnce(notice("good"), NOW.plusSeconds(1));
     assertThat(way.taken).containsExactly("good");
     assertThat(trouble).containsExactly("Not sent by way, the others are: it answers with 400");
     var site =

@@ -81,7 +81,7 @@ class ChangeAuthorsTest {
     Inventory seen = Observer.over(pivm).observe(ObservationRequest.of(new TreeSet<>()));
     var fields = new TreeSet<>(List.of(differ));
     new DriftLog(store).seen(fields, new TreeSet<>(List.of(101, 102)), cluster.now());
-    return new ChangeAuthors(new ChangeAuthors.Way(pivm, shell, "root@pam!pivm"), store)
+    return new ChangeAuthors(new ChangeAuthors.ClusterAccess(pivm, shell, "root@pam!pivm"), store)
         .of(seen, cluster.now());
   }
 

@@ -69,8 +69,8 @@ class ClusterActivityTest {
   }
 
   private static List<String> told(ClusterActivity activity) {
-    return activity.deeds().stream()
-        .map(deed -> deed.by() + ": " + deed.about() + ": " + deed.what())
+    return activity.entries().stream()
+        .map(deed -> deed.by() + ": " + deed.subject() + ": " + deed.description())
         .toList();
   }
 
@@ -91,8 +91,8 @@ class ClusterActivityTest {
         ApiCall.put("/nodes/pve-01/qemu/101/config")
             .with("delete", "onboot,tags")
             .with("description", "two\nlines"));
-    ActivityEntry edit = activity(shell("")).deeds().getFirst();
-    assertThat(edit.what()).isEqualTo("no onboot; no tags; description two\nlines");
+    ActivityEntry edit = activity(shell("")).entries().getFirst();
+    assertThat(edit.description()).isEqualTo("no onboot; no tags; description two\nlines");
     assertThat(edit.keys()).containsExactly("onboot", "tags", "description");
   }
 
@@ -105,8 +105,8 @@ class ClusterActivityTest {
     var inventory = Observer.over(proxmox).observe(ObservationRequest.of(new TreeSet<>()));
     var activity = ClusterActivity.since(Instant.EPOCH, proxmox, shell(""), inventory);
     assertThat(activity.gaps()).singleElement().asString().contains("doesn't go back that far");
-    assertThat(activity.deeds())
-        .extracting(ActivityEntry::what)
+    assertThat(activity.entries())
+        .extracting(ActivityEntry::description)
         .containsExactly("cores 2", "memory 2048");
   }
 

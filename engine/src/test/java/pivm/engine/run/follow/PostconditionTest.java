@@ -44,7 +44,7 @@ class PostconditionTest {
 
   private static Postcondition.Judgement judge(
       Operation.Call operation, @Nullable ObservedGuest now) {
-    return Postcondition.judge(operation, "before", Duration.ofSeconds(60), now);
+    return Postcondition.evaluate(operation, "before", Duration.ofSeconds(60), now);
   }
 
   private static Operation.Configure set(String key, String value) {
@@ -128,7 +128,7 @@ class PostconditionTest {
     assertThat(judge(new Operation.Reboot(VM, 1, 60), guest("x")))
         .isEqualTo(Postcondition.Judgement.DONE);
     assertThat(
-            Postcondition.judge(
+            Postcondition.evaluate(
                 new Operation.Reboot(VM, 1, 60), null, Duration.ofSeconds(5), guest("x")))
         .isEqualTo(Postcondition.Judgement.UNCLEAR);
   }

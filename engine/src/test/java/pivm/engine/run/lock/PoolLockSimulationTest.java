@@ -134,7 +134,7 @@ class PoolLockSimulationTest {
             this::keep);
       }
 
-      private PoolLock.Keeper.Kept keep(Runnable renewal) {
+      private PoolLock.Renewer.Renewal keep(Runnable renewal) {
         var ended = new boolean[1];
         managers.add(
             process,
@@ -150,7 +150,7 @@ class PoolLockSimulationTest {
       }
 
       private void change() {
-        try (ClusterLock.Held held = lock().takeToChange(ClusterLock.Waiting.patiently())) {
+        try (ClusterLock.Held held = lock().takeToChange(ClusterLock.WaitListener.patiently())) {
           assertThat(held).isNotSameAs(ClusterLock.NONE);
           if (!held.valid()) {
             // The manager was paused while it removed expired locks, and another one took over:
@@ -189,7 +189,7 @@ class PoolLockSimulationTest {
       /** The simulated guests. */
       private final class Guests implements Proxmox {
         @Override
-        public Answer answer(ApiCall call) {
+        public Response answer(ApiCall call) {
           maybePaused();
           managers.rest(Duration.ofMillis(dice.nextInt(2000)));
           if (holder == Worker.this) {
@@ -203,7 +203,7 @@ class PoolLockSimulationTest {
                 .as("seed %s: only a paused sender is late", seed)
                 .isGreaterThan(Duration.ofMinutes(1));
           }
-          return new Answer(Json.object().build());
+          return new Response(Json.object().build());
         }
 
         @Override
@@ -217,13 +217,13 @@ class PoolLockSimulationTest {
       }
 
       @Override
-      public Answer answer(ApiCall call) {
+      public Response answer(ApiCall call) {
         maybePaused();
         managers.rest(Duration.ofMillis(dice.nextInt(300)));
         if (dice.nextInt(40) == 0) {
           throw new ProxmoxException.Unreachable(call, "lost on the way", !call.isRead(), null);
         }
-        Answer answer = proxmox.answer(call);
+        Response answer = proxmox.answer(call);
         looked = call.isRead() ? managers.now() : looked;
         managers.rest(Duration.ofMillis(dice.nextInt(300)));
         if (dice.nextInt(40) == 0) {

@@ -42,7 +42,7 @@ class PoolLockTest {
   }
 
   private ClusterLock.Held take(String who) throws InterruptedException {
-    return lock(who).takeToChange(ClusterLock.Waiting.patiently());
+    return lock(who).takeToChange(ClusterLock.WaitListener.patiently());
   }
 
   private List<Json.Obj> pools() {
@@ -84,7 +84,7 @@ class PoolLockTest {
   void anotherManagerIsWaitedForAndThenNamed() throws Exception {
     try (ClusterLock.Held held = take("ann")) {
       assertThatThrownBy(
-              () -> lock("bob").take(Duration.ofSeconds(30), ClusterLock.Waiting.patiently()))
+              () -> lock("bob").take(Duration.ofSeconds(30), ClusterLock.WaitListener.patiently()))
           .isInstanceOf(ClusterLock.Busy.class)
           .hasMessageContaining("ann is changing this cluster")
           .hasMessageContaining("pivm-lock-1");
@@ -101,7 +101,8 @@ class PoolLockTest {
       // as if every check happened between two holders of the lock
       var late =
           PoolLock.over(proxmox, Map::of, proxmox, "bob", new FileStore(folder.resolve("bob")));
-      assertThatThrownBy(() -> late.take(Duration.ofSeconds(30), ClusterLock.Waiting.patiently()))
+      assertThatThrownBy(
+              () -> late.take(Duration.ofSeconds(30), ClusterLock.WaitListener.patiently()))
           .isInstanceOf(ClusterLock.Busy.class)
           .hasMessageContaining("keep changing this cluster")
           .hasMessageNotContaining("pivm-lock-");
@@ -137,7 +138,7 @@ class PoolLockTest {
             "bob",
             new FileStore(folder.resolve("bob")));
 
-    try (ClusterLock.Held next = slow.takeToChange(ClusterLock.Waiting.patiently())) {
+    try (ClusterLock.Held next = slow.takeToChange(ClusterLock.WaitListener.patiently())) {
       assertThat(next.valid()).isTrue();
     }
   }
@@ -160,7 +161,7 @@ class PoolLockTest {
             "bob",
             new FileStore(folder.resolve("bob")));
     try (ClusterLock.Held held =
-        busy.take(Duration.ofMinutes(5), ClusterLock.Waiting.patiently())) {
+        busy.take(Duration.ofMinutes(5), ClusterLock.WaitListener.patiently())) {
       assertThat(held.valid()).isTrue();
     }
   }
@@ -267,7 +268,7 @@ class PoolLockTest {
     Proxmox way =
         new Proxmox() {
           @Override
-          public Answer answer(ApiCall call) {
+          public Response answer(ApiCall call) {
             if (away[0]) {
               throw new ProxmoxException.Unreachable(call, "No route to host", false, null);
             }
@@ -279,7 +280,7 @@ class PoolLockTest {
         };
     ClusterLock.Held held =
         PoolLock.over(way, proxmox, "ann", new FileStore(folder.resolve("ann")))
-            .takeToChange(ClusterLock.Waiting.patiently());
+            .takeToChange(ClusterLock.WaitListener.patiently());
     Proxmox guarded = LockedProxmox.under(held, proxmox);
     away[0] = true;
 
@@ -317,6 +318,6 @@ class PoolLockTest {
             .with("roles", role));
     var way = new SimulatedProxmox(cluster, "ops@pve!ci=secret");
     return PoolLock.over(way, way, "ops", new FileStore(folder.resolve("ops")))
-        .takeToChange(ClusterLock.Waiting.patiently());
+        .takeToChange(ClusterLock.WaitListener.patiently());
   }
 }

@@ -45,14 +45,15 @@ class FileTrustTest {
 
   /** The file belongs to a group with other members. */
   private static String flaw(Path path) {
-    return String.valueOf(new FileTrust(List.of(), new OwnGroups(List.of(), List.of())).flaw(path));
+    return String.valueOf(
+        new FileTrust(List.of(), new OwnGroups(List.of(), List.of())).problem(path));
   }
 
   @Test
   void whatOnlyThisUserCanWriteCounts() {
-    assertThat(new FileTrust(List.of()).flaw(file)).isNull();
-    assertThat(new FileTrust(List.of()).flaw(folder.resolve("a/not/there"))).isNull();
-    assertThat(new FileTrust(List.of()).flaw(Path.of("/etc/passwd"))).isNull();
+    assertThat(new FileTrust(List.of()).problem(file)).isNull();
+    assertThat(new FileTrust(List.of()).problem(folder.resolve("a/not/there"))).isNull();
+    assertThat(new FileTrust(List.of()).problem(Path.of("/etc/passwd"))).isNull();
   }
 
   @Test
@@ -90,7 +91,7 @@ class FileTrustTest {
   }
 
   private @Nullable String groupFlaw(List<String> users, List<String> groups) {
-    return new FileTrust(List.of(), new OwnGroups(users, groups)).flaw(file);
+    return new FileTrust(List.of(), new OwnGroups(users, groups)).problem(file);
   }
 
   @Test
@@ -104,7 +105,7 @@ class FileTrustTest {
     Path open = Files.createDirectory(folder.resolve("open"));
     Path second = Files.createSymbolicLink(open.resolve("second"), file);
     Path first = Files.createSymbolicLink(folder.resolve("first"), second);
-    assertThat(new FileTrust(List.of()).flaw(first)).isNull();
+    assertThat(new FileTrust(List.of()).problem(first)).isNull();
     mode(open, "rwxrwxrwx");
     assertThat(flaw(first)).contains(open + " can be modified by other users");
 
@@ -120,7 +121,7 @@ class FileTrustTest {
     Path shared = Files.createDirectory(folder.resolve("shared"));
     Files.setAttribute(shared, "unix:mode", 01777);
     Path mine = Files.writeString(shared.resolve("mine"), "");
-    assertThat(new FileTrust(List.of()).flaw(mine)).isNull();
+    assertThat(new FileTrust(List.of()).problem(mine)).isNull();
     give(mine);
     assertThat(flaw(mine)).contains("belongs to");
   }
@@ -129,8 +130,8 @@ class FileTrustTest {
   void whatTheUserNamesIsAllowedWithAllBelowIt() throws IOException {
     mode(file, "rw-rw-rw-");
     Map<String, String> environment = Map.of(FileTrust.VARIABLE, "/nowhere:a");
-    assertThat(new FileTrust(FileTrust.allowed(environment, folder)).flaw(file)).isNull();
-    assertThat(new FileTrust(FileTrust.allowed(environment, folder.resolve("a"))).flaw(file))
+    assertThat(new FileTrust(FileTrust.allowed(environment, folder)).problem(file)).isNull();
+    assertThat(new FileTrust(FileTrust.allowed(environment, folder.resolve("a"))).problem(file))
         .isNotNull();
   }
 

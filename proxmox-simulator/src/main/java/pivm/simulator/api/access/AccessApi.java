@@ -68,11 +68,11 @@ public final class AccessApi {
           .put("CSRFPreventionToken", access.newCsrfToken(user))
           .put("NeedTFA", 1);
     }
-    return welcome(call, user);
+    return loginResponse(call, user);
   }
 
   /** Returns the answer to a successful login. */
-  static Doc welcome(Call call, User user) {
+  static Doc loginResponse(Call call, User user) {
     return new Doc()
         .put("username", user.id())
         .put("ticket", call.cluster().access().newTicket(user))
@@ -82,7 +82,7 @@ public final class AccessApi {
             "clustername", call.cluster().nodes().size() > 1 ? call.cluster().name() : null);
   }
 
-  private static Doc capabilities(Call call, String who) {
+  private static Doc capabilities(Call call, String authId) {
     Map<String, Doc> areas = new LinkedHashMap<>();
     CAPABILITIES.keySet().forEach(area -> areas.put(area, new Doc()));
     var paths = new TreeSet<>(call.cluster().access().listedPaths());
@@ -92,7 +92,7 @@ public final class AccessApi {
       var pattern = CAPABILITIES.get(area);
       var doc = areas.get(area);
       if (pattern != null && doc != null) {
-        for (String privilege : call.cluster().access().permissions(who, path).keySet()) {
+        for (String privilege : call.cluster().access().permissions(authId, path).keySet()) {
           if (pattern.matcher(privilege).matches()) {
             doc.put(privilege, 1);
           }
@@ -115,8 +115,8 @@ public final class AccessApi {
 
   private static Doc permissions(Call call) {
     var access = call.cluster().access();
-    String who = call.get("userid", call.who());
-    boolean own = who.equals(call.who()) || who.startsWith(call.who() + "!");
+    String authId = call.get("userid", call.authId());
+    boolean own = authId.equals(call.authId()) || authId.startsWith(call.authId() + "!");
     if (!own) {
       call.permissions().check("/access", "Sys.Audit");
     }
@@ -124,7 +124,7 @@ public final class AccessApi {
     var doc = new Doc();
     for (String path : paths) {
       var held = new Doc();
-      access.permissions(who, path).forEach((privilege, on) -> held.put(privilege, on ? 1 : 0));
+      access.permissions(authId, path).forEach((privilege, on) -> held.put(privilege, on ? 1 : 0));
       if (!held.isEmpty()) {
         doc.put(path, held);
       }
@@ -235,26 +235,26 @@ public final class AccessApi {
       if (!call.cluster().access().roles().containsKey(role)) {
         throw ApiError.die("ACL update failed: role '" + role + "' does not exist");
       }
-      Call.list(call.get("users")).forEach(who -> change(call, path, "user", who, role));
-      Call.list(call.get("groups")).forEach(who -> change(call, path, "group", who, role));
-      Call.list(call.get("tokens")).forEach(who -> change(call, path, "token", who, role));
+      Call.list(call.get("users")).forEach(authId -> change(call, path, "user", authId, role));
+      Call.list(call.get("groups")).forEach(authId -> change(call, path, "group", authId, role));
+      Call.list(call.get("tokens")).forEach(authId -> change(call, path, "token", authId, role));
     }
     call.cluster().changed();
     return null;
   }
 
-  private static void change(Call call, String path, String type, String who, String role) {
+  private static void change(Call call, String path, String type, String authId, String role) {
     var access = call.cluster().access();
     boolean known =
         switch (type) {
-          case "user" -> access.users().containsKey(who);
-          case "group" -> access.groups().containsKey(who);
-          default -> TokenApi.exists(access, who);
+          case "user" -> access.users().containsKey(authId);
+          case "group" -> access.groups().containsKey(authId);
+          default -> TokenApi.exists(access, authId);
         };
     if (!known) {
-      throw ApiError.die("ACL update failed: " + type + " '" + who + "' does not exist");
+      throw ApiError.die("ACL update failed: " + type + " '" + authId + "' does not exist");
     }
-    var entry = new Access.Entry(path, type, who, role, !"0".equals(call.get("propagate")));
+    var entry = new Access.Entry(path, type, authId, role, !"0".equals(call.get("propagate")));
     if (call.flag("delete")) {
       access.revoke(entry);
     } else {

@@ -64,7 +64,7 @@ final class OpenIdApi {
     if (user == null) {
       throw ApiError.of(401, "authentication failure");
     }
-    return AccessApi.welcome(call, user);
+    return AccessApi.loginResponse(call, user);
   }
 
   private static @Nullable User user(Call call) {

@@ -19,7 +19,7 @@ final class TfaApi {
   private static List<Doc> list(Call call) {
     boolean all = call.permissions().mayAny("/access/groups", "User.Modify", "Sys.Audit");
     return call.cluster().access().users().values().stream()
-        .filter(user -> !user.factors().isEmpty() && (all || user.id().equals(call.who())))
+        .filter(user -> !user.factors().isEmpty() && (all || user.id().equals(call.authId())))
         .map(user ->
             new Doc()
                 .put("userid", user.id())

@@ -27,9 +27,9 @@ final class TokenApi {
   }
 
   static boolean exists(Access access, String id) {
-    int bang = id.indexOf('!');
-    var user = bang < 0 ? null : access.users().get(id.substring(0, bang));
-    return user != null && user.tokens().containsKey(id.substring(bang + 1));
+    int separator = id.indexOf('!');
+    var user = separator < 0 ? null : access.users().get(id.substring(0, separator));
+    return user != null && user.tokens().containsKey(id.substring(separator + 1));
   }
 
   static Doc shown(Token token) {

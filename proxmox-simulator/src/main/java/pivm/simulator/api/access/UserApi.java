@@ -47,7 +47,7 @@ final class UserApi {
     List<Doc> found = new ArrayList<>();
     boolean all = call.permissions().mayAny("/access/groups", "User.Modify", "Sys.Audit");
     for (var user : call.cluster().access().users().values()) {
-      if (!all && !user.id().equals(call.who())) {
+      if (!all && !user.id().equals(call.authId())) {
         continue;
       }
       var doc = shown(user).put("userid", user.id());

@@ -15,14 +15,14 @@ import pivm.simulator.state.Task;
 public final class Call {
   private final Cluster cluster;
   private final String entryNode;
-  private final String who;
+  private final String authId;
   private final Map<String, Object> parameters;
-  private final Map<String, Object> beside = new LinkedHashMap<>();
+  private final Map<String, Object> extraFields = new LinkedHashMap<>();
 
-  public Call(Cluster cluster, String entryNode, String who, Map<String, Object> parameters) {
+  public Call(Cluster cluster, String entryNode, String authId, Map<String, Object> parameters) {
     this.cluster = cluster;
     this.entryNode = entryNode;
-    this.who = who;
+    this.authId = authId;
     this.parameters = new LinkedHashMap<>(parameters);
   }
 
@@ -36,16 +36,16 @@ public final class Call {
   }
 
   /** {@code user@realm}, followed by {@code !token} for a token; empty without a login. */
-  public String who() {
-    return who;
+  public String authId() {
+    return authId;
   }
 
   public boolean isRoot() {
-    return who.equals("root@pam");
+    return authId.equals("root@pam");
   }
 
   public Permissions permissions() {
-    return new Permissions(cluster, who);
+    return new Permissions(cluster, authId);
   }
 
   public boolean has(String name) {
@@ -141,12 +141,12 @@ public final class Call {
   }
 
   /** Adds a member to the answer, next to {@code data}. */
-  public void beside(String name, Object value) {
-    beside.put(name, value);
+  public void extraFields(String name, Object value) {
+    extraFields.put(name, value);
   }
 
-  public Map<String, Object> beside() {
-    return beside;
+  public Map<String, Object> extraFields() {
+    return extraFields;
   }
 
   /** Starts a task on the guest's node and returns its UPID. */
@@ -155,6 +155,6 @@ public final class Call {
   }
 
   public String task(String node, String type, String id, Task.Work work) {
-    return cluster.tasks().start(node, type, id, who, work).upid();
+    return cluster.tasks().start(node, type, id, authId, work).upid();
   }
 }

@@ -7,10 +7,10 @@ import pivm.simulator.config.Drive;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.Statistics;
-import pivm.simulator.state.Strain;
 
 /** Usage statistics of guests and nodes, computed solely from each one's identity and uptime. */
 public final class Figures {
@@ -37,8 +37,10 @@ public final class Figures {
   }
 
   private static double current(Guest guest) {
-    var strain = guest.strain();
-    return strain != null && strain.resource() == Strain.Resource.CPU ? 0.98 : cpu(guest.vmid());
+    var extraLoad = guest.extraLoad();
+    return extraLoad != null && extraLoad.resource() == ExtraLoad.Resource.CPU
+        ? 0.98
+        : cpu(guest.vmid());
   }
 
   /** Network traffic of a guest since its start, in bytes. */
@@ -61,7 +63,7 @@ public final class Figures {
   }
 
   /** Memory usage of a node according to the latest statistics, which may be out of date. */
-  private static long toldMemory(Cluster cluster, Node node) {
+  private static long reportedMemory(Cluster cluster, Node node) {
     return memory(
         cluster,
         node,
@@ -124,7 +126,7 @@ public final class Figures {
   }
 
   /** Describes a guest using the latest statistics that its node reported. */
-  public static Doc told(Cluster cluster, Guest guest, Statistics.Report report) {
+  public static Doc reportedStatus(Cluster cluster, Guest guest, Statistics.Report report) {
     var doc = status(cluster, guest).put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0).put("uptime", report.uptime());
     doc.put("maxmem", report.maxMemory()).put("cpus", report.cpus());
@@ -160,14 +162,17 @@ public final class Figures {
     }
     doc.putIfPresent("lock", guest.lock()).putIfPresent("tags", guest.config().get("tags"));
     var report = cluster.statistics().of(guest.vmid());
-    return report == null ? doc.put("status", "unknown") : told(doc, report, guest, cluster);
+    return report == null
+        ? doc.put("status", "unknown")
+        : reportedStatus(doc, report, guest, cluster);
   }
 
   /**
    * Adds the values that come from the latest statistics. All other values reflect the current
    * state.
    */
-  private static Doc told(Doc doc, Statistics.Report report, Guest guest, Cluster cluster) {
+  private static Doc reportedStatus(
+      Doc doc, Statistics.Report report, Guest guest, Cluster cluster) {
     long memory = memory(guest.vmid(), report);
     doc.put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0);
@@ -188,7 +193,7 @@ public final class Figures {
     if (withFigures) {
       doc.put("maxcpu", node.cpus()).put("maxmem", node.memory()).put("maxdisk", NODE_DISK);
       if (node.isOnline()) {
-        doc.put("cpu", cpu(cluster, node)).put("mem", toldMemory(cluster, node));
+        doc.put("cpu", cpu(cluster, node)).put("mem", reportedMemory(cluster, node));
         doc.put("disk", NODE_DISK_USED).put("uptime", node.uptime(cluster.time().millis()));
       }
     }

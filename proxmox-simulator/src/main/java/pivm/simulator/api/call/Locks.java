@@ -8,7 +8,7 @@ import pivm.simulator.state.Task;
 
 /** Simulates the guest lock files that are held by long-running tasks. */
 public final class Locks {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private Locks() {}
@@ -42,7 +42,7 @@ public final class Locks {
       return;
     }
     task.log("trying to acquire lock...");
-    waitFor(guest, task, work, PATIENCE);
+    waitFor(guest, task, work, TIMEOUT);
   }
 
   private static void waitFor(Guest guest, Task task, Task.Work work, Duration left) {

@@ -19,19 +19,19 @@ public final class Permissions {
   private static final Pattern PLACE = Pattern.compile("\\{(\\w+)}");
 
   private final Cluster cluster;
-  private final String who;
+  private final String authId;
 
-  public Permissions(Cluster cluster, String who) {
+  public Permissions(Cluster cluster, String authId) {
     this.cluster = cluster;
-    this.who = who;
+    this.authId = authId;
   }
 
   public boolean may(String path, String privilege) {
-    return cluster.access().has(who, path, privilege);
+    return cluster.access().has(authId, path, privilege);
   }
 
   public boolean mayAny(String path, String... privileges) {
-    var held = cluster.access().permissions(who, path);
+    var held = cluster.access().permissions(authId, path);
     for (String privilege : privileges) {
       if (held.containsKey(privilege)) {
         return true;
@@ -42,7 +42,7 @@ public final class Permissions {
 
   /** Checks that the user has all of the given privileges on a path. */
   public void check(String path, String... privileges) {
-    var held = cluster.access().permissions(who, path);
+    var held = cluster.access().permissions(authId, path);
     for (String privilege : privileges) {
       if (!held.containsKey(privilege)) {
         throw ApiError.denied(path + ", " + privilege);
@@ -74,17 +74,17 @@ public final class Permissions {
     switch (method.permissions()) {
       case "world" -> {}
       case "all" -> {
-        if (who.isEmpty()) {
+        if (authId.isEmpty()) {
           throw ApiError.denied("user != null");
         }
       }
       case "" -> {
-        if (!who.equals("root@pam")) {
+        if (!authId.equals("root@pam")) {
           throw ApiError.denied("user != root@pam");
         }
       }
       default -> {
-        if (!who.equals("root@pam")) {
+        if (!authId.equals("root@pam")) {
           var rule = PARSED.computeIfAbsent(method.permissions(), Permissions::parse);
           evaluate((List<?>) rule, parameters);
         }
@@ -165,7 +165,7 @@ public final class Permissions {
       throw ApiError.die("value '" + user + "' does not look like a valid user name");
     }
     if (rule.get(1).equals("self")) {
-      if (!who.equals(user)) {
+      if (!authId.equals(user)) {
         throw ApiError.denied(null);
       }
     } else {

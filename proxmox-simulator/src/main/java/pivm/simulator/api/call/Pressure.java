@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.ExtraLoad;
+import pivm.simulator.state.ExtraLoad.Resource;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
-import pivm.simulator.state.Strain;
-import pivm.simulator.state.Strain.Resource;
 
 /**
  * Pressure stall information and throughput at a given point in time. The values depend only on the
@@ -66,8 +66,8 @@ final class Pressure {
   }
 
   private static boolean strained(Guest guest, Resource resource, long seconds) {
-    Strain strain = guest.strain();
-    return strain != null && strain.on(resource, seconds);
+    ExtraLoad extraLoad = guest.extraLoad();
+    return extraLoad != null && extraLoad.on(resource, seconds);
   }
 
   private static String name(Resource resource) {

@@ -28,9 +28,9 @@ public record SimResponse(int status, String reason, @Nullable Doc body, Outcome
     return ok(data, Map.of());
   }
 
-  public static SimResponse ok(@Nullable Object data, Map<String, Object> beside) {
+  public static SimResponse ok(@Nullable Object data, Map<String, Object> extraFields) {
     var body = new Doc().put("data", data);
-    beside.forEach(body::put);
+    extraFields.forEach(body::put);
     return new SimResponse(200, "OK", body, Outcome.ANSWERED);
   }
 

@@ -94,8 +94,8 @@ final class AcmeApi {
         call,
         contacts.isEmpty() ? "acmerefresh" : "acmeupdate",
         task -> {
-          if (!contacts.isEmpty() && account.get("account") instanceof Doc told) {
-            told.put("contact", contacts);
+          if (!contacts.isEmpty() && account.get("account") instanceof Doc details) {
+            details.put("contact", contacts);
           }
         });
   }

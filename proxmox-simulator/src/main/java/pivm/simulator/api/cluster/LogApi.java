@@ -19,7 +19,7 @@ public final class LogApi {
       DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** A log line of a node. */
-  private record Note(long time, Node node, String tag, int pid, String user, String text) {}
+  private record LogLine(long time, Node node, String tag, int pid, String user, String text) {}
 
   private LogApi() {}
 
@@ -30,11 +30,11 @@ public final class LogApi {
     router.get("/nodes/{node}/report", LogApi::report);
   }
 
-  private static List<Note> notes(Call call) {
-    List<Note> notes = new ArrayList<>();
+  private static List<LogLine> notes(Call call) {
+    List<LogLine> notes = new ArrayList<>();
     for (var node : call.cluster().nodes()) {
       long start = node.bootedMillis() / 1000;
-      notes.add(new Note(start, node, "cluster", 900, "root", "starting cluster log"));
+      notes.add(new LogLine(start, node, "cluster", 900, "root", "starting cluster log"));
     }
     for (var task : call.cluster().tasks().all()) {
       var node = call.cluster().findNode(task.node());
@@ -49,15 +49,15 @@ public final class LogApi {
     for (var note : call.cluster().notes()) {
       var node = call.cluster().findNode(note.node());
       if (node != null) {
-        notes.add(new Note(note.seconds(), node, "pvedaemon", 1000, note.user(), note.text()));
+        notes.add(new LogLine(note.seconds(), node, "pvedaemon", 1000, note.user(), note.text()));
       }
     }
-    notes.sort(Comparator.comparingLong(Note::time));
+    notes.sort(Comparator.comparingLong(LogLine::time));
     return notes;
   }
 
-  private static Note note(Task task, Node node, long time, String text) {
-    return new Note(time, node, "pvedaemon", task.pid(), task.user(), text);
+  private static LogLine note(Task task, Node node, long time, String text) {
+    return new LogLine(time, node, "pvedaemon", task.pid(), task.user(), text);
   }
 
   /** Returns the entries, newest first (pve-cluster, src/logger.c). */
@@ -103,7 +103,7 @@ public final class LogApi {
     var lines = lines(call);
     int start = (int) Math.min(call.number("start", 0), lines.size());
     int end = (int) Math.min(start + call.number("limit", 50), lines.size());
-    call.beside("total", lines.size());
+    call.extraFields("total", lines.size());
     List<Doc> found = new ArrayList<>();
     for (int i = start; i < end; i++) {
       found.add(new Doc().put("n", i + 1).put("t", lines.get(i)));

@@ -86,14 +86,14 @@ final class PoolApi {
       throw ApiError.die(prefix + "pool name must start with a letter");
     }
     var pool = new Pool();
-    pool.comment(kept(call.get("comment")));
+    pool.comment(storedComment(call.get("comment")));
     call.cluster().pools().put(name, pool);
     call.cluster().changed();
     return null;
   }
 
   /** Proxmox doesn't store values that Perl treats as false. */
-  private static @Nullable String kept(@Nullable String comment) {
+  private static @Nullable String storedComment(@Nullable String comment) {
     return comment == null || comment.isEmpty() || comment.equals("0") ? null : comment;
   }
 
@@ -103,7 +103,7 @@ final class PoolApi {
     call.cluster().checkWritable(prefix, "user_cfg");
     var pool = existing(call, name, prefix);
     if (call.has("comment")) {
-      pool.comment(kept(call.get("comment")));
+      pool.comment(storedComment(call.get("comment")));
     }
     for (String vmid : Call.list(call.get("vms"))) {
       call.permissions().checkGuest(Integer.parseInt(vmid), null, "VM.Allocate");

@@ -44,9 +44,9 @@ public final class SdnApi {
     router.post(SUBNETS, c -> createSubnet(c, subnets));
   }
 
-  private static Table.Asked asked(Call call, String verb, String path) {
+  private static Table.TableRequest asked(Call call, String verb, String path) {
     var method = java.util.Objects.requireNonNull(ApiTable.get().method(verb, path));
-    return new Table.Asked(call.cluster().settings(), method, call.values());
+    return new Table.TableRequest(call.cluster().settings(), method, call.values());
   }
 
   /** Rejects changes while another user holds the SDN lock. */

@@ -62,12 +62,13 @@ public final class SettingsApi {
     write(router, "PUT", row, table::change);
   }
 
-  private static void read(Router router, String path, Function<Table.Asked, Object> reading) {
+  private static void read(
+      Router router, String path, Function<Table.TableRequest, Object> reading) {
     router.otherwise("GET", path, c -> reading.apply(asked(c, "GET", path)));
   }
 
   private static void write(
-      Router router, String verb, String path, Consumer<Table.Asked> writing) {
+      Router router, String verb, String path, Consumer<Table.TableRequest> writing) {
     if (ApiTable.get().method(verb, path) != null) {
       router.otherwise(
           verb,
@@ -82,12 +83,12 @@ public final class SettingsApi {
     }
   }
 
-  private static Table.Asked asked(Call call, String verb, String path) {
+  private static Table.TableRequest asked(Call call, String verb, String path) {
     var method = ApiTable.get().method(verb, path);
     if (method == null) {
       throw new IllegalStateException(verb + " " + path + " is not in the table");
     }
-    return new Table.Asked(call.cluster().settings(), method, call.values());
+    return new Table.TableRequest(call.cluster().settings(), method, call.values());
   }
 
   /** Returns the notification endpoints of all types. */

@@ -58,13 +58,13 @@ public final class BulkApi {
         guest.isRunning()
             || guest.isTemplate()
             || (!call.flag("force") && guest.config().number("onboot", 0) == 0));
-    return all(call, "startall", guests, (c, guest) -> Power.startTask(c, guest, call.who()));
+    return all(call, "startall", guests, (c, guest) -> Power.startTask(c, guest, call.authId()));
   }
 
   private static String stop(Call call) {
     var guests = guests(call);
     guests.removeIf(guest -> !guest.isRunning());
-    return all(call, "stopall", guests, (c, guest) -> Power.shutdownTask(c, guest, call.who()));
+    return all(call, "stopall", guests, (c, guest) -> Power.shutdownTask(c, guest, call.authId()));
   }
 
   private static String migrate(Call call) {
@@ -79,7 +79,7 @@ public final class BulkApi {
         (c, guest) -> {
           var values = call.parametersWith("vmid", Integer.toString(guest.vmid()), false);
           values.put(guest.kind().word().equals("lxc") ? "restart" : "online", "1");
-          Migration.request(new Call(c, call.entryNode(), call.who(), values), guest);
+          Migration.request(new Call(c, call.entryNode(), call.authId(), values), guest);
         });
   }
 

@@ -64,18 +64,18 @@ final class HaRuleApi {
    */
   private static @Nullable Void update(Call call) {
     String name = call.need("rule");
-    String what = "update HA rules failed: ";
-    call.cluster().checkWritable(what, "ha_rules_cfg");
+    String errorPrefix = "update HA rules failed: ";
+    call.cluster().checkWritable(errorPrefix, "ha_rules_cfg");
     var digest = call.get("digest");
     if (digest != null && !digest.equals(digest(call.cluster()))) {
       throw ApiError.die(
-          what + "detected modified configuration - file changed by other user? Try again.");
+          errorPrefix + "detected modified configuration - file changed by other user? Try again.");
     }
     var rule = call.cluster().haRules().get(name);
     if (rule == null) {
-      throw ApiError.die(what + "HA rule '" + name + "' does not exist");
+      throw ApiError.die(errorPrefix + "HA rule '" + name + "' does not exist");
     }
-    checkResources(call, what);
+    checkResources(call, errorPrefix);
     var settings = call.rest();
     settings.keySet().removeAll(List.of("rule", "type", "delete", "digest"));
     settings.forEach((key, value) -> rule.put(key, HaApi.number(value)));
@@ -98,12 +98,12 @@ final class HaRuleApi {
   }
 
   /** A rule may only refer to resources that are managed by HA. */
-  private static void checkResources(Call call, String what) {
+  private static void checkResources(Call call, String errorPrefix) {
     var unmanaged = new TreeSet<>(Call.list(call.get("resources")));
     unmanaged.removeAll(call.cluster().haResources().keySet());
     if (!unmanaged.isEmpty()) {
       throw ApiError.die(
-          what + "cannot use unmanaged resource(s) " + String.join(", ", unmanaged) + ".");
+          errorPrefix + "cannot use unmanaged resource(s) " + String.join(", ", unmanaged) + ".");
     }
   }
 

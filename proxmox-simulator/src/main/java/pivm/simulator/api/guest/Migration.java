@@ -143,7 +143,7 @@ final class Migration {
     }
     var migration =
         new Migration(call.cluster(), guest, target, targetStorage, withLocalDisks, false);
-    return migration.start(call.who()).upid();
+    return migration.start(call.authId()).upid();
   }
 
   private static @Nullable String targetStorage(Call call) {
@@ -156,14 +156,14 @@ final class Migration {
     return new Migration(cluster, guest, target, null, true, true).start("root@pam");
   }
 
-  private Task start(String who) {
+  private Task start(String user) {
     return cluster
         .tasks()
         .start(
             guest.node(),
             guest.kind() == Kind.QEMU ? "qmigrate" : "vzmigrate",
             Integer.toString(guest.vmid()),
-            who,
+            user,
             task -> orAborted(task, () -> prepare(task)));
   }
 
@@ -299,10 +299,10 @@ final class Migration {
       cluster.storages().carry(storage, volume, from, target);
     } else {
       var to = cluster.storages().enabled(targetStorage, target);
-      var made =
+      var created =
           cluster.storages().allocate(to, target, guest.kind(), guest.vmid(), null, volume.size());
       cluster.storages().free(storage, from, volume);
-      rename(old, made.id());
+      rename(old, created.id());
     }
     log(task, "successfully imported '" + volume.id() + "'");
     log(task, "volume '" + old + "' is '" + volume.id() + "' on the target");

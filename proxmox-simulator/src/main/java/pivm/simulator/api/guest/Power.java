@@ -22,30 +22,30 @@ public final class Power {
   }
 
   private static Task task(
-      Cluster cluster, Guest guest, String action, String who, Task.Work work) {
+      Cluster cluster, Guest guest, String action, String user, Task.Work work) {
     return cluster
         .tasks()
-        .start(guest.node(), type(guest, action), Integer.toString(guest.vmid()), who, work);
+        .start(guest.node(), type(guest, action), Integer.toString(guest.vmid()), user, work);
   }
 
-  public static Task startTask(Cluster cluster, Guest guest, String who) {
-    return task(cluster, guest, "start", who, t -> start(cluster, guest, t, false));
+  public static Task startTask(Cluster cluster, Guest guest, String user) {
+    return task(cluster, guest, "start", user, t -> start(cluster, guest, t, false));
   }
 
-  static Task shutdownTask(Cluster cluster, Guest guest, String who) {
-    return shutdownTask(cluster, guest, who, Duration.ofSeconds(60), true);
+  static Task shutdownTask(Cluster cluster, Guest guest, String user) {
+    return shutdownTask(cluster, guest, user, Duration.ofSeconds(60), true);
   }
 
   /**
    * @param force true to kill the guest after the timeout
    */
   static Task shutdownTask(
-      Cluster cluster, Guest guest, String who, Duration timeout, boolean force) {
+      Cluster cluster, Guest guest, String user, Duration timeout, boolean force) {
     return task(
         cluster,
         guest,
         "shutdown",
-        who,
+        user,
         t -> shutDown(cluster, guest, t, timeout, force, () -> {}));
   }
 

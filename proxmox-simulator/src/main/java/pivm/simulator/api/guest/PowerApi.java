@@ -39,7 +39,7 @@ final class PowerApi {
    * Starts a task that looks up the guest itself, so that the task fails if the guest doesn't
    * exist.
    */
-  private String task(Call call, String action, Finder work) {
+  private String task(Call call, String action, GuestAction work) {
     skipLock(call);
     return call.task(
         call.node(),
@@ -48,7 +48,7 @@ final class PowerApi {
         task -> work.run(task, call.cluster().guest(kind, call.node(), call.vmid())));
   }
 
-  private interface Finder {
+  private interface GuestAction {
     void run(Task task, Guest guest);
   }
 

@@ -63,7 +63,7 @@ public final class VzdumpApi {
     }
     var ids = included(call);
     ids.forEach(vmid -> call.permissions().checkGuest(Integer.parseInt(vmid), null, "VM.Backup"));
-    ids.removeIf(vmid -> isElsewhere(call, vmid));
+    ids.removeIf(vmid -> isOnOtherNode(call, vmid));
     if (ids.isEmpty() && !call.flag("all")) {
       // If none of the guests is on this node, no task is started (pve-manager,
       // PVE/API2/VZDump.pm).
@@ -114,7 +114,7 @@ public final class VzdumpApi {
     return ids;
   }
 
-  private static boolean isElsewhere(Call call, String vmid) {
+  private static boolean isOnOtherNode(Call call, String vmid) {
     var guest = call.cluster().findGuest(Integer.parseInt(vmid));
     return guest != null && !guest.node().equals(call.node());
   }

@@ -122,11 +122,12 @@ final class LxcClone {
     Locks.hold(guest, task);
     task.log("creating a clone of container " + source.vmid() + " with ID " + guest.vmid());
     var config = new GuestConfig(Kind.LXC);
-    List<Volume> made = new ArrayList<>();
+    List<Volume> created = new ArrayList<>();
     boolean[] done = {false};
     task.onEnd(() -> {
       if (!done[0]) {
-        made.forEach(v -> cluster.storages().free(Volumes.storageOf(cluster, v), guest.node(), v));
+        created.forEach(
+            v -> cluster.storages().free(Volumes.storageOf(cluster, v), guest.node(), v));
         cluster.removeGuest(guest);
       }
     });
@@ -138,7 +139,7 @@ final class LxcClone {
       }
       if (Keys.isDrive(Kind.LXC, key) && Drive.parse(entry.getValue()).storage() != null) {
         var volume = volume(call, task, source, guest, key, entry.getValue(), full);
-        made.add(volume);
+        created.add(volume);
         bytes += full ? volume.size() / 8 : 0;
         config.put(key, Drive.parse(entry.getValue()).on(volume.id()).print());
       } else {

@@ -40,7 +40,7 @@ final class LxcCreation {
   private final boolean unique;
   private final boolean haManaged;
   private final boolean unprivileged;
-  private final boolean saysPrivilege;
+  private final boolean unprivilegedGiven;
   private final String archive;
   private final String storage;
   private final @Nullable String pool;
@@ -62,8 +62,8 @@ final class LxcCreation {
     haManaged = call.takeFlag("ha-managed");
     restore = call.takeFlag("restore");
     force = call.takeFlag("force");
-    saysPrivilege = call.has("unprivileged");
-    unprivileged = saysPrivilege ? call.takeFlag("unprivileged") : !restore;
+    unprivilegedGiven = call.has("unprivileged");
+    unprivileged = unprivilegedGiven ? call.takeFlag("unprivileged") : !restore;
     archive = call.need("ostemplate");
     call.take("ostemplate");
     var given = call.take("storage");
@@ -191,11 +191,11 @@ final class LxcCreation {
 
   private void work(Task task, Guest guest, GuestConfig config, String prefix) {
     boolean isNew = guest.config().values().size() == 1;
-    List<String> made = new ArrayList<>();
+    List<String> created = new ArrayList<>();
     boolean[] done = {false};
     task.onEnd(() -> {
       if (!done[0]) {
-        undo(guest, made, isNew);
+        undo(guest, created, isNew);
       }
     });
     Volume source;
@@ -211,7 +211,7 @@ final class LxcCreation {
             LxcVolumes.create(cluster, node, vmid, entry.getKey(), entry.getValue(), task);
         config.put(entry.getKey(), value);
         if (Drive.parse(entry.getValue()).isRequest()) {
-          made.add(Drive.parse(value).volume());
+          created.add(Drive.parse(value).volume());
         }
       }
       source = source(task);
@@ -230,7 +230,7 @@ final class LxcCreation {
         t -> {
           done[0] = true;
           if (!isNew) {
-            Destruction.freeVolumes(cluster, guest, made);
+            Destruction.freeVolumes(cluster, guest, created);
           }
           config.remove("lock");
           guest.config().replaceWith(config.values());
@@ -341,7 +341,7 @@ final class LxcCreation {
             config.putAll(card);
           } else if (!Keys.isUnused(key)
               && !config.has(key)
-              && !(key.equals("unprivileged") && saysPrivilege)) {
+              && !(key.equals("unprivileged") && unprivilegedGiven)) {
             config.put(key, value);
           }
         });
@@ -355,8 +355,8 @@ final class LxcCreation {
     return size == Math.rint(size) ? Long.toString((long) size) : Double.toString(size);
   }
 
-  private void undo(Guest guest, List<String> made, boolean isNew) {
-    made.forEach(volume -> Volumes.free(cluster, guest, volume));
+  private void undo(Guest guest, List<String> created, boolean isNew) {
+    created.forEach(volume -> Volumes.free(cluster, guest, volume));
     if (isNew) {
       cluster.removeGuest(guest);
     } else {
@@ -371,7 +371,7 @@ final class LxcCreation {
     }
     cluster.changed();
     if (start) {
-      Power.startTask(cluster, guest, call.who());
+      Power.startTask(cluster, guest, call.authId());
     }
     if (haManaged) {
       task.log("Add as HA resource");

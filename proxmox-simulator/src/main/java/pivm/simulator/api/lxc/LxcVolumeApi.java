@@ -98,16 +98,16 @@ final class LxcVolumeApi {
         task -> {
           guest.config().put("lock", "disk");
           task.onEnd(() -> guest.config().remove("lock"));
-          var made =
+          var created =
               call.cluster()
                   .storages()
                   .allocate(storage, guest.node(), Kind.LXC, guest.vmid(), null, source.size());
-          task.log(Storages.creationLine(storage, made));
+          task.log(Storages.creationLine(storage, created));
           LxcVolumes.fileSystem(call.cluster(), task, source.size());
           task.after(
               Pace.copy(source.size() / 4, 0),
               t -> {
-                guest.config().put(key, drive.on(made.id()).print());
+                guest.config().put(key, drive.on(created.id()).print());
                 if (guest.isTemplate()) {
                   QemuTemplate.base(call.cluster(), guest, key);
                 }

@@ -48,17 +48,17 @@ final class CertificateApi {
     var node = node(call);
     var authority = "/CN=Proxmox Virtual Environment/O=PVE Cluster Manager CA";
     var name = "/OU=PVE Cluster Node/O=Proxmox Virtual Environment/CN=" + node.name();
-    long made = call.cluster().madeSeconds();
+    long createdAt = call.cluster().createdSeconds();
     List<Doc> found = new ArrayList<>();
     found.add(
-        own(authority, made, Duration.ofDays(3650))
+        own(authority, createdAt, Duration.ofDays(3650))
             .put("filename", "pve-root-ca.pem")
             .put("fingerprint", call.cluster().authority().fingerprint())
             .put("subject", authority)
             .put("public-key-bits", 4096)
             .put("san", List.of()));
     found.add(
-        own(authority, made, Duration.ofDays(730))
+        own(authority, createdAt, Duration.ofDays(730))
             .put("filename", "pve-ssl.pem")
             .put("fingerprint", node.fingerprint())
             .put("subject", name)
@@ -74,11 +74,11 @@ final class CertificateApi {
   /**
    * A certificate signed by the cluster's own authority (pve-cluster, src/PVE/Cluster/Setup.pm).
    */
-  private static Doc own(String authority, long made, Duration valid) {
+  private static Doc own(String authority, long createdAt, Duration valid) {
     return new Doc()
         .put("issuer", authority)
-        .put("notbefore", made)
-        .put("notafter", made + valid.toSeconds())
+        .put("notbefore", createdAt)
+        .put("notafter", createdAt + valid.toSeconds())
         .put("public-key-type", "rsaEncryption");
   }
 

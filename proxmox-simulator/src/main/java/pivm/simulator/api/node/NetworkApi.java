@@ -49,7 +49,7 @@ final class NetworkApi {
     var network = network(call);
     String changes = network.changes(call.cluster().time().millis());
     if (changes != null) {
-      call.beside("changes", changes);
+      call.extraFields("changes", changes);
     }
     var type = call.get("type");
     List<Doc> found = new ArrayList<>();
@@ -129,10 +129,10 @@ final class NetworkApi {
   }
 
   private static void oneGateway(Map<String, Doc> all, String name, String key) {
-    String what = key.equals("gateway") ? "Default gateway" : "Default ipv6 gateway";
+    String label = key.equals("gateway") ? "Default gateway" : "Default ipv6 gateway";
     all.forEach((other, iface) -> {
       if (!other.equals(name) && iface.has(key)) {
-        throw ApiError.parameter(key, what + " already exists on interface '" + other + "'.");
+        throw ApiError.parameter(key, label + " already exists on interface '" + other + "'.");
       }
     });
   }

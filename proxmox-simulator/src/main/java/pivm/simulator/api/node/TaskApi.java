@@ -32,13 +32,13 @@ public final class TaskApi {
   }
 
   private static String userOf(Task task) {
-    int bang = task.user().indexOf('!');
-    return bang < 0 ? task.user() : task.user().substring(0, bang);
+    int separator = task.user().indexOf('!');
+    return separator < 0 ? task.user() : task.user().substring(0, separator);
   }
 
   private static @Nullable String tokenOf(Task task) {
-    int bang = task.user().indexOf('!');
-    return bang < 0 ? null : task.user().substring(bang + 1);
+    int separator = task.user().indexOf('!');
+    return separator < 0 ? null : task.user().substring(separator + 1);
   }
 
   private static boolean isVisible(Call call, Task task) {
@@ -47,7 +47,7 @@ public final class TaskApi {
   }
 
   private static boolean isOwner(Call call, String user) {
-    return call.who().equals(user) || user.startsWith(call.who() + "!");
+    return call.authId().equals(user) || user.startsWith(call.authId() + "!");
   }
 
   private static Doc brief(Task task) {
@@ -75,7 +75,7 @@ public final class TaskApi {
     for (var task : newestFirst(call)) {
       int left = room.getOrDefault(task.node(), CLUSTER_TASKS_PER_NODE);
       room.put(task.node(), task.isRunning() ? left : left - 1);
-      if ((task.isRunning() || left > 0) && (all || userOf(task).equals(call.who()))) {
+      if ((task.isRunning() || left > 0) && (all || userOf(task).equals(call.authId()))) {
         found.add(recent(task));
       }
     }
@@ -108,7 +108,7 @@ public final class TaskApi {
       }
       total++;
     }
-    call.beside("total", total);
+    call.extraFields("total", total);
     return page;
   }
 
@@ -178,7 +178,7 @@ public final class TaskApi {
         page.add(new Doc().put("n", i + 1).put("t", lines.get(i)));
       }
     }
-    call.beside("total", lines.size());
+    call.extraFields("total", lines.size());
     return page;
   }
 

@@ -163,16 +163,16 @@ final class QemuClone {
     if (call.has("description")) {
       config.put("description", call.need("description"));
     }
-    List<Volume> made = new ArrayList<>();
+    List<Volume> created = new ArrayList<>();
     boolean[] done = {false};
     task.onEnd(() -> {
       if (!done[0]) {
-        made.forEach(v -> cluster.storages().free(Volumes.storageOf(cluster, v), target, v));
+        created.forEach(v -> cluster.storages().free(Volumes.storageOf(cluster, v), target, v));
         cluster.removeGuest(guest);
       }
     });
     List<Map.Entry<String, String>> todo = new ArrayList<>(drives().entrySet());
-    next(task, todo, config, made, limit, t -> finish(t, guest, config, done));
+    next(task, todo, config, created, limit, t -> finish(t, guest, config, done));
   }
 
   /** Generates new MAC addresses and IDs. */
@@ -201,7 +201,7 @@ final class QemuClone {
       Task task,
       List<Map.Entry<String, String>> todo,
       GuestConfig config,
-      List<Volume> made,
+      List<Volume> created,
       long limit,
       Task.Work last) {
     if (todo.isEmpty()) {
@@ -210,7 +210,7 @@ final class QemuClone {
     }
     var entry = todo.removeFirst();
     var drive = Drive.parse(entry.getValue());
-    Task.Work rest = t -> next(t, todo, config, made, limit, last);
+    Task.Work rest = t -> next(t, todo, config, created, limit, last);
     if (drive.storage() == null || (drive.isCdrom() && !drive.isCloudInit())) {
       rest.run(task);
       return;
@@ -230,11 +230,11 @@ final class QemuClone {
       config.put(entry.getKey(), value);
       rest.run(task);
     } else if (full) {
-      copy(task, entry.getKey(), drive, volume, config, made, limit, rest);
+      copy(task, entry.getKey(), drive, volume, config, created, limit, rest);
     } else {
       task.log("create linked clone of drive " + entry.getKey() + " (" + volume.id() + ")");
       var linked = cluster.storages().link(from, target, volume, newId);
-      made.add(linked);
+      created.add(linked);
       task.log(linkLine(from, volume, linked));
       config.put(entry.getKey(), drive.on(linked.id()).print());
       task.after(Pace.LINK, rest);
@@ -275,7 +275,7 @@ final class QemuClone {
       Drive drive,
       Volume volume,
       GuestConfig config,
-      List<Volume> made,
+      List<Volume> created,
       long limit,
       Task.Work rest) {
     var from = Volumes.storageOf(cluster, volume);
@@ -284,7 +284,7 @@ final class QemuClone {
         format != null ? format : to.hasFiles() && from.hasFiles() ? volume.format() : null;
     task.log("create full clone of drive " + key + " (" + volume.id() + ")");
     var copy = cluster.storages().allocate(to, target, Kind.QEMU, newId, form, volume.size());
-    made.add(copy);
+    created.add(copy);
     task.log(Storages.creationLine(to, copy));
     task.log("allocated target volume '" + copy.id() + "'");
     config.put(key, drive.on(copy.id()).print());

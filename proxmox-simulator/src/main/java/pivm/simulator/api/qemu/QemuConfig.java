@@ -73,7 +73,7 @@ public final class QemuConfig {
     String node = call.node();
     var change = new QemuConfig(call);
     change.apply(guest, task);
-    call.cluster().note(node, call.who(), arguments);
+    call.cluster().note(node, call.authId(), arguments);
     return null;
   }
 
@@ -98,7 +98,7 @@ public final class QemuConfig {
         Integer.toString(vmid),
         task -> {
           task.log(arguments);
-          call.cluster().note(node, call.who(), arguments);
+          call.cluster().note(node, call.authId(), arguments);
           change.apply(() -> call.cluster().guest(Kind.QEMU, node, vmid), task);
           task.after(Pace.QUICK, t -> {});
         });
@@ -360,10 +360,10 @@ public final class QemuConfig {
   }
 
   /** A new disk of a template becomes a base volume, like the template's other disks. */
-  private String based(Guest guest, String made) {
-    var drive = Drive.parse(made);
+  private String based(Guest guest, String driveSpec) {
+    var drive = Drive.parse(driveSpec);
     if (!guest.isTemplate() || drive.isCdrom() || drive.storage() == null) {
-      return made;
+      return driveSpec;
     }
     var volume = Volumes.need(cluster, node, drive.volume());
     if (!volume.isBase()) {

@@ -75,8 +75,8 @@ final class QemuCreation {
     rights.check(keys.keySet());
     keys.forEach(rights::checkDevice);
     QemuConfig.completeNetworks(cluster, keys);
-    String what = archive == null ? "create" : "restore";
-    String prefix = "unable to " + what + " VM " + vmid + " - ";
+    String action = archive == null ? "create" : "restore";
+    String prefix = "unable to " + action + " VM " + vmid + " - ";
     Guest guest = lockConfig(prefix);
     return call.task(
         node,
@@ -123,16 +123,16 @@ final class QemuCreation {
 
   private void work(Task task, Guest guest, Map<String, String> keys, String prefix) {
     boolean isNew = guest.config().values().size() == 1;
-    List<String> made = new ArrayList<>();
+    List<String> created = new ArrayList<>();
     boolean[] done = {false};
     task.onEnd(() -> {
       if (!done[0]) {
-        undo(guest, made, isNew);
+        undo(guest, created, isNew);
       }
     });
     GuestConfig config;
     try {
-      config = archive == null ? build(task, keys, made) : restore(task, guest, keys, made);
+      config = archive == null ? build(task, keys, created) : restore(task, guest, keys, created);
     } catch (ApiError e) {
       throw ApiError.die(prefix + e.text());
     }
@@ -152,8 +152,8 @@ final class QemuCreation {
         .sum();
   }
 
-  private void undo(Guest guest, List<String> made, boolean isNew) {
-    made.forEach(volume -> Volumes.free(call.cluster(), guest, volume));
+  private void undo(Guest guest, List<String> created, boolean isNew) {
+    created.forEach(volume -> Volumes.free(call.cluster(), guest, volume));
     if (isNew) {
       call.cluster().removeGuest(guest);
     } else {
@@ -161,7 +161,7 @@ final class QemuCreation {
     }
   }
 
-  private GuestConfig build(Task task, Map<String, String> keys, List<String> made) {
+  private GuestConfig build(Task task, Map<String, String> keys, List<String> created) {
     var cluster = call.cluster();
     var config = new GuestConfig(Kind.QEMU);
     config.putAll(keys);
@@ -171,7 +171,7 @@ final class QemuCreation {
         String value = QemuDrives.create(cluster, node, vmid, key, asked, task);
         config.put(key, value);
         if (Drive.parse(asked).isRequest() || asked.contains(":cloudinit")) {
-          made.add(Drive.parse(value).volume());
+          created.add(Drive.parse(value).volume());
         }
       }
     }
@@ -231,7 +231,8 @@ final class QemuCreation {
     }
   }
 
-  private GuestConfig restore(Task task, Guest guest, Map<String, String> keys, List<String> made) {
+  private GuestConfig restore(
+      Task task, Guest guest, Map<String, String> keys, List<String> created) {
     var cluster = call.cluster();
     String id = archive == null ? "" : archive;
     var backup = Volumes.need(cluster, node, id);
@@ -256,7 +257,7 @@ final class QemuCreation {
         String request =
             drive.on(target + ":" + Math.max(1, drive.size() / Sizes.GIB)).without("size").print();
         String value = QemuDrives.create(cluster, node, vmid, key, request, task);
-        made.add(Drive.parse(value).volume());
+        created.add(Drive.parse(value).volume());
         config.put(key, value);
       } else if (Keys.isUnused(key)) {
         config.remove(key);
@@ -267,7 +268,7 @@ final class QemuCreation {
       QemuClone.renew(cluster, config);
     }
     if (guest.config().values().size() > 1) {
-      Destruction.freeVolumes(cluster, guest, made);
+      Destruction.freeVolumes(cluster, guest, created);
     }
     config.remove("lock");
     return config;
@@ -292,7 +293,7 @@ final class QemuCreation {
               node,
               "qmstart",
               Integer.toString(vmid),
-              call.who(),
+              call.authId(),
               t -> Power.start(cluster, guest, t, false));
     }
   }

@@ -118,16 +118,16 @@ public final class QemuDiskApi {
                   + target
                   + "'");
           task.log("create full clone of drive " + key + " (" + source.id() + ")");
-          var made =
+          var created =
               call.cluster()
                   .storages()
                   .allocate(storage, guest.node(), Kind.QEMU, guest.vmid(), format, source.size());
-          task.log(Storages.creationLine(storage, made));
-          task.log("allocated target volume '" + made.id() + "'");
+          task.log(Storages.creationLine(storage, created));
+          task.log("allocated target volume '" + created.id() + "'");
           boolean[] done = {false};
           task.onEnd(() -> {
             if (!done[0]) {
-              call.cluster().storages().free(storage, guest.node(), made);
+              call.cluster().storages().free(storage, guest.node(), created);
             }
           });
           copy(
@@ -136,7 +136,7 @@ public final class QemuDiskApi {
               limit,
               t -> {
                 done[0] = true;
-                guest.config().put(key, drive.on(made.id()).print());
+                guest.config().put(key, drive.on(created.id()).print());
                 if (guest.isTemplate()) {
                   QemuTemplate.base(call.cluster(), guest, key);
                 }
@@ -231,7 +231,7 @@ public final class QemuDiskApi {
         new Call(
             call.cluster(),
             call.entryNode(),
-            call.who(),
+            call.authId(),
             call.parametersWith("delete", list == null ? "" : list, force));
     return QemuConfig.update(inner, () -> QemuApi.guest(call), null);
   }

@@ -85,14 +85,14 @@ final class QemuDrives {
     var volume =
         cluster.storages().allocate(storage, node, Kind.QEMU, vmid, drive.option("format"), size);
     log(task, Storages.creationLine(storage, volume));
-    var made =
+    var created =
         drive
             .on(volume.id())
             .without("format")
             .without("import-from")
             .with("size", Sizes.format(size));
-    log(task, key + ": successfully created disk '" + made.print() + "'");
-    return made.print();
+    log(task, key + ": successfully created disk '" + created.print() + "'");
+    return created.print();
   }
 
   private static long fixedSize(String key, Drive drive) {

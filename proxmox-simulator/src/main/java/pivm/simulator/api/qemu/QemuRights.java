@@ -78,7 +78,7 @@ final class QemuRights {
           "nameserver",
           "searchdomain",
           "sshkeys");
-  private static final Pattern ELSEWHERE =
+  private static final Pattern CHECKED_SEPARATELY =
       Pattern.compile("(?:unused|serial|usb|hostpci|virtiofs)\\d+|tags|cdrom");
 
   private final Call call;
@@ -97,7 +97,7 @@ final class QemuRights {
       return;
     }
     for (String key : keys) {
-      if (!Keys.isDrive(Kind.QEMU, key) && !ELSEWHERE.matcher(key).matches()) {
+      if (!Keys.isDrive(Kind.QEMU, key) && !CHECKED_SEPARATELY.matcher(key).matches()) {
         check(key);
       }
     }

@@ -152,10 +152,10 @@ final class ContentApi {
     var storage = storage(call);
     String id = volumeId(call);
     var owner = OWNED.matcher(id);
-    String who = owner.find() ? owner.group(1) : "";
-    if (id.contains(":backup/") && !who.isEmpty()) {
+    String ownerId = owner.find() ? owner.group(1) : "";
+    if (id.contains(":backup/") && !ownerId.isEmpty()) {
       call.permissions().check("/storage/" + storage.id(), "Datastore.AllocateSpace");
-      call.permissions().check("/vms/" + who, "VM.Backup");
+      call.permissions().check("/vms/" + ownerId, "VM.Backup");
     } else {
       call.permissions().check("/storage/" + storage.id(), "Datastore.Allocate");
     }
@@ -166,7 +166,7 @@ final class ContentApi {
         call.task(
             call.node(),
             "imgdel",
-            who + "@" + storage.id(),
+            ownerId + "@" + storage.id(),
             task -> {
               if (quick) {
                 remove(call, storage, id, task);

@@ -50,7 +50,7 @@ final class DownloadApi {
   }
 
   /** The parameters of a download. */
-  private record Order(
+  private record Download(
       Call call,
       Storage storage,
       String content,
@@ -77,7 +77,7 @@ final class DownloadApi {
           "storage '" + storage.id() + "' is not configured for content-type '" + content + "'");
     }
     var order =
-        new Order(
+        new Download(
             call,
             storage,
             content,
@@ -89,7 +89,7 @@ final class DownloadApi {
     return call.task(call.node(), "download", order.file(), task -> run(order, task));
   }
 
-  private static void run(Order order, Task task) {
+  private static void run(Download order, Task task) {
     if (order.compression() != null && !order.content().equals("iso")) {
       throw ApiError.die("decompression not supported for " + order.content());
     }
@@ -115,23 +115,24 @@ final class DownloadApi {
   }
 
   /** An existing file is never replaced. */
-  private static void keep(Order order, Volume existing, Task task) {
+  private static void keep(Download order, Volume existing, Task task) {
     if (order.algorithm() == null) {
       throw ApiError.die("refusing to override existing file '" + order.path() + "'");
     }
     byte[] data = existing.data();
-    String got = data == null ? "" : Wget.checksum(order.algorithm(), data);
-    if (!got.equalsIgnoreCase(order.checksum())) {
+    String actual = data == null ? "" : Wget.checksum(order.algorithm(), data);
+    if (!actual.equalsIgnoreCase(order.checksum())) {
       task.log("calculating checksum of existing file...");
       throw ApiError.die(
-          "checksum mismatch: got '" + got + "' != expect '" + order.checksum() + "', aborting");
+          "checksum mismatch: got '" + actual + "' != expect '" + order.checksum() + "', aborting");
     }
     task.log(
         "calculating checksum of existing file...OK, got correct file already, no need to"
             + " download");
   }
 
-  private static void receive(Order order, Wget wget, List<String> progress, int from, Task task) {
+  private static void receive(
+      Download order, Wget wget, List<String> progress, int from, Task task) {
     Duration pause = Pace.copy(Math.min(wget.size(), 32L << 20), 0);
     task.after(
         pause,
@@ -147,7 +148,7 @@ final class DownloadApi {
   }
 
   /** If the disk fills up during the download, the temporary file is deleted. */
-  private static void room(Order order, Wget wget, Task task) {
+  private static void room(Download order, Wget wget, Task task) {
     if (order.storage().space(order.call().node()).available() < wget.size()) {
       String part = order.path() + ".tmp_dwnl." + task.pid();
       task.log("Cannot write to '" + part + "' (No space left on device).");
@@ -155,14 +156,14 @@ final class DownloadApi {
     }
   }
 
-  private static void finish(Order order, Wget wget, Task task) {
+  private static void finish(Download order, Wget wget, Task task) {
     byte[] data = wget.data();
     if (order.algorithm() != null && data != null) {
-      String got = Wget.checksum(order.algorithm(), data);
-      if (!got.equalsIgnoreCase(order.checksum())) {
+      String actual = Wget.checksum(order.algorithm(), data);
+      if (!actual.equalsIgnoreCase(order.checksum())) {
         task.log("calculating checksum...");
         throw ApiError.die(
-            "checksum mismatch: got '" + got + "' != expect '" + order.checksum() + "'");
+            "checksum mismatch: got '" + actual + "' != expect '" + order.checksum() + "'");
       }
       task.log("calculating checksum...OK, checksum verified");
     }
@@ -232,14 +233,14 @@ final class DownloadApi {
     }
     int colon = reference.lastIndexOf(':');
     var tags = call.cluster().catalogue().repositories().get(reference.substring(0, colon));
-    boolean there = tags == null || tags.contains(reference.substring(colon + 1));
+    boolean exists = tags == null || tags.contains(reference.substring(colon + 1));
     return call.task(
         call.node(),
         "ociregistrypull",
         file,
         task -> {
           task.log("Getting image source signatures");
-          if (!there) {
+          if (!exists) {
             throw ApiError.die(
                 "command 'skopeo copy docker://" + reference + " …' failed: exit code 1");
           }
@@ -288,7 +289,7 @@ final class DownloadApi {
       throw ApiError.die("storage '" + storage.id() + "' does not support templates");
     }
     var order =
-        new Order(
+        new Download(
             call,
             storage,
             "vztmpl",

@@ -123,10 +123,10 @@ final class UploadApi {
   }
 
   private static void verify(byte[] data, String algorithm, String expected, Task task) {
-    String got = Wget.checksum(algorithm, data);
-    if (!got.equalsIgnoreCase(expected)) {
+    String actual = Wget.checksum(algorithm, data);
+    if (!actual.equalsIgnoreCase(expected)) {
       task.log("calculating checksum...");
-      throw ApiError.die("checksum mismatch: got '" + got + "' != expect '" + expected + "'");
+      throw ApiError.die("checksum mismatch: got '" + actual + "' != expect '" + expected + "'");
     }
     task.log("calculating checksum...OK, checksum verified");
   }

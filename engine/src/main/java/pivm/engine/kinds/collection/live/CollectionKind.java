@@ -7,7 +7,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.manager.pipeline.KindObserver;
-import pivm.engine.manager.pipeline.UnseenKind;
+import pivm.engine.manager.pipeline.UnreadableKind;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
@@ -39,7 +39,7 @@ public record CollectionKind(
       if (refused.concernsAllCalls()) {
         throw refused;
       }
-      return new UnseenKind(kind(), String.valueOf(refused.getMessage()).strip());
+      return new UnreadableKind(kind(), String.valueOf(refused.getMessage()).strip());
     }
     return planner(inventory, objects);
   }

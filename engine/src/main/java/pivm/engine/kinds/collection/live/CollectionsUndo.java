@@ -12,7 +12,7 @@ import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.DoneToObject;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
@@ -46,7 +46,7 @@ public record CollectionsUndo(
    *     storage
    */
   public static CollectionsUndo of(
-      List<DoneToObject> done,
+      List<ObjectRunChanges> done,
       Function<Inventory, Plan> guests,
       Inventory inventory,
       Proxmox proxmox,
@@ -56,14 +56,14 @@ public record CollectionsUndo(
     List<ManifestChange.SetObject> edits = new ArrayList<>();
     List<CollectionPlanner> planners = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
-      List<DoneToObject> own = done.stream().filter(one -> one.row().equals(row)).toList();
+      List<ObjectRunChanges> own = done.stream().filter(one -> one.row().equals(row)).toList();
       if (own.isEmpty()) {
         continue;
       }
       var reading = new CollectionReading(row, proxmox);
       SortedMap<String, Json.Obj> objects = reading.objects();
       var wanted = new TreeMap<String, DesiredObject>();
-      for (DoneToObject one : own) {
+      for (ObjectRunChanges one : own) {
         var undo = new ObjectUndo(one, objects.get(one.id()), declared.apply(row), entries);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));

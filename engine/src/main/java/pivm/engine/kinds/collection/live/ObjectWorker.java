@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.DoneToObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
@@ -49,9 +49,9 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     ObjectDifference change = difference(write, seen);
     ObjectReview review =
         ObjectReview.of(row, change, reading.facts(inventory, objects, List.of(change)));
-    if (!review.hindrances().isEmpty()) {
+    if (!review.obstacles().isEmpty()) {
       return WorkEnd.refused(
-          write.subject() + " was left unchanged: " + String.join("; ", review.hindrances()));
+          write.subject() + " was left unchanged: " + String.join("; ", review.obstacles()));
     }
     if (!write.risks().containsAll(review.risks())) {
       return WorkEnd.refused(
@@ -61,7 +61,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     }
     try {
       ApiCall call = call(write, seen);
-      context.changing(DoneToObject.fields(change));
+      context.changing(ObjectRunChanges.fields(change));
       context.proxmox().call(call);
       return WorkEnd.done(write.subject() + " " + write.description().done());
     } catch (SecretUnavailable missing) {
@@ -112,7 +112,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
   private boolean isDone(ObjectOperation write, Json.@Nullable Obj seen) {
     return write.action() == ChangeAction.DESTROY
         ? seen == null
-        : seen != null && difference(write, seen).isMade(row);
+        : seen != null && difference(write, seen).isApplied(row);
   }
 
   @Override

@@ -34,15 +34,15 @@ public final class AppliedEntries {
    */
   public static DeclaredBefore after(
       DeclaredBefore before, DesiredState desired, Collection<Change> done, Inventory inventory) {
-    var whole = new TreeSet<>(before.whole());
+    var fullyDeclared = new TreeSet<>(before.whole());
     var parts = new TreeMap<>(before.parts());
     var names = new TreeMap<>(before.names());
     for (Change change : done) {
       Integer vmid = change.vmid();
       if (vmid != null && change.action() == ChangeAction.CREATE && inventory.guest(vmid) != null) {
-        whole.add(vmid);
+        fullyDeclared.add(vmid);
       } else if (vmid != null && change.action() == ChangeAction.DESTROY) {
-        whole.remove(vmid);
+        fullyDeclared.remove(vmid);
         parts.remove(vmid);
         names.remove(vmid);
       }
@@ -53,7 +53,7 @@ public final class AppliedEntries {
       if (!name.isEmpty() && name.equalsIgnoreCase(guest.hostname())) {
         names.put(guest.vmid(), name);
       }
-      if (whole.contains(guest.vmid())) {
+      if (fullyDeclared.contains(guest.vmid())) {
         parts.remove(guest.vmid());
       } else if (observed != null) {
         SortedSet<String> named = declaredParts(guest);
@@ -65,7 +65,7 @@ public final class AppliedEntries {
         parts.put(guest.vmid(), named);
       }
     }
-    return new DeclaredBefore(whole, parts, names);
+    return new DeclaredBefore(fullyDeclared, parts, names);
   }
 
   /**

@@ -130,11 +130,11 @@ public final class EntryUpdate {
   }
 
   /** Returns the path of the entry field that corresponds to a config key. */
-  private List<String> path(String key, String whole) {
+  private List<String> path(String key, String fieldPath) {
     return switch (key) {
       case "power", "state" -> List.of("state");
       case "name" -> List.of("hostname");
-      case "ha" -> List.of(whole.split("\\."));
+      case "ha" -> List.of(fieldPath.split("\\."));
       case "rootfs" -> List.of("storage");
       case "node", "pool", "hostname", "memory", "swap", "cores", "sockets", "cpu" -> List.of(key);
       default -> {

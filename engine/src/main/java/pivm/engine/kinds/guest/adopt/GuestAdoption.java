@@ -31,7 +31,7 @@ import pivm.proxmox.json.Json;
 public final class GuestAdoption {
   private final List<ObservedGuest> guests;
   private final Inventory inventory;
-  private final List<GuestImport.Entry> whole;
+  private final List<GuestImport.Entry> completeEntries;
   private final List<GuestImport.Entry> entries;
 
   /**
@@ -48,8 +48,8 @@ public final class GuestAdoption {
   public GuestAdoption(List<ObservedGuest> guests, Inventory inventory, GuestImport.Form form) {
     this.guests = List.copyOf(guests);
     this.inventory = inventory;
-    this.whole = entries(GuestImport.Form.COMPLETE);
-    this.entries = form == GuestImport.Form.COMPLETE ? whole : entries(form);
+    this.completeEntries = entries(GuestImport.Form.COMPLETE);
+    this.entries = form == GuestImport.Form.COMPLETE ? completeEntries : entries(form);
   }
 
   private List<GuestImport.Entry> entries(GuestImport.Form form) {
@@ -76,7 +76,7 @@ public final class GuestAdoption {
   }
 
   /** Returns a manifest with only these guests. */
-  public String alone() {
+  public String standaloneManifest() {
     return ManifestWriter.manifest(entries.stream().map(GuestImport.Entry::json).toList());
   }
 
@@ -91,15 +91,16 @@ public final class GuestAdoption {
     List<Json.Obj> fitted = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       fitted.add(
-          defaults.fit(entries.get(i).json(), withOverrides(guests.get(i), whole.get(i).json())));
+          defaults.fit(
+              entries.get(i).json(), withOverrides(guests.get(i), completeEntries.get(i).json())));
     }
     return ManifestEditor.addAll(manifest, fitted);
   }
 
   /** Adds fields that are only needed to override the manifest's defaults. */
-  private static Json.Obj withOverrides(ObservedGuest guest, Json.Obj whole) {
+  private static Json.Obj withOverrides(ObservedGuest guest, Json.Obj completeEntry) {
     GuestConfig config = guest.config();
-    var members = new LinkedHashMap<>(whole.members());
+    var members = new LinkedHashMap<>(completeEntry.members());
     if (config != null && !config.pending().isEmpty()) {
       // A default in the manifest may allow restarts, but changes that were already pending must
       // not cause one.
@@ -131,12 +132,12 @@ public final class GuestAdoption {
     plan.changes().stream()
         .filter(change -> change.action() != ChangeAction.PENDING)
         .forEach(change -> differing.add(change.subject() + " differs from its entry"));
-    return new Result(kept(adopted), differing);
+    return new Result(unknownSettings(adopted), differing);
   }
 
-  private static List<String> kept(List<DesiredGuest> adopted) {
+  private static List<String> unknownSettings(List<DesiredGuest> adopted) {
     Function<Finding, String> sentence =
-        doubt -> doubt.subject() + ": " + doubt.message() + ". It was left unchanged.";
+        warning -> warning.subject() + ": " + warning.message() + ". It was left unchanged.";
     return adopted.stream()
         .flatMap(guest -> guest.doubts().values().stream())
         .distinct()

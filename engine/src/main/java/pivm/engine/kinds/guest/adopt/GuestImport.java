@@ -80,7 +80,7 @@ public final class GuestImport {
   private static final Set<String> WORDS = Set.of("description", "tags", "searchdomain");
 
   /** Keys that are either declared in another field or never declared at all. */
-  private static final Set<String> ELSEWHERE =
+  private static final Set<String> EXCLUDED_KEYS =
       Set.of("name", "hostname", "template", "vmgenid", "cipassword", GuestConfig.RAW);
 
   private final ObservedGuest guest;
@@ -134,7 +134,7 @@ public final class GuestImport {
     }
     placement(cluster);
     entry.put("others", "report");
-    unsaid();
+    noteUndeclarable();
     return new Entry(ManifestWriter.literally(entry.build()), notes);
   }
 
@@ -279,7 +279,7 @@ public final class GuestImport {
     disableDefaults(options);
     for (Map.Entry<String, String> option : values.entrySet()) {
       String key = option.getKey();
-      if (ELSEWHERE.contains(key)) {
+      if (EXCLUDED_KEYS.contains(key)) {
         continue;
       }
       if (!ManifestWriter.mayDeclare(type, key)) {
@@ -380,7 +380,7 @@ public final class GuestImport {
     entry.put("ha", fields.build());
   }
 
-  private void unsaid() {
+  private void noteUndeclarable() {
     if (values.containsKey("cipassword")) {
       notes.add(
           "it has a cloud-init password, which Proxmox does not show; to let PIVM set the password again, add cloud_init.password as a secret reference");

@@ -87,7 +87,7 @@ public record TerraformState(
     } catch (JsonText.Malformed noJson) {
       throw new IllegalArgumentException("it is not JSON");
     }
-    var found = new Found();
+    var found = new Collector();
     Json.Obj shown = state.has("prior_state") ? state.get("prior_state").asObject() : state;
     if (state.integer("version", 0) == VERSION && state.has("resources")) {
       for (Json.Obj resource : state.get("resources").objects()) {
@@ -111,7 +111,7 @@ public record TerraformState(
   /**
    * Reads a module from {@code show -json}: each instance is a resource, and modules are nested.
    */
-  private static void module(Json.Obj module, Found found) {
+  private static void module(Json.Obj module, Collector found) {
     for (Json.Obj resource : module.get("resources").objects()) {
       found.add(
           resource,
@@ -124,7 +124,7 @@ public record TerraformState(
   }
 
   /** Collects the results while a state is read. */
-  private static final class Found {
+  private static final class Collector {
     private final List<Resource> guests = new ArrayList<>();
     private final SortedMap<String, Integer> others = new TreeMap<>();
     private String program = "terraform";

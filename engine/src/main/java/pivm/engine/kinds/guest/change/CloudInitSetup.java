@@ -46,7 +46,10 @@ public final class CloudInitSetup {
       StepChain chain,
       List<Obstacle> obstacles) {
     GuestSetup setup = guest.setup();
-    if (guest.type() != GuestType.QEMU || setup == null || setup.lacksScript() || config == null) {
+    if (guest.type() != GuestType.QEMU
+        || setup == null
+        || setup.isScriptMissing()
+        || config == null) {
       return;
     }
     var here = new CloudInitSetup(guest, config, inventory, chain.node());

@@ -52,14 +52,14 @@ final class ConfigSteps {
    * stops.
    */
   void keep(List<KeyDifference> differences) {
-    var kept = new TreeMap<String, Setting>();
+    var retained = new TreeMap<String, Setting>();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
-        kept.put(key, Setting.of(text));
+        retained.put(key, Setting.of(text));
       }
     }
-    if (!kept.isEmpty()) {
-      send(kept, new TreeSet<>(), ChangeEffect.NONE, 0);
+    if (!retained.isEmpty()) {
+      send(retained, new TreeSet<>(), ChangeEffect.NONE, 0);
     }
   }
 

@@ -40,7 +40,7 @@ final class DiskProtection {
    * manifest turns the protection off.
    */
   Optional<Obstacle> problem(List<KeyDifference> differences) {
-    return hinders(differences) && !givenUp(differences)
+    return blocks(differences) && !givenUp(differences)
         ? Optional.of(
             new Obstacle(
                 desired.vmid(),
@@ -51,7 +51,7 @@ final class DiskProtection {
         : Optional.empty();
   }
 
-  private boolean hinders(List<KeyDifference> differences) {
+  private boolean blocks(List<KeyDifference> differences) {
     return BooleanText.isOn(config.value(KEY)) && differences.stream().anyMatch(this::touchesDisk);
   }
 
@@ -77,7 +77,7 @@ final class DiskProtection {
 
   /** If necessary, turns the protection off in a separate call that precedes all other calls. */
   void giveUpFirst(List<KeyDifference> differences, StepChain chain, ChangeEffect effect) {
-    if (!hinders(differences) || !givenUp(differences)) {
+    if (!blocks(differences) || !givenUp(differences)) {
       return;
     }
     var set = new TreeMap<String, Setting>();
@@ -99,7 +99,7 @@ final class DiskProtection {
    */
   void withoutGivenUp(
       List<KeyDifference> differences, Map<String, Setting> set, Set<String> delete) {
-    if (hinders(differences)) {
+    if (blocks(differences)) {
       set.remove(KEY);
       delete.remove(KEY);
     }

@@ -36,7 +36,7 @@ public final class FirstSetup {
     if (setup == null) {
       return;
     }
-    if (setup.lacksScript()) {
+    if (setup.isScriptMissing()) {
       obstacles.add(
           new Obstacle(
               guest.vmid(),

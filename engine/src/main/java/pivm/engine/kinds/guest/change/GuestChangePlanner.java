@@ -288,7 +288,8 @@ public final class GuestChangePlanner {
   private GuestPlan result(List<KeyDifference> differences) {
     UnreadPart unseen = unseenPower();
     notes.addAll(ReportedDifferenceAdvice.of(desired, fields));
-    new UnrelatedPendingChanges(desired, observed, config).tell(chain.steps(), fields, this::note);
+    new UnrelatedPendingChanges(desired, observed, config)
+        .addToPlan(chain.steps(), fields, this::note);
     if (fields.isEmpty() && obstacles.isEmpty() && unseen == null) {
       return GuestPlan.NOTHING;
     }

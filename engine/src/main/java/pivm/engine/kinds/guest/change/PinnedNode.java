@@ -16,7 +16,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.move.MigrationObstacles;
-import pivm.engine.rails.move.MigrationObstacles.Hindrance;
+import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -59,18 +59,18 @@ final class PinnedNode {
         && desired.restart() != DesiredGuest.Restart.ALLOWED;
   }
 
-  private List<Hindrance> hindrances(GuestConfig having) {
+  private List<MigrationObstacle> migrationObstacles(GuestConfig having) {
     String target = target(desired, observed);
     return target == null || waits(desired, running)
         ? List.of()
-        : MigrationObstacles.hindrances(observed, having, running, target, inventory);
+        : MigrationObstacles.obstacles(observed, having, running, target, inventory);
   }
 
   /** The differences that must be resolved before the migration. */
   List<KeyDifference> neededBefore(List<KeyDifference> differences) {
     Set<String> keys =
-        hindrances(config).stream()
-            .map(Hindrance::key)
+        migrationObstacles(config).stream()
+            .map(MigrationObstacle::key)
             .collect(Collectors.toCollection(HashSet::new));
     return keys.isEmpty()
         ? List.of()
@@ -79,7 +79,7 @@ final class PinnedNode {
 
   /** The reason why the guest can't be migrated even after these changes. */
   Optional<Obstacle> problem(List<KeyDifference> differences) {
-    List<Hindrance> left = hindrances(after(neededBefore(differences)));
+    List<MigrationObstacle> left = migrationObstacles(after(neededBefore(differences)));
     if (left.isEmpty()) {
       return Optional.empty();
     }
@@ -88,7 +88,7 @@ final class PinnedNode {
             + " can't be moved to "
             + desired.node()
             + ": "
-            + left.stream().map(Hindrance::sentence).collect(Collectors.joining(". Also, "))
+            + left.stream().map(MigrationObstacle::sentence).collect(Collectors.joining(". Also, "))
             + ". To leave it there: \"node\": \""
             + observed.node()
             + "\"";

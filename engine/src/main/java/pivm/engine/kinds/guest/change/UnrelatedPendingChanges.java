@@ -36,22 +36,22 @@ final class UnrelatedPendingChanges {
    * @param steps the planned steps of the guest
    * @param fields the changes reported so far; new ones are added
    */
-  void tell(List<Step> steps, List<FieldChange> fields, Consumer<MarkedNote> notes) {
+  void addToPlan(List<Step> steps, List<FieldChange> fields, Consumer<MarkedNote> notes) {
     ChangeEffect active = appliedEffect(steps);
     boolean restarts =
         active != null || fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
-    List<PendingChange> told =
+    List<PendingChange> reported =
         PendingChange.of(config).stream()
             .filter(change -> restarts || change.losing() != null || isCompared(change.key()))
             .filter(change -> observed.power() != PowerState.STOPPED || active != null)
             .toList();
     List<FieldChange> known = List.copyOf(fields);
-    for (PendingChange change : told) {
+    for (PendingChange change : reported) {
       change.fields(active == null ? ChangeEffect.PENDING : active).stream()
           .filter(field -> isNew(field, change.key(), known))
           .forEach(fields::add);
     }
-    String warning = PendingChange.warning(desired.vmid(), told);
+    String warning = PendingChange.warning(desired.vmid(), reported);
     if (active == null && !warning.isEmpty()) {
       notes.accept(MarkedNote.of(warning, MarkedNote.Mark.DEVICE_LOSS));
     }

@@ -25,9 +25,9 @@ final class DiskComparison {
   private final DiskFormats formats;
   private final OmittedParts omitted;
   private final VolumeComparison volumes;
-  private @Nullable Read last;
+  private @Nullable ParsedDisk last;
 
-  private record Read(String name, String text, DiskSetting disk) {}
+  private record ParsedDisk(String name, String text, DiskSetting disk) {}
 
   /**
    * @param running true if the guest will be running when the changes are made
@@ -109,7 +109,7 @@ final class DiskComparison {
 
   private List<KeyDifference> readable(
       GuestKey key, String name, DiskSetting declared, @Nullable String next) {
-    if (next == null || !isThere(declared, name, next)) {
+    if (next == null || !isPresent(declared, name, next)) {
       return keepOrPlace(key, name, declared, next);
     }
     DiskSetting present = parseDisk(name, next);
@@ -161,7 +161,7 @@ final class DiskComparison {
   private List<KeyDifference> keepOrPlace(
       GuestKey key, String name, DiskSetting declared, @Nullable String next) {
     String now = config.value(name);
-    if (now == null || !isThere(declared, name, now)) {
+    if (now == null || !isPresent(declared, name, now)) {
       return List.of(placed(key, name, declared, next));
     }
     DiskSetting present = parseDisk(name, now);
@@ -183,7 +183,7 @@ final class DiskComparison {
     return differences;
   }
 
-  private boolean isThere(DiskSetting declared, String name, String now) {
+  private boolean isPresent(DiskSetting declared, String name, String now) {
     return isSameDisk(declared, parseDisk(name, now));
   }
 
@@ -194,9 +194,9 @@ final class DiskComparison {
    * @throws IllegalArgumentException if the value can't be parsed
    */
   private DiskSetting parseDisk(String name, String text) {
-    Read known = last;
+    ParsedDisk known = last;
     if (known == null || !known.text().equals(text) || !known.name().equals(name)) {
-      known = new Read(name, text, DiskSetting.parse(type, name, text));
+      known = new ParsedDisk(name, text, DiskSetting.parse(type, name, text));
       last = known;
     }
     return known.disk();
@@ -218,15 +218,19 @@ final class DiskComparison {
     return switch (declared) {
       case DiskSetting.Allocate _, DiskSetting.Import _ -> present instanceof DiskSetting.Attach;
       case DiskSetting.Attach(String volume, _, _) ->
-          present instanceof DiskSetting.Attach(String there, _, _) && volume.equals(there);
+          present instanceof DiskSetting.Attach(String presentVolume, _, _)
+              && volume.equals(presentVolume);
       case DiskSetting.CdRom(DiskSetting.CdRom.CloudInit _, _) ->
           present instanceof DiskSetting.CdRom(DiskSetting.CdRom.CloudInit _, _);
       case DiskSetting.CdRom(var medium, _) ->
-          present instanceof DiskSetting.CdRom(var there, _) && medium.equals(there);
+          present instanceof DiskSetting.CdRom(var presentVolume, _)
+              && medium.equals(presentVolume);
       case DiskSetting.Passthrough(String path, _) ->
-          present instanceof DiskSetting.Passthrough(String there, _) && path.equals(there);
+          present instanceof DiskSetting.Passthrough(String presentVolume, _)
+              && path.equals(presentVolume);
       case DiskSetting.BindMount(String path, _) ->
-          present instanceof DiskSetting.BindMount(String there, _) && path.equals(there);
+          present instanceof DiskSetting.BindMount(String presentVolume, _)
+              && path.equals(presentVolume);
     };
   }
 
@@ -258,7 +262,7 @@ final class DiskComparison {
       return waiting(comparer, name, declared, present);
     }
     PropertyString merged = PropertyString.parseLeniently(key, next);
-    for (String option : comparer.beyond(declared.text(), next, OmittedParts.Fate.TAKEN_AWAY)) {
+    for (String option : comparer.beyond(declared.text(), next, OmittedParts.Handling.TAKEN_AWAY)) {
       merged = merged.with(option, null);
     }
     for (var option : declared.options().entrySet()) {
@@ -292,8 +296,8 @@ final class DiskComparison {
   }
 
   /** Compares only the disk's options, not its volume or size. */
-  private Set<String> differing(ValueComparer comparer, DiskSetting declared, String there) {
-    var differing = new TreeSet<>(comparer.differingParts(declared.text(), there));
+  private Set<String> differing(ValueComparer comparer, DiskSetting declared, String actual) {
+    var differing = new TreeSet<>(comparer.differingParts(declared.text(), actual));
     differing.removeIf(part ->
         !declared.options().containsKey(part)
             && (part.equals("file") || part.equals("volume") || part.equals("size")));

@@ -116,11 +116,11 @@ public final class GuestDiff {
     } else if (key != null && key.holdsVolume()) {
       found.addAll(disks.of(key, name, declared));
     } else {
-      Setting meant =
+      Setting effective =
           key != null && name.equals("machine")
               ? PinnedMachine.asHeld(key, declared, desired, config)
               : declared;
-      KeyDifference difference = settings.of(key, name, meant);
+      KeyDifference difference = settings.of(key, name, effective);
       if (difference != null) {
         found.add(difference);
       }
@@ -135,7 +135,7 @@ public final class GuestDiff {
       GuestKey key, String name, String declared, List<KeyDifference> found) {
     String next = config.next(name);
     var comparer = new ValueComparer(key, name, omitted);
-    Set<String> beyond = comparer.beyond(declared, next, OmittedParts.Fate.REPORTED);
+    Set<String> beyond = comparer.beyond(declared, next, OmittedParts.Handling.REPORTED);
     if (!beyond.isEmpty()) {
       List<FieldChange> fields =
           beyond.stream()
@@ -191,13 +191,13 @@ public final class GuestDiff {
     }
     for (String device : BootOrder.devices(order)) {
       Setting declared = desired.settings().get(device);
-      boolean there =
+      boolean exists =
           declared instanceof Setting.Value
               || (declared == null && config.next(device) != null)
               || found.stream()
                   .anyMatch(difference ->
                       difference instanceof KeyDifference.Set set && set.key().equals(device));
-      if (!there) {
+      if (!exists) {
         found.add(
             new KeyDifference.Impossible(
                 "boot",

@@ -16,7 +16,7 @@ import pivm.proxmox.schema.GuestKey;
 public final class OmittedParts {
 
   /** The action for an undeclared part. */
-  enum Fate {
+  enum Handling {
     TAKEN_AWAY,
     /** The part is kept and reported in the plan. */
     REPORTED,
@@ -36,34 +36,34 @@ public final class OmittedParts {
   /**
    * @param name the key including its number, {@code net0}
    */
-  Fate of(GuestKey key, String name, String part) {
+  Handling of(GuestKey key, String name, String part) {
     if (ProxmoxWrittenParts.holds(key, part, entrypoint)) {
-      return Fate.LEFT_ALONE;
+      return Handling.LEFT_ALONE;
     }
     if (before.named(desired.vmid(), name + "." + part)) {
-      return Fate.TAKEN_AWAY;
+      return Handling.TAKEN_AWAY;
     }
     if (isShort(desired, name)) {
       return byOthers();
     }
     // If a part isn't in the key table, it may be one that Proxmox writes itself.
     boolean known = key.parts().containsKey(part);
-    return known && isFullyManaged() ? Fate.TAKEN_AWAY : Fate.REPORTED;
+    return known && isFullyManaged() ? Handling.TAKEN_AWAY : Handling.REPORTED;
   }
 
   private boolean isFullyManaged() {
-    return before.isWhole(desired.vmid()) || desired.others() == DesiredGuest.Others.REMOVE;
+    return before.isComplete(desired.vmid()) || desired.others() == DesiredGuest.Others.REMOVE;
   }
 
-  private Fate byOthers() {
+  private Handling byOthers() {
     if (desired.origin() instanceof Origin.Clone) {
       // A clone's disk inherits its options from the template's disk.
-      return Fate.LEFT_ALONE;
+      return Handling.LEFT_ALONE;
     }
     return switch (desired.others()) {
-      case IGNORE -> Fate.LEFT_ALONE;
-      case REPORT -> Fate.REPORTED;
-      case REMOVE -> Fate.TAKEN_AWAY;
+      case IGNORE -> Handling.LEFT_ALONE;
+      case REPORT -> Handling.REPORTED;
+      case REMOVE -> Handling.TAKEN_AWAY;
     };
   }
 

@@ -124,7 +124,7 @@ final class UndeclaredKeys {
     GuestKey key = GuestKeys.of(desired.type()).find(name);
     return key == null
         || !(isInitialValue(key, name, value)
-            || ofItsMaking(name, value)
+            || isSetByProxmox(name, value)
             || isUnreadable(key, name, value));
   }
 
@@ -160,7 +160,7 @@ final class UndeclaredKeys {
     return chosen;
   }
 
-  private boolean ofItsMaking(String name, String value) {
+  private boolean isSetByProxmox(String name, String value) {
     if (desired.type() == GuestType.LXC) {
       return OF_CONTAINERS.contains(name)
           || (name.equals("swap") && value.equals("512"))

@@ -23,32 +23,32 @@ public final class UnknownValueGuard {
    * value is skipped.
    */
   static List<KeyDifference> refused(
-      List<KeyDifference> differences, SortedMap<String, Finding> doubts) {
-    return doubts.isEmpty()
+      List<KeyDifference> differences, SortedMap<String, Finding> warnings) {
+    return warnings.isEmpty()
         ? differences
-        : differences.stream().map(difference -> refused(difference, doubts)).toList();
+        : differences.stream().map(difference -> refused(difference, warnings)).toList();
   }
 
   /**
    * Returns the findings for settings that differ between the guest and its entry.
    *
-   * @param doubts the unverified values to check
+   * @param warnings the unverified values to check
    */
   public static List<Finding> unmet(
       DesiredGuest guest,
-      SortedMap<String, Finding> doubts,
+      SortedMap<String, Finding> warnings,
       GuestConfig config,
       Inventory inventory) {
     return new GuestDiff(guest, config, inventory, DeclaredBefore.UNKNOWN, true)
         .differences().stream()
             .filter(KeyDifference.Impossible.class::isInstance)
-            .map(one -> doubts.get(((KeyDifference.Impossible) one).key()))
+            .map(one -> warnings.get(((KeyDifference.Impossible) one).key()))
             .filter(Objects::nonNull)
             .distinct()
             .toList();
   }
 
-  private static KeyDifference refused(KeyDifference difference, Map<String, Finding> doubts) {
+  private static KeyDifference refused(KeyDifference difference, Map<String, Finding> warnings) {
     @Nullable String written =
         switch (difference) {
           case KeyDifference.Set set -> set.key();
@@ -66,14 +66,14 @@ public final class UnknownValueGuard {
     if (written == null) {
       return difference;
     }
-    Finding doubt = doubts.get(written);
-    return doubt == null ? difference : new KeyDifference.Impossible(written, sentence(doubt));
+    Finding warning = warnings.get(written);
+    return warning == null ? difference : new KeyDifference.Impossible(written, sentence(warning));
   }
 
-  public static String sentence(Finding doubt) {
-    return doubt.message()
+  public static String sentence(Finding warning) {
+    return warning.message()
         + " ("
-        + doubt.place()
+        + warning.place()
         + "); this value is only accepted if the guest already has it";
   }
 }

@@ -74,7 +74,7 @@ final class ValueComparer {
     SequencedMap<String, String> wanted = ValueComparison.normalParts(key, declared);
     SequencedMap<String, String> present =
         ValueComparison.normalParts(key, actual == null ? "" : actual);
-    Set<String> differing = beyond(declared, actual, OmittedParts.Fate.TAKEN_AWAY);
+    Set<String> differing = beyond(declared, actual, OmittedParts.Handling.TAKEN_AWAY);
     for (String part : PropertyString.parseLeniently(key, declared).values().keySet()) {
       String one = wanted.get(normalName(part));
       String other = present.get(normalName(part));
@@ -93,9 +93,9 @@ final class ValueComparer {
    * Returns the sorted names of the undeclared parts in the current value, except parts that are
    * set to their default.
    *
-   * @param fate selects the parts according to how they are handled
+   * @param handling selects the parts according to how they are handled
    */
-  Set<String> beyond(String declared, @Nullable String actual, OmittedParts.Fate fate) {
+  Set<String> beyond(String declared, @Nullable String actual, OmittedParts.Handling handling) {
     var beyond = new TreeSet<String>();
     if (actual == null || !composite()) {
       return beyond;
@@ -104,20 +104,20 @@ final class ValueComparer {
     Set<String> named = new HashSet<>();
     wanted.values().keySet().forEach(part -> named.add(normalName(part)));
     for (String part : PropertyString.parseLeniently(key, actual).values().keySet()) {
-      if (!named.contains(normalName(part)) && fate(wanted, part) == fate) {
+      if (!named.contains(normalName(part)) && handlingOf(wanted, part) == handling) {
         beyond.add(part);
       }
     }
     if (!beyond.isEmpty()) {
-      Set<String> meant = ValueComparison.normalParts(key, actual).keySet();
-      beyond.removeIf(part -> !meant.contains(normalName(part)));
+      Set<String> significantParts = ValueComparison.normalParts(key, actual).keySet();
+      beyond.removeIf(part -> !significantParts.contains(normalName(part)));
     }
     return beyond;
   }
 
-  private OmittedParts.Fate fate(PropertyString wanted, String part) {
+  private OmittedParts.Handling handlingOf(PropertyString wanted, String part) {
     return contradicted(wanted).contains(part)
-        ? OmittedParts.Fate.TAKEN_AWAY
+        ? OmittedParts.Handling.TAKEN_AWAY
         : omitted.of(key, name, part);
   }
 
@@ -134,7 +134,7 @@ final class ValueComparer {
     for (String stale : contradicted(wanted)) {
       merged = merged.with(stale, null);
     }
-    for (String part : beyond(declared, actual, OmittedParts.Fate.TAKEN_AWAY)) {
+    for (String part : beyond(declared, actual, OmittedParts.Handling.TAKEN_AWAY)) {
       merged = merged.with(part, null);
     }
     for (var part : wanted.values().entrySet()) {

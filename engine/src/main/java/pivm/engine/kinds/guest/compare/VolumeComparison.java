@@ -40,19 +40,19 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
    */
   List<KeyDifference> withoutOld(
       DiskSetting declared, List<KeyDifference> options, List<KeyDifference> ofVolume) {
-    List<KeyDifference> kept = new ArrayList<>();
+    List<KeyDifference> remaining = new ArrayList<>();
     for (KeyDifference option : options) {
       if (!(option instanceof KeyDifference.Set set)) {
-        kept.add(option);
+        remaining.add(option);
         continue;
       }
       boolean moves = ofVolume.stream().anyMatch(KeyDifference.Move.class::isInstance);
-      kept.add(
+      remaining.add(
           set.effect() == ChangeEffect.PENDING && moves
               ? KeyDifference.Options.of(set, declared)
               : grown(set, ofVolume));
     }
-    return kept;
+    return remaining;
   }
 
   private KeyDifference grown(KeyDifference.Set set, List<KeyDifference> ofVolume) {
@@ -109,34 +109,35 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
   private void resize(
       String name, DiskSetting declared, DiskSetting.Attach present, List<KeyDifference> found) {
     Long wanted = declared.bytes();
-    Long there = present.bytes();
-    if (wanted == null || there == null || FIXED_SIZE.contains(name)) {
+    Long currentBytes = present.bytes();
+    if (wanted == null || currentBytes == null || FIXED_SIZE.contains(name)) {
       return;
     }
-    if (wanted < there) {
-      found.add(tooSmall(name, wanted, there));
-    } else if (wanted > there) {
+    if (wanted < currentBytes) {
+      found.add(tooSmall(name, wanted, currentBytes));
+    } else if (wanted > currentBytes) {
       ChangeEffect effect = running ? ChangeEffect.LIVE : ChangeEffect.NONE;
       found.add(
           new KeyDifference.Grow(
               name,
               wanted,
               effect,
-              List.of(new FieldChange(name + ".size", size(there), size(wanted), effect, ""))));
+              List.of(
+                  new FieldChange(name + ".size", size(currentBytes), size(wanted), effect, ""))));
     }
   }
 
-  private static KeyDifference tooSmall(String name, long wanted, long there) {
+  private static KeyDifference tooSmall(String name, long wanted, long currentBytes) {
     return new KeyDifference.Impossible(
         name,
         "disk "
             + name
             + " is "
-            + size(there)
+            + size(currentBytes)
             + " and can't be shrunk ("
             + size(wanted)
             + " declared): Proxmox can only enlarge disks; declare at least "
-            + size(there));
+            + size(currentBytes));
   }
 
   private static String size(long bytes) {

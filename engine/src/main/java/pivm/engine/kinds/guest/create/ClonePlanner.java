@@ -184,8 +184,8 @@ final class ClonePlanner {
         0,
         lanes(node, storage));
     chain.moveTo(node);
-    String what = (origin.linked() ? "linked clone of " : "clone of ") + origin.source();
-    fields.add(new FieldChange("template", null, what, ChangeEffect.NONE, ""));
+    String description = (origin.linked() ? "linked clone of " : "clone of ") + origin.source();
+    fields.add(new FieldChange("template", null, description, ChangeEffect.NONE, ""));
     applyDeclaration(chain, storage, fields, obstacles);
   }
 
@@ -238,9 +238,9 @@ final class ClonePlanner {
     var set = new TreeMap<String, Setting>();
     var delete = new TreeSet<String>();
     List<KeyDifference> rest = new ArrayList<>();
-    var whole = DeclaredBefore.whole(guest.vmid());
+    var fullyDeclared = DeclaredBefore.complete(guest.vmid());
     for (KeyDifference difference :
-        new GuestDiff(guest, inherited, inventory, whole, false).differences()) {
+        new GuestDiff(guest, inherited, inventory, fullyDeclared, false).differences()) {
       switch (difference) {
         case KeyDifference.Set change -> {
           if (ofUnnamedVolume(change, inherited)) {
@@ -316,8 +316,8 @@ final class ClonePlanner {
   /**
    * Predicts the finished clone, so that the same plan can use it as the source of further clones.
    */
-  ObservedGuest made(String node, long memory) {
-    var bare = PredictedGuest.made(guest, node, new TreeMap<>(), memory);
+  ObservedGuest predictClone(String node, long memory) {
+    var bare = PredictedGuest.created(guest, node, new TreeMap<>(), memory);
     return PredictedGuest.changed(
         guest, guest.settings(), bare.withConfig(inherited(fullCopyStorage())));
   }

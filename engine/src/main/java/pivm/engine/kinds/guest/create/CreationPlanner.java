@@ -147,7 +147,7 @@ public final class CreationPlanner {
     SortedMap<String, Setting> settings = NewGuestSettings.of(guest, storage);
     var checks = new StorageChecks(guest, inventory);
     String awaited = volume == null ? null : options.incoming().awaited().get(volume);
-    if (volume != null && awaited != null && checks.lacks(volume)) {
+    if (volume != null && awaited != null && checks.isMissing(volume)) {
       return GuestPlan.unknown(
           guest.subject(),
           "its image " + volume + " is declared but can't be downloaded now: " + awaited);
@@ -174,9 +174,9 @@ public final class CreationPlanner {
     growImported(guest, settings, chain);
     complete(guest, settings, chain);
     List<FieldChange> fields = CreationFields.of(guest, settings);
-    ObservedGuest made = PredictedGuest.made(guest, chain.node(), settings, memory);
-    finish(guest, made, chain, memory, fields, obstacles);
-    predictions.put(guest.vmid(), () -> made);
+    ObservedGuest predicted = PredictedGuest.created(guest, chain.node(), settings, memory);
+    finish(guest, predicted, chain, memory, fields, obstacles);
+    predictions.put(guest.vmid(), () -> predicted);
     List<MarkedNote> chosen =
         storage == null
             ? List.of()
@@ -199,10 +199,10 @@ public final class CreationPlanner {
    * (qemu-server, src/PVE/API2/Qemu.pm update_vm_api).
    */
   private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
-    var made = new TreeSet<String>();
+    var generatedKeys = new TreeSet<String>();
     for (String key : GENERATED_KEYS) {
       if (guest.settings().get(key) instanceof Setting.Unset) {
-        made.add(key);
+        generatedKeys.add(key);
       }
     }
     var set = new TreeMap<String, Setting>();
@@ -210,10 +210,10 @@ public final class CreationPlanner {
     if (password != null) {
       set.put(CreationParameters.PASSWORD, password);
     }
-    if (!made.isEmpty() || !set.isEmpty()) {
+    if (!generatedKeys.isEmpty() || !set.isEmpty()) {
       chain.add(
           "configure",
-          new Operation.Configure(guest.type(), guest.vmid(), set, made),
+          new Operation.Configure(guest.type(), guest.vmid(), set, generatedKeys),
           ChangeEffect.NONE);
     }
   }
@@ -271,20 +271,20 @@ public final class CreationPlanner {
     var chain = new StepChain(guest.vmid(), sourceNode);
     List<FieldChange> fields = new ArrayList<>();
     cloning.steps(chain, choice.node(), fields, obstacles);
-    ObservedGuest made = cloning.made(chain.node(), memory);
-    finish(guest, made, chain, memory, fields, obstacles);
-    predictions.put(guest.vmid(), () -> made);
+    ObservedGuest predicted = cloning.predictClone(chain.node(), memory);
+    finish(guest, predicted, chain, memory, fields, obstacles);
+    predictions.put(guest.vmid(), () -> predicted);
     return created(guest, choice, chain, fields, obstacles, List.of(), List.of());
   }
 
-  private NodePlacement.Planned placedSoFar(DesiredGuest guest) {
-    return new NodePlacement.Planned(
+  private NodePlacement.Allocations placedSoFar(DesiredGuest guest) {
+    return new NodePlacement.Allocations(
         promised, guest.nodePolicy() == DesiredGuest.NodePolicy.PACK ? Map.of() : spread);
   }
 
   private void finish(
       DesiredGuest guest,
-      ObservedGuest made,
+      ObservedGuest predicted,
       StepChain chain,
       long memory,
       List<FieldChange> fields,
@@ -297,7 +297,7 @@ public final class CreationPlanner {
       fields.add(new FieldChange("template", null, "1", ChangeEffect.NONE, ""));
     }
     if (guest.power() == Power.RUNNING) {
-      CloudInitSetup.plan(guest, made.config(), inventory, chain, obstacles);
+      CloudInitSetup.plan(guest, predicted.config(), inventory, chain, obstacles);
     }
     new PlacementPlanner(guest, chain, inventory, fields, obstacles).keep();
     if (guest.node() == null) {
@@ -312,7 +312,7 @@ public final class CreationPlanner {
           Set.of());
       fields.add(new FieldChange("power", null, "running", ChangeEffect.NONE, ""));
       promised.merge(chain.node(), memory, Long::sum);
-      FirstSetup.plan(guest, made.config(), chain, fields, obstacles);
+      FirstSetup.plan(guest, predicted.config(), chain, fields, obstacles);
     }
   }
 

@@ -67,18 +67,18 @@ final class GuestConsistencyCheck {
       GuestPlan plan, GuestConfig config, Inventory inventory) {
     for (Step step : plan.steps()) {
       Node node = inventory.nodes().get(step.node());
-      Integer there = node == null ? null : node.cores();
+      Integer nodeCores = node == null ? null : node.cores();
       long wanted = number(config.value("cores")) * number(config.value("sockets"));
       boolean starts =
           step.operation() instanceof Operation.Start
               || step.operation() instanceof Operation.Reboot;
-      if (starts && there != null && wanted > there) {
+      if (starts && nodeCores != null && wanted > nodeCores) {
         return "it has "
             + wanted
             + " CPUs (cores × sockets), but "
             + step.node()
             + " only has "
-            + there
+            + nodeCores
             + ", so Proxmox would not start it there; declare fewer cores or choose another node";
       }
     }

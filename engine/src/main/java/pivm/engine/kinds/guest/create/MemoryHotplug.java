@@ -30,14 +30,14 @@ final class MemoryHotplug {
    */
   static GuestPlan checked(GuestPlan plan, DesiredGuest guest, @Nullable ObservedGuest after) {
     GuestConfig config = after == null ? null : after.config();
-    String lack = config == null ? null : missingRequirement(config);
-    return lack == null || !affectsMemory(plan, after)
+    String missing = config == null ? null : missingRequirement(config);
+    return missing == null || !affectsMemory(plan, after)
         ? plan
         : GuestPlan.obstacle(
             guest.vmid(),
             guest.subject(),
             "its hotplug setting includes memory, "
-                + lack
+                + missing
                 + "; with its current settings, Proxmox would refuse to start the VM or to change its memory; declare"
                 + " the required settings, or remove memory from hotplug");
   }

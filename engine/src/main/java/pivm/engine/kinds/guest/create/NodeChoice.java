@@ -24,13 +24,16 @@ final class NodeChoice {
   private final DesiredGuest guest;
   private final Inventory inventory;
   private final RailPolicy policy;
-  private final NodePlacement.Planned planned;
+  private final NodePlacement.Allocations planned;
   private String node = "";
   private String reason = "";
   private @Nullable GuestPlan problem;
 
   NodeChoice(
-      DesiredGuest guest, Inventory inventory, RailPolicy policy, NodePlacement.Planned planned) {
+      DesiredGuest guest,
+      Inventory inventory,
+      RailPolicy policy,
+      NodePlacement.Allocations planned) {
     this.guest = guest;
     this.inventory = inventory;
     this.policy = policy;
@@ -67,13 +70,14 @@ final class NodeChoice {
     if (volume != null) {
       volumes.add(volume);
     }
-    var need = new NodePlacement.Need(memory, storages(settings), bridges(settings), volumes);
+    var need =
+        new NodePlacement.Requirements(memory, storages(settings), bridges(settings), volumes);
     switch (NodePlacement.choose(need, inventory, policy, planned)) {
       case NodePlacement.Chosen(String chosen, String why) -> {
         node = chosen;
         reason = why;
       }
-      case NodePlacement.None(String why) ->
+      case NodePlacement.NoneSuitable(String why) ->
           problem =
               GuestPlan.obstacle(
                   guest.vmid(), guest.subject(), guest.subject() + " can't be placed: " + why);
@@ -83,8 +87,8 @@ final class NodeChoice {
 
   /** Allows only the given node. */
   NodeChoice only(String name, long memory) {
-    Node there = inventory.node(name);
-    if (there == null) {
+    Node observedNode = inventory.node(name);
+    if (observedNode == null) {
       problem =
           GuestPlan.obstacle(
               guest.vmid(),
@@ -93,7 +97,7 @@ final class NodeChoice {
                   + name
                   + "'; the cluster has "
                   + String.join(", ", inventory.nodes().keySet()));
-    } else if (!there.online()) {
+    } else if (!observedNode.online()) {
       problem = GuestPlan.offline(guest.subject(), "its node " + name + " is offline");
     } else if (guest.node() != null && !guest.node().equals(name)) {
       problem =

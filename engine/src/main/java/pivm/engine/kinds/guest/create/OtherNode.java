@@ -40,7 +40,7 @@ public final class OtherNode {
                 guest,
                 inventory.withNodes(others),
                 policy,
-                new NodePlacement.Planned(promised, Map.of()))
+                new NodePlacement.Allocations(promised, Map.of()))
             .best(create.parameters(), volume, memory);
     return choice.problem() == null ? choice.node() : null;
   }

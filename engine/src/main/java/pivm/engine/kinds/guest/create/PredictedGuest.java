@@ -33,13 +33,13 @@ final class PredictedGuest {
   }
 
   /** Predicts a guest that the plan creates. */
-  static ObservedGuest made(
+  static ObservedGuest created(
       DesiredGuest guest, String node, Map<String, Setting> settings, long memory) {
     var config =
         new GuestConfig(
             guest.type(), new TreeMap<>(generatedSettings(guest.type())), new TreeMap<>(), null);
     String name = guest.hostname() == null ? "" : guest.hostname();
-    var made =
+    var predicted =
         new ObservedGuest(
             guest.type(),
             guest.vmid(),
@@ -56,7 +56,7 @@ final class PredictedGuest {
             null,
             config,
             null);
-    return changed(guest, settings, made);
+    return changed(guest, settings, predicted);
   }
 
   /** Predicts the state of an existing guest after its entry has been applied. */

@@ -96,8 +96,8 @@ final class StorageChecks {
                   : String.join(", ", inventory.storages().keySet())));
       return;
     }
-    if (lacks(storage, template)) {
-      problems.put("template", notThere(template, storage));
+    if (isMissing(storage, template)) {
+      problems.put("template", missingMessage(template, storage));
     }
   }
 
@@ -106,13 +106,13 @@ final class StorageChecks {
   }
 
   /** True if the image or template is missing on all nodes where the guest could be created. */
-  boolean lacks(String template) {
+  boolean isMissing(String template) {
     Storage storage = inventory.storage(storageOf(template));
-    return storage != null && lacks(storage, template);
+    return storage != null && isMissing(storage, template);
   }
 
   /** If a storage's content could not be listed, the file isn't considered missing. */
-  private boolean lacks(Storage storage, String template) {
+  private boolean isMissing(Storage storage, String template) {
     String node = guest.node();
     if (node != null && !storage.shared()) {
       SortedMap<String, Storage.Volume> held = storage.volumes().get(node);
@@ -120,9 +120,9 @@ final class StorageChecks {
     }
     boolean found =
         storage.volumes().values().stream().anyMatch(volumes -> volumes.containsKey(template));
-    boolean everywhere =
+    boolean coversAllNodes =
         storage.shared() || storage.volumes().keySet().containsAll(holders(storage));
-    return !storage.volumes().isEmpty() && everywhere && !found;
+    return !storage.volumes().isEmpty() && coversAllNodes && !found;
   }
 
   /** The online nodes that have the storage. */
@@ -133,7 +133,7 @@ final class StorageChecks {
         .toList();
   }
 
-  private String notThere(String template, Storage storage) {
+  private String missingMessage(String template, Storage storage) {
     String folder = template.substring(0, template.indexOf('/') + 1);
     String others =
         storage.volumes().values().stream()

@@ -37,7 +37,8 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean byAssistant) {
 
-  public Plan plan(DesiredState desired, Inventory inventory, RestorePlanner.Saved saved) {
+  public Plan plan(
+      DesiredState desired, Inventory inventory, RestorePlanner.BackupConfigReader saved) {
     var original = new RestorePlanner(vmid, choices);
     GuestType known = original.type(desired, inventory);
     FoundBackup found = FoundBackup.of(vmid, known, choices, choices.node(), inventory);
@@ -54,10 +55,10 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
       return original.refused(
           "the configuration in " + found.volume().id() + " can't be read", desired, inventory);
     }
-    var made = new GuestCopy(config, choices.storage());
+    var guestCopy = new GuestCopy(config, choices.storage());
     SortedSet<String> shared = GuestCopy.hostKeys(config);
-    shared.addAll(made.disksLeftOnOriginal());
-    String problem = made.problem(found.node(), inventory);
+    shared.addAll(guestCopy.disksLeftOnOriginal());
+    String problem = guestCopy.problem(found.node(), inventory);
     if (desired.guest(copy) != null || copy == vmid) {
       problem = copy + " belongs to another guest; choose a free VMID, or use --as next";
     } else if (problem == null && choices.isLive()) {
@@ -69,19 +70,19 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
                   + "; leave out --live";
     }
     return problem == null
-        ? plan(made, shared, found, inventory)
+        ? plan(guestCopy, shared, found, inventory)
         : original.refused(problem, desired, inventory);
   }
 
   private Plan plan(
-      GuestCopy made, SortedSet<String> shared, FoundBackup found, Inventory inventory) {
-    GuestType type = made.saved().type();
+      GuestCopy guestCopy, SortedSet<String> shared, FoundBackup found, Inventory inventory) {
+    GuestType type = guestCopy.saved().type();
     String backup = found.volume().id();
     var parameters =
         new TreeMap<>(
-            made.parameters(
+            guestCopy.parameters(
                 backup, card -> card.with(NetworkCard.mac(type), null).with("link_down", "1")));
-    String name = name(made.saved());
+    String name = name(guestCopy.saved());
     parameters.put(type == GuestType.QEMU ? "name" : "hostname", Setting.of(name));
     if (type == GuestType.QEMU) {
       // For a VM, explicitly specified network cards take precedence over "unique", so that option
@@ -99,7 +100,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
         "restore",
         new Operation.Create(type, copy, parameters),
         ChangeEffect.NONE,
-        choices.isLive() ? made.memory() : 0,
+        choices.isLive() ? guestCopy.memory() : 0,
         Set.of());
     if (!shared.isEmpty()) {
       chain.add(
@@ -116,7 +117,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
             ChangeAction.CREATE,
             "asked",
             List.of(new FieldChange("backup", null, backup, ChangeEffect.NONE, "")),
-            notes(made, shared, backup));
+            notes(guestCopy, shared, backup));
     return Planner.assemble(
         List.of(change),
         chain.steps(),
@@ -135,19 +136,19 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     return given != null ? given : old + "-copy-" + copy;
   }
 
-  private List<String> notes(GuestCopy made, SortedSet<String> shared, String backup) {
+  private List<String> notes(GuestCopy guestCopy, SortedSet<String> shared, String backup) {
     List<String> notes = new ArrayList<>(List.of("from " + backup));
     notes.add(
         "a copy of "
             + vmid
             + ", which stays unchanged; "
             + (choices.isLive() ? RestorePlanner.RUNS_AT_ONCE : "it is left stopped"));
-    if (made.saved().values().keySet().stream().anyMatch(GuestCopy::isCard)) {
+    if (guestCopy.saved().values().keySet().stream().anyMatch(GuestCopy::isCard)) {
       notes.add(
           "its network cards are disconnected, because it has the same IP addresses as the original");
     }
     var without = new TreeSet<>(shared);
-    without.addAll(made.lacking());
+    without.addAll(guestCopy.lacking());
     if (!without.isEmpty()) {
       notes.add("it is created without the original's " + SpelledNumbers.list(without));
     }

@@ -118,8 +118,8 @@ final class FormerConfig {
       return;
     }
     String volume = disk.volume();
-    String there = from + volume.substring(volume.indexOf(':'));
-    values.put(name, PropertyString.parseLeniently(key, text).with(holder(), there).print());
+    String formerVolume = from + volume.substring(volume.indexOf(':'));
+    values.put(name, PropertyString.parseLeniently(key, text).with(holder(), formerVolume).print());
   }
 
   private String holder() {
@@ -191,13 +191,13 @@ final class FormerConfig {
       values.put(name, new DiskSetting.Attach(volume, disk.bytes(), disk.options()).text());
       return;
     }
-    boolean kept =
+    boolean canRestore =
         !(disk instanceof DiskSetting.Attach)
             || values.entrySet().stream()
                 .anyMatch(one ->
                     one.getKey().startsWith("unused")
                         && one.getValue().split(",", 2)[0].equals(disk.volume()));
-    if (kept) {
+    if (canRestore) {
       values.put(name, before);
       attached.put(name, before);
     } else {
@@ -240,7 +240,7 @@ final class FormerConfig {
     values.put(name, now.print());
   }
 
-  private void changedSince(String path, @Nullable String present, String way) {
+  private void changedSince(String path, @Nullable String present, String remedy) {
     remains.add(
         new UndoRemainder(
             subject,
@@ -248,7 +248,7 @@ final class FormerConfig {
                 + " stays "
                 + (present == null ? "unset" : present)
                 + ": it has been changed since that run",
-            way));
+            remedy));
   }
 
   private static boolean composite(@Nullable GuestKey key) {
@@ -268,13 +268,13 @@ final class FormerConfig {
     var other = new TreeMap<>(ValueComparison.normalParts(key, present));
     if (key.holdsVolume()) {
       DiskSetting asked = read(name, sent);
-      DiskSetting there = read(name, present);
+      DiskSetting presentDisk = read(name, present);
       boolean alike =
           asked != null
-              && there != null
+              && presentDisk != null
               && (asked.makesVolume()
-                  ? Objects.equals(asked.storage(), there.storage())
-                  : asked.volume().equals(there.volume()));
+                  ? Objects.equals(asked.storage(), presentDisk.storage())
+                  : asked.volume().equals(presentDisk.volume()));
       if (!alike) {
         return false;
       }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.adopt.WholeEntry;
+import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -19,10 +19,10 @@ import pivm.proxmox.schema.ValueKind;
 /** Computes the edits that an entry needs after the changes of a run are undone. */
 final class FormerEntry {
   private final DesiredGuest entry;
-  private final WholeEntry left;
-  private final WholeEntry former;
+  private final FullEntry left;
+  private final FullEntry former;
 
-  private FormerEntry(DesiredGuest entry, WholeEntry left, WholeEntry former) {
+  private FormerEntry(DesiredGuest entry, FullEntry left, FullEntry former) {
     this.entry = entry;
     this.left = left;
     this.former = former;
@@ -35,7 +35,7 @@ final class FormerEntry {
    * @param left the guest after the run
    * @param former the guest before the run
    */
-  static List<EntryEdit> edits(DesiredGuest entry, WholeEntry left, WholeEntry former) {
+  static List<EntryEdit> edits(DesiredGuest entry, FullEntry left, FullEntry former) {
     var edits = new FormerEntry(entry, left, former);
     var paths = new LinkedHashSet<>(former.fields().keySet());
     paths.addAll(left.fields().keySet());
@@ -51,24 +51,28 @@ final class FormerEntry {
 
   private @Nullable EntryEdit of(List<String> path) {
     Json was = former.get(path);
-    String says = DeclaredField.says(entry, path);
-    if (says == null && left.get(path) != null) {
+    String declaredValue = DeclaredField.declaredValue(entry, path);
+    if (declaredValue == null && left.get(path) != null) {
       return null;
     }
-    if (path.getFirst().equals("ha") && was instanceof Json.Obj ha && says != null) {
-      return edit(List.of("ha", "state"), says, ha.get("state"));
+    if (path.getFirst().equals("ha") && was instanceof Json.Obj ha && declaredValue != null) {
+      return edit(List.of("ha", "state"), declaredValue, ha.get("state"));
     }
-    return edit(path, says, was == null || says == null ? was : merged(path, says, was));
+    return edit(
+        path,
+        declaredValue,
+        was == null || declaredValue == null ? was : merged(path, declaredValue, was));
   }
 
-  private @Nullable EntryEdit edit(List<String> path, @Nullable String says, @Nullable Json value) {
-    return says != null && value != null && says.equals(value.asText())
+  private @Nullable EntryEdit edit(
+      List<String> path, @Nullable String declaredValue, @Nullable Json value) {
+    return declaredValue != null && value != null && declaredValue.equals(value.asText())
         ? null
         : new EntryEdit(entry.vmid(), path, value);
   }
 
   /** For a value with several parts, restores only the parts that the run changed. */
-  private Json merged(List<String> path, String says, Json was) {
+  private Json merged(List<String> path, String declaredValue, Json was) {
     GuestKey key = GuestKeys.of(entry.type()).find(DeclaredField.key(entry.type(), path));
     String before = was.asText();
     Json after = left.get(path);
@@ -76,7 +80,7 @@ final class FormerEntry {
     if (key == null || key.kind() != ValueKind.PROPERTY_STRING || before == null || then == null) {
       return was;
     }
-    PropertyString text = PropertyString.parseLeniently(key, says);
+    PropertyString text = PropertyString.parseLeniently(key, declaredValue);
     PropertyString one = PropertyString.parseLeniently(key, then);
     PropertyString other = PropertyString.parseLeniently(key, before);
     var parts = new TreeSet<>(one.values().keySet());
@@ -86,7 +90,7 @@ final class FormerEntry {
         text = text.with(part, other.get(part));
       }
     }
-    String whole = text.print();
-    return whole.equals(before) ? was : Json.of(whole);
+    String mergedText = text.print();
+    return mergedText.equals(before) ? was : Json.of(mergedText);
   }
 }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
-import pivm.engine.model.plan.DoneToGuest;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.config.GuestConfig;
 
@@ -28,7 +28,8 @@ record FormerGuest(
   /**
    * @param declared true if a manifest declares the guest
    */
-  static FormerGuest of(ObservedGuest now, GuestConfig config, DoneToGuest done, boolean declared) {
+  static FormerGuest of(
+      ObservedGuest now, GuestConfig config, GuestRunChanges done, boolean declared) {
     var former = new FormerConfig(now, config, declared);
     var place = new Place(now);
     for (FieldChange field : done.fields().values()) {
@@ -151,8 +152,8 @@ record FormerGuest(
       return false;
     }
 
-    private void stays(String what, String way) {
-      remains.add(new UndoRemainder(now.subject(), what, way));
+    private void stays(String description, String remedy) {
+      remains.add(new UndoRemainder(now.subject(), description, remedy));
     }
 
     ObservedGuest guest(GuestConfig config) {

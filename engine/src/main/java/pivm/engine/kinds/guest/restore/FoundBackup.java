@@ -70,7 +70,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
    */
   List<String> passedOver(int vmid, RestoreOptions options, Inventory inventory) {
     Instant until = options.until();
-    return LastBackup.kept(vmid, inventory).reversed().stream()
+    return LastBackup.findAll(vmid, inventory).reversed().stream()
         .filter(later -> options.backup() == null && later.created() > volume.created())
         .filter(later -> until == null || later.created() <= until.getEpochSecond())
         .filter(later -> BackupPurpose.of(later.notes()) == BackupPurpose.BEFORE_RESTORE)

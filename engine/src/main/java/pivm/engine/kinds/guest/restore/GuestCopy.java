@@ -75,8 +75,8 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     if (saved.type() == GuestType.LXC) {
       for (GuestDisk disk : disks()) {
         DiskSetting old = Objects.requireNonNull(disk.setting());
-        var made = new DiskSetting.Allocate(place(disk), old.bytes(), old.options());
-        parameters.put(disk.key(), Setting.of(DiskParameter.text(made, null, 0)));
+        var allocation = new DiskSetting.Allocate(place(disk), old.bytes(), old.options());
+        parameters.put(disk.key(), Setting.of(DiskParameter.text(allocation, null, 0)));
       }
     } else if (storage != null) {
       parameters.put("storage", Setting.of(storage));

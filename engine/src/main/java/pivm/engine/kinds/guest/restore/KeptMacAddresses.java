@@ -39,8 +39,8 @@ final class KeptMacAddresses {
   }
 
   private SequencedMap<String, Setting> with(GuestType type, Map<String, Setting> settings) {
-    var kept = new TreeMap<>(settings);
-    kept.replaceAll((name, setting) -> {
+    var merged = new TreeMap<>(settings);
+    merged.replaceAll((name, setting) -> {
       GuestKey key = GuestKeys.of(type).find(name);
       return key != null
               && key.base().equals("net")
@@ -48,7 +48,7 @@ final class KeptMacAddresses {
           ? Setting.of(card(type, key, text, old == null ? null : old.value(name)))
           : setting;
     });
-    return kept;
+    return merged;
   }
 
   private static String card(GuestType type, GuestKey key, String text, @Nullable String before) {

@@ -89,16 +89,21 @@ public final class RecreationPlanner {
               + entry.subject()
               + " that the manifest declares; use another vmid in its entry");
     }
-    KindPlanner.Fragment made =
+    KindPlanner.Fragment creation =
         new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
-    if (!made.obstacles().isEmpty() || made.steps().isEmpty()) {
+    if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
       return Planner.assemble(
-          List.of(), List.of(), made.obstacles(), made.unknown(), new TreeMap<>(), List.of());
+          List.of(),
+          List.of(),
+          creation.obstacles(),
+          creation.unknown(),
+          new TreeMap<>(),
+          List.of());
     }
     Map<String, DiskSetting.Attach> own = old == null ? Map.of() : DataDisks.of(old);
-    var kept = new TreeMap<>(keeper == null ? Map.of() : DataDisks.all(keeper));
+    var dataDisks = new TreeMap<>(keeper == null ? Map.of() : DataDisks.all(keeper));
     for (String disk : own.keySet()) {
-      if (keeper != null && kept.containsKey(disk)) {
+      if (keeper != null && dataDisks.containsKey(disk)) {
         return refused(
             keeper.subject()
                 + " still holds the guest's "
@@ -108,7 +113,7 @@ public final class RecreationPlanner {
                 + " now; check which of the two disks has the data, and detach the other");
       }
     }
-    kept.putAll(own);
+    dataDisks.putAll(own);
     List<String> before = List.of();
     if (old != null) {
       String problem = replace(old, entry, own);
@@ -121,26 +126,26 @@ public final class RecreationPlanner {
     if (keeper != null) {
       basis.put(keeper.vmid(), GuestBasis.of(keeper.vmid(), keeper));
     }
-    ObservedGuest beside = old == null ? keeper : old;
+    ObservedGuest diskOwner = old == null ? keeper : old;
     var cards = new KeptMacAddresses(old);
-    List<Step> making =
-        made.steps().stream().map(step -> step.with(cards.in(step.operation()))).toList();
-    if (beside != null && !kept.isEmpty()) {
-      if (entry.node() != null && !beside.node().equals(entry.node())) {
+    List<Step> creationSteps =
+        creation.steps().stream().map(step -> step.with(cards.in(step.operation()))).toList();
+    if (diskOwner != null && !dataDisks.isEmpty()) {
+      if (entry.node() != null && !diskOwner.node().equals(entry.node())) {
         return refused(
             "its data disks are on "
-                + beside.node()
+                + diskOwner.node()
                 + ", but its manifest specifies node "
                 + entry.node()
                 + "; change the node to "
-                + beside.node()
+                + diskOwner.node()
                 + " first");
       }
-      making = making.stream().map(step -> step.on(beside.node())).toList();
+      creationSteps = creationSteps.stream().map(step -> step.on(diskOwner.node())).toList();
     }
-    make(entry.type(), making, before, kept);
+    make(entry.type(), creationSteps, before, dataDisks);
     return Planner.assemble(
-        List.of(change(entry, made.changes(), old, kept)),
+        List.of(change(entry, creation.changes(), old, dataDisks)),
         steps,
         List.of(),
         inventory.unknown(),
@@ -200,7 +205,7 @@ public final class RecreationPlanner {
    * @return why that is impossible; null if it is possible
    */
   private @Nullable String replace(
-      ObservedGuest old, DesiredGuest entry, Map<String, DiskSetting.Attach> kept) {
+      ObservedGuest old, DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
     LastBackup backup = LastBackup.of(old, inventory, options.policy());
     if (backup.operation() == null) {
       return "it can't be backed up first: " + backup.refusal();
@@ -212,11 +217,11 @@ public final class RecreationPlanner {
       var shutdown = new Operation.Shutdown(type, vmid, options.shutdownTimeoutSeconds());
       last = add(vmid, "shutdown", shutdown, node, -old.maxMemory(), List.of(last)).id();
     }
-    if (!kept.isEmpty()) {
-      Operation.Create made = keeper == null ? keeper(entry, kept) : null;
-      if (keeper == null && made == null) {
+    if (!dataDisks.isEmpty()) {
+      Operation.Create createKeeper = keeper == null ? keeper(entry, dataDisks) : null;
+      if (keeper == null && createKeeper == null) {
         return "its data disks "
-            + String.join(", ", kept.keySet())
+            + String.join(", ", dataDisks.keySet())
             + " can't be kept, because there is no template file to create a temporary container for them; move the disks to another container first (pct move-volume)";
       }
       List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
@@ -225,7 +230,7 @@ public final class RecreationPlanner {
           return "its snapshot "
               + snapshot.name()
               + " includes the data disks "
-              + String.join(", ", kept.keySet())
+              + String.join(", ", dataDisks.keySet())
               + "; delete the snapshot first: pivm snapshot "
               + vmid
               + " "
@@ -237,13 +242,13 @@ public final class RecreationPlanner {
             snapshot.name().equals(OwnSnapshot.NAME) ? "snapshot-remove" : "interim-remove";
         last = add(vmid, name, remove, node, 0, List.of(last)).id();
       }
-      if (made != null) {
+      if (createKeeper != null) {
         basis.put(spare, GuestBasis.of(spare, null));
-        last = add(spare, "create", made, node, 0, List.of(last)).id();
+        last = add(spare, "create", createKeeper, node, 0, List.of(last)).id();
       }
-      for (String disk : kept.keySet()) {
-        var hand = new Operation.HandOver(type, vmid, disk, spare);
-        last = add(vmid, "keep-" + disk, hand, node, 0, List.of(last)).id();
+      for (String disk : dataDisks.keySet()) {
+        var reassign = new Operation.HandOver(type, vmid, disk, spare);
+        last = add(vmid, "keep-" + disk, reassign, node, 0, List.of(last)).id();
       }
     }
     add(vmid, "destroy", new Operation.Destroy(type, vmid), node, 0, List.of(last));
@@ -255,14 +260,14 @@ public final class RecreationPlanner {
    * Returns null if the keeper must be a container and no template file is available.
    */
   private Operation.@Nullable Create keeper(
-      DesiredGuest entry, Map<String, DiskSetting.Attach> kept) {
+      DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
     var parameters = new TreeMap<String, Setting>();
     if (entry.type() == GuestType.QEMU) {
       parameters.put("name", Setting.of(DiskKeeper.name(vmid)));
     } else if (entry.origin() instanceof Origin.ContainerTemplate(String template)) {
       parameters.put("hostname", Setting.of(DiskKeeper.name(vmid)));
       parameters.put("ostemplate", Setting.of(template));
-      parameters.put("rootfs", Setting.of(kept.values().iterator().next().storage() + ":4"));
+      parameters.put("rootfs", Setting.of(dataDisks.values().iterator().next().storage() + ":4"));
     } else {
       return null;
     }
@@ -272,12 +277,12 @@ public final class RecreationPlanner {
   /** Plans the steps that create the new guest and reattach its data disks before it starts. */
   private void make(
       GuestType type,
-      List<Step> making,
+      List<Step> creationSteps,
       List<String> before,
-      Map<String, DiskSetting.Attach> kept) {
-    List<String> made = new ArrayList<>(before);
+      Map<String, DiskSetting.Attach> dataDisks) {
+    List<String> predecessors = new ArrayList<>(before);
     List<Step> starts = new ArrayList<>();
-    for (Step step : making) {
+    for (Step step : creationSteps) {
       // The data disks are reattached before the guest starts. Any steps that come after the start
       // stay after it.
       if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
@@ -286,7 +291,7 @@ public final class RecreationPlanner {
       }
       Operation operation =
           step.operation() instanceof Operation.Create create
-              ? empty(create, kept)
+              ? empty(create, dataDisks)
               : step.operation();
       SortedSet<String> after = new TreeSet<>(step.after());
       after.addAll(before);
@@ -299,51 +304,53 @@ public final class RecreationPlanner {
               step.effect(),
               step.memory(),
               step.lanes()));
-      made.add(step.id());
+      predecessors.add(step.id());
     }
-    String node = making.getFirst().node();
-    for (String disk : kept.keySet()) {
-      var hand = new Operation.HandOver(type, spare, disk, vmid);
-      made.add(add(spare, "return-" + disk, hand, node, 0, List.copyOf(made)).id());
+    String node = creationSteps.getFirst().node();
+    for (String disk : dataDisks.keySet()) {
+      var reassign = new Operation.HandOver(type, spare, disk, vmid);
+      predecessors.add(
+          add(spare, "return-" + disk, reassign, node, 0, List.copyOf(predecessors)).id());
     }
-    if (keeper != null || !kept.isEmpty()) {
-      add(spare, "destroy", new Operation.Destroy(type, spare), node, 0, List.copyOf(made));
+    if (keeper != null || !dataDisks.isEmpty()) {
+      add(spare, "destroy", new Operation.Destroy(type, spare), node, 0, List.copyOf(predecessors));
     }
     for (Step start : starts) {
       steps.add(
           start.operation() instanceof Operation.Start
-              ? start.withAfter(new TreeSet<>(made))
+              ? start.withAfter(new TreeSet<>(predecessors))
               : start);
     }
   }
 
   private static Operation.Create empty(
-      Operation.Create create, Map<String, DiskSetting.Attach> kept) {
+      Operation.Create create, Map<String, DiskSetting.Attach> dataDisks) {
     var parameters = new TreeMap<>(create.parameters());
-    parameters.keySet().removeAll(kept.keySet());
+    parameters.keySet().removeAll(dataDisks.keySet());
     return new Operation.Create(create.type(), create.vmid(), parameters);
   }
 
   private Change change(
       DesiredGuest entry,
-      List<Change> made,
+      List<Change> creationChanges,
       @Nullable ObservedGuest old,
-      Map<String, DiskSetting.Attach> kept) {
+      Map<String, DiskSetting.Attach> dataDisks) {
     List<FieldChange> fields = new ArrayList<>();
     if (old != null) {
       for (FieldChange disk : GuestRemoval.disks(old)) {
-        if (!kept.containsKey(disk.path())) {
+        if (!dataDisks.containsKey(disk.path())) {
           fields.add(disk);
         }
       }
     }
     List<String> notes = new ArrayList<>();
-    kept.forEach((key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
+    dataDisks.forEach(
+        (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
     if (old != null && inventory.cluster().listedForBackup(old.vmid())) {
       notes.add(RestorePlanner.LEAVES_JOBS);
     }
-    Set<String> shown = Set.copyOf(kept.keySet());
-    made.forEach(change ->
+    Set<String> shown = Set.copyOf(dataDisks.keySet());
+    creationChanges.forEach(change ->
         change.fields().stream()
             .filter(field -> !shown.contains(field.path()))
             .forEach(fields::add));
@@ -351,7 +358,7 @@ public final class RecreationPlanner {
         ObjectKind.GUESTS,
         old == null ? entry.subject() : old.subject(),
         entry.vmid(),
-        made.getFirst().node(),
+        creationChanges.getFirst().node(),
         old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
         "asked",
         fields,

@@ -50,11 +50,12 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
       "it runs while its data is being restored; if the restore fails, anything it has written in the meantime is lost";
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
-  public interface Saved {
+  public interface BackupConfigReader {
     @Nullable GuestConfig in(String backup, GuestType type, String node);
   }
 
-  public Plan plan(DesiredState desired, Inventory inventory, PlanOptions options, Saved saved) {
+  public Plan plan(
+      DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader saved) {
     ObservedGuest old = inventory.guest(vmid);
     DesiredGuest entry = desired.guest(vmid);
     GuestType type = type(desired, inventory);
@@ -95,7 +96,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
             && old.node().equals(found.node())
             && !(choices.isLive() && old.byHa());
     if (problem == null && old != null) {
-      problem = makeWay(old, chain, inventory, options);
+      problem = backUpAndShutDown(old, chain, inventory, options);
       fields.addAll(GuestRemoval.disks(old));
       if (!overwrite) {
         chain.add("destroy", new Operation.Destroy(old.type(), vmid, keepJobs), ChangeEffect.NONE);
@@ -207,12 +208,16 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
                   + "; the cluster has "
                   + String.join(", ", inventory.nodes().keySet()));
     }
-    FoundBackup elsewhere = FoundBackup.of(vmid, type, choices, null, inventory);
-    if (elsewhere != null && node != null) {
+    FoundBackup otherBackup = FoundBackup.of(vmid, type, choices, null, inventory);
+    if (otherBackup != null && node != null) {
       return new Obstacle(
           vmid,
           subject,
-          node + " can't read " + elsewhere.volume().id() + "; restore it on " + elsewhere.node());
+          node
+              + " can't read "
+              + otherBackup.volume().id()
+              + "; restore it on "
+              + otherBackup.node());
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
@@ -272,9 +277,9 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
                 ? text
                 : null;
     String place = root == null ? null : DiskSetting.parse(GuestType.LXC, "rootfs", root).storage();
-    RestoredDisks apart =
-        saved == null ? null : RestoredDisks.apart(saved, old, place, found.node(), inventory);
-    return apart != null || place == null ? apart : RestoredDisks.on(place);
+    RestoredDisks perDisk =
+        saved == null ? null : RestoredDisks.perDisk(saved, old, place, found.node(), inventory);
+    return perDisk != null || place == null ? perDisk : RestoredDisks.on(place);
   }
 
   static TreeMap<String, Setting> parameters(
@@ -294,7 +299,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
    *
    * @return why that is impossible; null if it is possible
    */
-  private @Nullable String makeWay(
+  private @Nullable String backUpAndShutDown(
       ObservedGuest old, StepChain chain, Inventory inventory, PlanOptions options) {
     Map<String, DiskSetting.Attach> left = DataDisks.of(old);
     left.values().removeIf(disk -> isBackedUp(old.type(), disk));

@@ -67,7 +67,7 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
    * @param otherwise storage for disks whose own storage no longer exists; null for no fallback
    * @return null if the storage of any disk can't be determined
    */
-  static @Nullable RestoredDisks apart(
+  static @Nullable RestoredDisks perDisk(
       GuestConfig saved,
       @Nullable ObservedGuest old,
       @Nullable String otherwise,

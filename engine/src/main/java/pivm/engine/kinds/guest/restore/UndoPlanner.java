@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
-import pivm.engine.kinds.guest.adopt.WholeEntry;
+import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -21,7 +21,7 @@ import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.model.plan.DoneToGuest;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -53,8 +53,8 @@ public final class UndoPlanner {
    * @param remains changes that can't be undone
    * @param edits the matching edits to the manifests
    */
-  public record Back(Plan plan, List<UndoRemainder> remains, List<EntryEdit> edits) {
-    public Back {
+  public record Result(Plan plan, List<UndoRemainder> remains, List<EntryEdit> edits) {
+    public Result {
       remains = List.copyOf(remains);
       edits = List.copyOf(edits);
     }
@@ -68,8 +68,8 @@ public final class UndoPlanner {
     this.keys = keys;
   }
 
-  public static Back plan(
-      Iterable<DoneToGuest> done,
+  public static Result plan(
+      Iterable<GuestRunChanges> done,
       Inventory inventory,
       DesiredState declared,
       PlanOptions options,
@@ -79,7 +79,7 @@ public final class UndoPlanner {
     return undo.back();
   }
 
-  private Back back() {
+  private Result back() {
     if (!wanted.isEmpty()) {
       plans.add(
           new Planner(List.of(new GuestPlanner()))
@@ -97,10 +97,10 @@ public final class UndoPlanner {
               List.of("undo")));
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
-    return new Back(plan, remains, edits);
+    return new Result(plan, remains, edits);
   }
 
-  private void add(DoneToGuest done) {
+  private void add(GuestRunChanges done) {
     ObservedGuest now = inventory.guest(done.vmid());
     if (now == null) {
       if (!inventory.wouldShow(done.vmid())) {
@@ -133,7 +133,7 @@ public final class UndoPlanner {
     obstacles.add(new Obstacle(vmid, subject, why));
   }
 
-  private String restore(DoneToGuest done) {
+  private String restore(GuestRunChanges done) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())
         .flatMap(held -> held.values().stream())
@@ -149,7 +149,7 @@ public final class UndoPlanner {
    * Destroys a guest that the run created. If the VMID now belongs to a different guest, that guest
    * is left alone.
    */
-  private void destroy(ObservedGuest now, DoneToGuest done) {
+  private void destroy(ObservedGuest now, GuestRunChanges done) {
     boolean other =
         now.type() != done.type() || (!done.name().isEmpty() && !done.name().equals(now.name()));
     if (other) {
@@ -170,7 +170,7 @@ public final class UndoPlanner {
     }
   }
 
-  private void change(ObservedGuest now, DoneToGuest done) {
+  private void change(ObservedGuest now, GuestRunChanges done) {
     GuestConfig config = now.config();
     if (config == null || now.type() != done.type()) {
       obstacle(
@@ -186,12 +186,12 @@ public final class UndoPlanner {
     DesiredGuest entry = declared.guest(now.vmid());
     FormerGuest was = FormerGuest.of(now, config, done, entry != null);
     remains.addAll(was.remains());
-    var former = WholeEntry.of(was.guest(), inventory);
+    var former = FullEntry.of(was.guest(), inventory);
     if (entry != null && entry.power() != DesiredGuest.Power.ABSENT) {
       var left = FormerGuest.of(was.guest(), was.config(), done.reversed(), true).guest();
-      edits.addAll(FormerEntry.edits(entry, WholeEntry.of(left, inventory), former));
+      edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former));
     }
-    WholeEntry present = WholeEntry.of(now, inventory);
+    FullEntry present = FullEntry.of(now, inventory);
     if (!present.equals(former)) {
       DesiredGuest back = read(now, planned(now, was, done, present, former));
       if (back != null) {
@@ -205,7 +205,11 @@ public final class UndoPlanner {
    * be removed as unset, and lists the disks to reattach.
    */
   private String planned(
-      ObservedGuest now, FormerGuest was, DoneToGuest done, WholeEntry present, WholeEntry former) {
+      ObservedGuest now,
+      FormerGuest was,
+      GuestRunChanges done,
+      FullEntry present,
+      FullEntry former) {
     int vmid = now.vmid();
     String text = former.text();
     for (List<String> path : present.fields().keySet()) {
@@ -233,7 +237,7 @@ public final class UndoPlanner {
   private @Nullable DesiredGuest read(ObservedGuest now, String text) {
     ReadManifest<DesiredState> read = manifest(now, text);
     List<Finding> faults =
-        ManifestReader.faults(read, manifest(now, WholeEntry.of(now, inventory).text()));
+        ManifestReader.faults(read, manifest(now, FullEntry.of(now, inventory).text()));
     faults.forEach(fault -> obstacle(now.subject(), now.vmid(), fault.message()));
     return faults.isEmpty() ? read.value().guest(now.vmid()) : null;
   }

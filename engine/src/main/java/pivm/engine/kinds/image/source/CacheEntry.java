@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -26,7 +26,7 @@ final class CacheEntry {
   private static final @Nullable String BOOT = boot();
 
   private static final RecordCodec CODEC =
-      RecordCodec.COMMON.with(Spelling.text(Checksum.class, Checksum::parse));
+      RecordCodec.COMMON.with(Adapter.text(Checksum.class, Checksum::parse));
 
   /**
    * The content of the metadata file. The size and the checksums are null until the download is
@@ -34,13 +34,13 @@ final class CacheEntry {
    *
    * @param boot the boot id at the time of writing
    */
-  private record Facts(
+  private record Metadata(
       @Nullable Long size,
       @Nullable Checksum source,
       @Nullable Checksum stored,
       @Nullable String mark,
       @Nullable String boot) {
-    static final Facts NONE = new Facts(null, null, null, null, null);
+    static final Metadata NONE = new Metadata(null, null, null, null, null);
 
     boolean ofThisBoot() {
       return BOOT != null && BOOT.equals(boot);
@@ -68,7 +68,7 @@ final class CacheEntry {
   }
 
   /** The complete file, verified and decompressed. */
-  Path whole() {
+  Path completeFile() {
     // The length limit applies to the whole name, including the prefix.
     String end = name.substring(Math.max(0, name.length() - LONGEST_END));
     return folder.resolve(key + "-" + end);
@@ -80,7 +80,7 @@ final class CacheEntry {
 
   /** The ETag or date of the partial download; null if it can't be resumed. */
   @Nullable String partMark() {
-    Facts facts = read();
+    Metadata facts = read();
     return facts.ofThisBoot() ? facts.mark() : null;
   }
 
@@ -93,34 +93,35 @@ final class CacheEntry {
   }
 
   void startPart(@Nullable String mark) throws IOException {
-    Files.deleteIfExists(whole());
-    write(new Facts(null, null, null, mark, BOOT));
+    Files.deleteIfExists(completeFile());
+    write(new Metadata(null, null, null, mark, BOOT));
   }
 
   /** Returns the complete file if it matches the request; null if it must be downloaded. */
   @Nullable FetchedFile known(@Nullable Checksum checksum, @Nullable String mark)
       throws InterruptedException {
-    Facts facts = read();
+    Metadata facts = read();
     Long size = facts.size();
     Checksum source = facts.source();
     Checksum stored = facts.stored();
     if (size == null || source == null || stored == null || !sameSize(size)) {
       return null;
     }
-    String kept = facts.mark();
-    boolean wanted = checksum == null ? mark != null && mark.equals(kept) : checksum.equals(source);
+    String storedMark = facts.mark();
+    boolean wanted =
+        checksum == null ? mark != null && mark.equals(storedMark) : checksum.equals(source);
 
     if (!wanted || !(facts.ofThisBoot() || isStill(stored))) {
       return null;
     }
-    return new FetchedFile(whole(), size, source, stored, checksum != null, kept);
+    return new FetchedFile(completeFile(), size, source, stored, checksum != null, storedMark);
   }
 
   /** After a crash, the file may not have been written to disk completely. */
   private boolean isStill(Checksum stored) throws InterruptedException {
     try (var hashing = new StreamHasher(stored.algorithm());
-        InputStream whole = Files.newInputStream(whole())) {
-      return hashing.endOf(whole).equals(stored);
+        InputStream input = Files.newInputStream(completeFile())) {
+      return hashing.endOf(input).equals(stored);
     } catch (IOException unreadable) {
       return false;
     }
@@ -128,7 +129,7 @@ final class CacheEntry {
 
   private boolean sameSize(long size) {
     try {
-      return Files.size(whole()) == size;
+      return Files.size(completeFile()) == size;
     } catch (IOException absent) {
       return false;
     }
@@ -137,8 +138,11 @@ final class CacheEntry {
   /** Moves a finished file to its final name. */
   void finish(Path finished, FetchedFile file) throws IOException {
     Files.move(
-        finished, whole(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    write(new Facts(file.size(), file.source(), file.stored(), file.mark(), BOOT));
+        finished,
+        completeFile(),
+        StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING);
+    write(new Metadata(file.size(), file.source(), file.stored(), file.mark(), BOOT));
   }
 
   void discardPart() throws IOException {
@@ -147,18 +151,18 @@ final class CacheEntry {
     Files.deleteIfExists(facts());
   }
 
-  private Facts read() {
+  private Metadata read() {
     try {
       if (Files.size(facts()) > LARGEST_FACTS) {
-        return Facts.NONE;
+        return Metadata.NONE;
       }
-      return CODEC.read(Facts.class, JsonText.read(Files.readString(facts())).asObject());
+      return CODEC.read(Metadata.class, JsonText.read(Files.readString(facts())).asObject());
     } catch (IOException | JsonText.Malformed | IllegalArgumentException unusable) {
-      return Facts.NONE;
+      return Metadata.NONE;
     }
   }
 
-  private void write(Facts facts) throws IOException {
+  private void write(Metadata facts) throws IOException {
     Path fresh = folder.resolve(key + ".new");
     Files.writeString(fresh, JsonText.write(CODEC.write(facts)) + "\n");
     Files.move(fresh, facts(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

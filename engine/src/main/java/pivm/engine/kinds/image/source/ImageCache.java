@@ -60,10 +60,10 @@ public final class ImageCache {
               .sorted(Comparator.comparing(Kept::changed).reversed())
               .toList();
     }
-    long kept = 0;
+    long keptBytes = 0;
     for (Kept file : files) {
-      kept += file.size();
-      if (file.changed().isBefore(now.minus(KEEP)) || kept > MOST_BYTES) {
+      keptBytes += file.size();
+      if (file.changed().isBefore(now.minus(KEEP)) || keptBytes > MOST_BYTES) {
         Files.deleteIfExists(file.file());
       }
     }

@@ -55,7 +55,7 @@ public final class ImageFetcher {
    * @param mark ETag or date of the current version; null if not known
    * @param size size of the download in bytes; null if not known
    */
-  public record Wanted(
+  public record FetchRequest(
       String url,
       String name,
       Compression packed,
@@ -71,7 +71,7 @@ public final class ImageFetcher {
    *     full
    * @throws InterruptedException if the thread is interrupted; the partial download is kept
    */
-  public FetchedFile fetch(Wanted wanted, TransferProgress progress, Consumer<String> log)
+  public FetchedFile fetch(FetchRequest wanted, TransferProgress progress, Consumer<String> log)
       throws WebException, InterruptedException {
     try {
       CacheEntry entry = cache.entry(wanted.url(), wanted.name());
@@ -93,14 +93,14 @@ public final class ImageFetcher {
 
   /** Detects a full disk or quota by the system's error message (ENOSPC, EDQUOT). */
   private static boolean isFull(IOException failed) {
-    String said = String.valueOf(failed.getMessage());
-    return said.contains("No space left on device") || said.contains("Disk quota exceeded");
+    String message = String.valueOf(failed.getMessage());
+    return message.contains("No space left on device") || message.contains("Disk quota exceeded");
   }
 
   /**
    * Deletes the partial download if the disk is full, because PIVM's own state is on the same disk.
    */
-  private WebException diskFull(Wanted wanted, IOException failed) {
+  private WebException diskFull(FetchRequest wanted, IOException failed) {
     try {
       cache.entry(wanted.url(), wanted.name()).discardPart();
     } catch (IOException stays) {
@@ -116,7 +116,7 @@ public final class ImageFetcher {
   }
 
   private FetchedFile persistently(
-      Wanted wanted, CacheEntry entry, TransferProgress progress, Consumer<String> log)
+      FetchRequest wanted, CacheEntry entry, TransferProgress progress, Consumer<String> log)
       throws IOException, InterruptedException {
     int tries = 0;
     while (true) {
@@ -138,7 +138,7 @@ public final class ImageFetcher {
     return Files.exists(entry.part()) ? Files.size(entry.part()) : 0;
   }
 
-  private FetchedFile attempt(Wanted wanted, CacheEntry entry, TransferProgress progress)
+  private FetchedFile attempt(FetchRequest wanted, CacheEntry entry, TransferProgress progress)
       throws IOException, InterruptedException {
     URI address = WebAddresses.parse(wanted.url());
     if (address == null) {
@@ -160,7 +160,7 @@ public final class ImageFetcher {
   }
 
   private Checksum receive(
-      Wanted wanted, CacheEntry entry, WebAnswer answer, TransferProgress progress)
+      FetchRequest wanted, CacheEntry entry, WebAnswer answer, TransferProgress progress)
       throws IOException, InterruptedException {
     String shown = WebAddresses.shown(wanted.url());
     refuseText(answer.head().type(), shown);
@@ -197,7 +197,7 @@ public final class ImageFetcher {
   }
 
   private long copy(
-      Wanted wanted,
+      FetchRequest wanted,
       WebAnswer answer,
       FileChannel part,
       StreamHasher hashing,
@@ -228,7 +228,8 @@ public final class ImageFetcher {
     }
   }
 
-  private static int read(WebAnswer answer, byte[] buffer, Wanted wanted) throws WebException {
+  private static int read(WebAnswer answer, byte[] buffer, FetchRequest wanted)
+      throws WebException {
     try {
       return answer.body().read(buffer);
     } catch (SocketTimeoutException slow) {
@@ -247,8 +248,8 @@ public final class ImageFetcher {
    * Stops a download that exceeds the expected size. Without a reported length, a server could send
    * data forever.
    */
-  private static void checkLength(Wanted wanted, long done, @Nullable Long total, String shown)
-      throws WebException {
+  private static void checkLength(
+      FetchRequest wanted, long done, @Nullable Long total, String shown) throws WebException {
     Long size = wanted.size();
     if (total == null && size != null && done > size) {
       throw new WebException(
@@ -305,7 +306,8 @@ public final class ImageFetcher {
     }
   }
 
-  private static void verify(Wanted wanted, CacheEntry entry, Checksum source) throws IOException {
+  private static void verify(FetchRequest wanted, CacheEntry entry, Checksum source)
+      throws IOException {
     if (wanted.checksum() != null && !wanted.checksum().equals(source)) {
       entry.discardPart();
       throw new WebException(
@@ -321,11 +323,12 @@ public final class ImageFetcher {
   }
 
   private FetchedFile unpacked(
-      Wanted wanted, CacheEntry entry, Checksum source, @Nullable String mark)
+      FetchRequest wanted, CacheEntry entry, Checksum source, @Nullable String mark)
       throws IOException, InterruptedException {
     boolean known = wanted.checksum() != null;
     if (wanted.packed() == Compression.NONE) {
-      var facts = new FetchedFile(entry.whole(), received(entry), source, source, known, mark);
+      var facts =
+          new FetchedFile(entry.completeFile(), received(entry), source, source, known, mark);
       entry.finish(entry.part(), facts);
       return facts;
     }
@@ -343,7 +346,8 @@ public final class ImageFetcher {
       throw new WebException(shown + " " + wrong.getMessage(), true, wrong);
     }
     var facts =
-        new FetchedFile(entry.whole(), Files.size(entry.unpacking()), source, stored, known, mark);
+        new FetchedFile(
+            entry.completeFile(), Files.size(entry.unpacking()), source, stored, known, mark);
     entry.finish(entry.unpacking(), facts);
     Files.deleteIfExists(entry.part());
     return facts;

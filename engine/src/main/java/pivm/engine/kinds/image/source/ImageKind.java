@@ -70,11 +70,11 @@ public final class ImageKind implements KindObserver {
 
   @Override
   public ImagePlanner observe(Inventory inventory) throws InterruptedException {
-    ImageObservation sight = look(inventory);
-    var planner = new ImagePlanner(declared, storage, sight);
+    ImageObservation observation = inspect(inventory);
+    var planner = new ImagePlanner(declared, storage, observation);
     LastSourceCheck.of(Instant.now(), planner.states(new DesiredState(List.of()), inventory))
         .keep(records.store());
-    return planner.endangered(inventory).isEmpty() ? planner : used(sight, inventory);
+    return planner.placesAtRisk(inventory).isEmpty() ? planner : used(observation, inventory);
   }
 
   /**
@@ -82,30 +82,30 @@ public final class ImageKind implements KindObserver {
    * be deleted.
    */
   public ImagePlanner withUses(Inventory inventory) throws InterruptedException {
-    return used(look(inventory), inventory);
+    return used(inspect(inventory), inventory);
   }
 
-  private ImagePlanner used(ImageObservation sight, Inventory inventory) {
+  private ImagePlanner used(ImageObservation observation, Inventory inventory) {
     return new ImagePlanner(
-        declared, storage, sight.withUses(GuestUses.read(proxmox, observer, inventory)));
+        declared, storage, observation.withUses(GuestUses.read(proxmox, observer, inventory)));
   }
 
-  private ImageObservation look(Inventory inventory) throws InterruptedException {
+  private ImageObservation inspect(Inventory inventory) throws InterruptedException {
     String cluster = ClusterIdentity.of(proxmox);
-    List<ImageRecord> kept =
+    List<ImageRecord> clusterRecords =
         records.all().stream()
             .filter(one -> one.cluster().equals(cluster == null ? "" : cluster))
             .toList();
-    SortedMap<ImagePlace, ImageObservation.Held> places = places(inventory);
+    SortedMap<ImagePlace, ImageObservation.StorageContent> places = places(inventory);
     return new ImageObservation(
         cluster == null ? "" : cluster,
-        sources(inventory, new Look(places, kept, inventory)),
+        sources(inventory, new KnownFiles(places, clusterRecords, inventory)),
         places,
-        kept,
+        clusterRecords,
         null);
   }
 
-  private SortedMap<ImagePlace, ImageObservation.Held> places(Inventory inventory)
+  private SortedMap<ImagePlace, ImageObservation.StorageContent> places(Inventory inventory)
       throws InterruptedException {
     var all = new TreeSet<ImagePlace>();
     for (DesiredImage image : declared.images()) {
@@ -113,13 +113,13 @@ public final class ImageKind implements KindObserver {
     }
     List<ImagePlace> ordered = List.copyOf(all);
     var files = new StorageFiles(proxmox);
-    List<ImageObservation.Held> held =
+    List<ImageObservation.StorageContent> held =
         BoundedParallel.map(
             ordered,
             StorageFiles.LIMIT,
             place -> files.list(place, inventory.storage(place.storage())),
-            _ -> new ImageObservation.Held.Hidden("it did not respond in time"));
-    SortedMap<ImagePlace, ImageObservation.Held> places = new TreeMap<>();
+            _ -> new ImageObservation.StorageContent.Hidden("it did not respond in time"));
+    SortedMap<ImagePlace, ImageObservation.StorageContent> places = new TreeMap<>();
     for (int i = 0; i < ordered.size(); i++) {
       places.put(ordered.get(i), held.get(i));
     }
@@ -139,11 +139,11 @@ public final class ImageKind implements KindObserver {
     List<ImageObservation.Source> answers =
         BoundedParallel.map(
             images,
-            WebClient.PATIENCE,
+            WebClient.TIMEOUT,
             sources::ask,
             image ->
-                new ImageObservation.Source.Silent(
-                    "its source did not respond within " + WebClient.PATIENCE.toSeconds() + " s"));
+                new ImageObservation.Source.Unavailable(
+                    "its source did not respond within " + WebClient.TIMEOUT.toSeconds() + " s"));
     Map<DesiredImage, ImageObservation.Source> asked = new HashMap<>();
     for (int i = 0; i < images.size(); i++) {
       asked.put(images.get(i), answers.get(i));
@@ -155,13 +155,13 @@ public final class ImageKind implements KindObserver {
   }
 
   /** The files on the storages and PIVM's records of them. */
-  private final class Look implements SourceCatalog.Known {
-    private final SortedMap<ImagePlace, ImageObservation.Held> places;
+  private final class KnownFiles implements SourceCatalog.Known {
+    private final SortedMap<ImagePlace, ImageObservation.StorageContent> places;
     private final List<ImageRecord> records;
     private final Inventory inventory;
 
-    Look(
-        SortedMap<ImagePlace, ImageObservation.Held> places,
+    KnownFiles(
+        SortedMap<ImagePlace, ImageObservation.StorageContent> places,
         List<ImageRecord> records,
         Inventory inventory) {
       this.places = places;
@@ -185,7 +185,7 @@ public final class ImageKind implements KindObserver {
     private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
       try {
         return ImageFile.of(offer.name(), image.filename(), image.content());
-      } catch (ImageFile.Unfit unfit) {
+      } catch (ImageFile.InvalidNameException unfit) {
         return null;
       }
     }
@@ -196,27 +196,28 @@ public final class ImageKind implements KindObserver {
      */
     private boolean settled(
         ImagePlace place, String volume, DesiredImage image, OfferedFile offer) {
-      boolean there =
-          places.get(place) instanceof ImageObservation.Held.Files(var volumes)
+      boolean exists =
+          places.get(place) instanceof ImageObservation.StorageContent.Files(var volumes)
               && volumes.containsKey(volume);
-      ImageRecord kept =
+      ImageRecord imageRecord =
           records.stream()
               .filter(one -> one.volume().equals(volume) && one.node().equals(place.owner()))
               .findFirst()
               .orElse(null);
-      return there && (kept == null || isConclusive(kept, image, offer));
+      return exists && (imageRecord == null || isConclusive(imageRecord, image, offer));
     }
 
     /**
      * True if PIVM already has enough information to tell whether the file has changed at its
      * source.
      */
-    private static boolean isConclusive(ImageRecord kept, DesiredImage image, OfferedFile offer) {
-      if (kept.source() != null && offer.checksum() != null) {
+    private static boolean isConclusive(
+        ImageRecord imageRecord, DesiredImage image, OfferedFile offer) {
+      if (imageRecord.source() != null && offer.checksum() != null) {
         return true;
       }
       boolean listed = image.source() instanceof ImageSource.Address && image.checksumUrl() != null;
-      return kept.mark() == null && !listed;
+      return imageRecord.mark() == null && !listed;
     }
   }
 }

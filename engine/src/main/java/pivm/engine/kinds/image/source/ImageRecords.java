@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 public final class ImageRecords {
   private static final String DOCUMENT = "images/records";
   private static final RecordCodec CODEC =
-      RecordCodec.COMMON.with(Spelling.text(Checksum.class, Checksum::parse));
+      RecordCodec.COMMON.with(Adapter.text(Checksum.class, Checksum::parse));
   private static final ImageRecord EMPTY = new ImageRecord("", "", "", "", "", null, null, -1, 0);
 
   private final Store store;
@@ -50,10 +50,10 @@ public final class ImageRecords {
   /** Removes the record of a file. */
   public void remove(String cluster, String node, String volume) {
     change(records ->
-        records.removeIf(kept ->
-            kept.cluster().equals(cluster)
-                && kept.node().equals(node)
-                && kept.volume().equals(volume)));
+        records.removeIf(imageRecord ->
+            imageRecord.cluster().equals(cluster)
+                && imageRecord.node().equals(node)
+                && imageRecord.volume().equals(volume)));
   }
 
   private void change(Consumer<List<ImageRecord>> change) {

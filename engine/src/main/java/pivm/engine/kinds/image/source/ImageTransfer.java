@@ -20,7 +20,7 @@ import pivm.proxmox.command.NodeShell;
 
 /** Downloads files into PIVM's cache and uploads them to a storage. */
 public final class ImageTransfer {
-  private static final long TELL_EVERY_NANOS = 200_000_000;
+  private static final long REPORT_INTERVAL_NANOS = 200_000_000;
 
   private final ImageFetcher fetcher;
   private final RealAddresses addresses;
@@ -37,21 +37,21 @@ public final class ImageTransfer {
 
   /** Checks again that the file name is unused, and returns null if it is. */
   @FunctionalInterface
-  interface LastLook {
+  interface FinalCheck {
     @Nullable WorkEnd taken();
   }
 
   /** Thrown if another user created a file with the same name during the upload. */
-  private static final class Taken extends RuntimeException {
+  private static final class NameTakenException extends RuntimeException {
     private final transient WorkEnd end;
 
-    Taken(WorkEnd end) {
+    NameTakenException(WorkEnd end) {
       this.end = end;
     }
   }
 
   /** Thrown if a user stopped the run. */
-  static final class Stopped extends RuntimeException {}
+  static final class StoppedException extends RuntimeException {}
 
   /**
    * The file that was being uploaded when the run was interrupted. The text of its mark is a stored
@@ -80,13 +80,13 @@ public final class ImageTransfer {
   /**
    * Downloads, verifies and decompresses the source file.
    *
-   * @throws Stopped if a user stopped the run
+   * @throws StoppedException if a user stopped the run
    */
   FetchedFile fetch(ImageOperation.Transfer transfer, WorkContext context)
       throws WebException, InterruptedException {
     ImageOperation.Origin origin = transfer.origin();
     var wanted =
-        new ImageFetcher.Wanted(
+        new ImageFetcher.FetchRequest(
             addresses.of(origin.address()),
             transfer.filename(),
             origin.packed().isEmpty()
@@ -100,16 +100,16 @@ public final class ImageTransfer {
 
   private static TransferProgress progress(WorkContext context) {
     return new TransferProgress() {
-      private long told = System.nanoTime() - TELL_EVERY_NANOS;
+      private long lastReported = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
       @Override
       public void at(long done, long total) {
         if (context.stopping()) {
-          throw new Stopped();
+          throw new StoppedException();
         }
         long now = System.nanoTime();
-        if (now - told >= TELL_EVERY_NANOS || done == total) {
-          told = now;
+        if (now - lastReported >= REPORT_INTERVAL_NANOS || done == total) {
+          lastReported = now;
           context.progress(done, Math.max(0, total), RunEvent.Unit.BYTES);
         }
       }
@@ -121,11 +121,11 @@ public final class ImageTransfer {
    *
    * @param last called at the last moment before anything is written
    */
-  @Nullable WorkEnd bring(
+  @Nullable WorkEnd uploadToNode(
       ImageOperation.Transfer transfer,
       String node,
       FetchedFile fetched,
-      LastLook last,
+      FinalCheck last,
       WorkContext context)
       throws InterruptedException {
     context.mark(new Sending(fetched.size(), fetched.source()).mark());
@@ -146,7 +146,7 @@ public final class ImageTransfer {
       ImageOperation.Transfer transfer,
       String node,
       FetchedFile fetched,
-      LastLook last,
+      FinalCheck last,
       WorkContext context) {
     ApiCall call =
         ApiCall.post("/nodes/" + node + "/storage/" + transfer.storage() + "/upload")
@@ -162,15 +162,15 @@ public final class ImageTransfer {
               progress.at(sent, fetched.size());
               WorkEnd taken = sent == fetched.size() ? last.taken() : null;
               if (taken != null) {
-                throw new Taken(taken);
+                throw new NameTakenException(taken);
               }
             });
     Upid upid;
     try {
       upid = Upid.parse(context.proxmox().upload(call, file).data().asText());
-    } catch (Stopped stopped) {
+    } catch (StoppedException stopped) {
       return WorkEnd.skipped("stopped on request; nothing was stored");
-    } catch (Taken taken) {
+    } catch (NameTakenException taken) {
       return taken.end;
     }
     if (upid == null) {

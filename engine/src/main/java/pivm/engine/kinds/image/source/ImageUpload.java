@@ -28,7 +28,7 @@ final class ImageUpload {
       fetched = transfers.fetch(transfer, context);
     } catch (WebException failed) {
       return WorkEnd.failed(String.valueOf(failed.getMessage()));
-    } catch (ImageTransfer.Stopped stopped) {
+    } catch (ImageTransfer.StoppedException stopped) {
       return WorkEnd.skipped("stopped on request; the partial download is kept for the next run");
     }
     refused = ready(transfer, node, fetched, context);
@@ -36,7 +36,7 @@ final class ImageUpload {
       return refused;
     }
     WorkEnd failed =
-        transfers.bring(
+        transfers.uploadToNode(
             transfer, node, fetched, () -> stored.taken(transfer, node, context), context);
     return failed != null ? failed : stored.arrived(transfer, node, fetched, context);
   }

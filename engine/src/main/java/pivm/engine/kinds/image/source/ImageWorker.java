@@ -18,7 +18,7 @@ public final class ImageWorker implements OperationWorker {
   private final ImageUpload uploads;
   private final NodeDownloads downloads;
   private final TemplatePull pulls;
-  private final ImageSettling settling;
+  private final InterruptedTransfer settling;
 
   public ImageWorker(ImageRecords records, ImageTransfer transfers) {
     var stored = new StoredImages(records);
@@ -27,7 +27,7 @@ public final class ImageWorker implements OperationWorker {
     uploads = new ImageUpload(stored, deletions, transfers);
     downloads = new NodeDownloads(nodes, uploads);
     pulls = new TemplatePull(nodes);
-    settling = new ImageSettling(stored);
+    settling = new InterruptedTransfer(stored);
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -24,20 +24,20 @@ public record LastSourceCheck(Instant at, int there, int missing, int unknowns, 
   private static final String DOCUMENT = "images/last-look";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          new Spelling<>(
+          new Adapter<>(
               Instant.class,
               at -> Json.of(at.getEpochSecond()),
               json -> Instant.ofEpochSecond(Long.parseLong(String.valueOf(json.asText())))));
 
   /** Summarizes the states of the images. */
   static LastSourceCheck of(Instant at, List<ImageState> states) {
-    int there = 0;
+    int present = 0;
     int missing = 0;
     int unknowns = 0;
     String unknown = "";
     for (ImageState one : states) {
       switch (one.state()) {
-        case PRESENT -> there++;
+        case PRESENT -> present++;
         case MISSING, OUTDATED -> missing++;
         case UNKNOWN, IMPOSSIBLE -> {
           unknowns++;
@@ -46,7 +46,7 @@ public record LastSourceCheck(Instant at, int there, int missing, int unknowns, 
         case OBSOLETE -> {}
       }
     }
-    return new LastSourceCheck(at, there, missing, unknowns, unknown);
+    return new LastSourceCheck(at, present, missing, unknowns, unknown);
   }
 
   /** Reads the stored result; null if the sources were never checked from this machine. */
@@ -63,7 +63,7 @@ public record LastSourceCheck(Instant at, int there, int missing, int unknowns, 
   void keep(Store store) {
     try {
       store.change(DOCUMENT, _ -> CODEC.write(this));
-    } catch (UncheckedIOException notKept) {
+    } catch (UncheckedIOException unwritable) {
       // If no result is stored, the images are shown as never having been checked.
       return;
     }

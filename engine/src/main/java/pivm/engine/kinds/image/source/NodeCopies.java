@@ -75,8 +75,8 @@ final class NodeCopies {
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
       return "the copy took longer than " + LONGEST.toHours() + " h";
     }
-    String said = result.errors().strip();
-    return said.isEmpty() ? "the copy failed with " + result.exitCode() : said;
+    String errorOutput = result.errors().strip();
+    return errorOutput.isEmpty() ? "the copy failed with " + result.exitCode() : errorOutput;
   }
 
   private static WorkEnd failed(ImageOperation.Transfer transfer, String node, String why) {

@@ -34,9 +34,9 @@ final class NodeFetcher {
       return refused;
     }
     context.mark(ASKED);
-    var told = new ProgressLog(context);
-    Upid upid = Upid.parse(context.proxmox().answer(call, told::point).data().asText());
-    TaskEnd end = upid == null ? null : context.follow(upid, told::line);
+    var progressLog = new ProgressLog(context);
+    Upid upid = Upid.parse(context.proxmox().answer(call, progressLog::point).data().asText());
+    TaskEnd end = upid == null ? null : context.follow(upid, progressLog::line);
     if (end != null && end.ok() && alreadyExisted(end)) {
       return WorkEnd.done(
           fetch.volume()
@@ -46,7 +46,7 @@ final class NodeFetcher {
       return stored.arrived(fetch, node, null, context);
     }
     return stored.size(fetch.volume(), node, context) != null
-        ? StoredImages.meanwhile(fetch)
+        ? StoredImages.createdMeanwhile(fetch)
         : WorkEnd.failed(
             fetch.subject()
                 + " could not be downloaded by "

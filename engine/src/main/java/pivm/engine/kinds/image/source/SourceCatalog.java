@@ -55,12 +55,12 @@ final class SourceCatalog {
     try {
       return new ImageObservation.Source.Offers(offer(image));
     } catch (WebException silent) {
-      return new ImageObservation.Source.Silent(String.valueOf(silent.getMessage()));
-    } catch (ProxmoxException | ImageFile.Unfit refused) {
-      return new ImageObservation.Source.Silent(String.valueOf(refused.getMessage()));
+      return new ImageObservation.Source.Unavailable(String.valueOf(silent.getMessage()));
+    } catch (ProxmoxException | ImageFile.InvalidNameException refused) {
+      return new ImageObservation.Source.Unavailable(String.valueOf(refused.getMessage()));
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
-      return new ImageObservation.Source.Silent("the run is ending");
+      return new ImageObservation.Source.Unavailable("the run is ending");
     }
   }
 

@@ -122,14 +122,15 @@ final class SourceReader {
     }
     URI address = parsed(file.address());
     try {
-      Checksum guessed = firstChecksum(ChecksumList.beside(address, listed), file);
+      Checksum guessed = firstChecksum(ChecksumList.candidateUrls(address, listed), file);
       if (guessed != null || listed != null) {
         return guessed;
       }
       // Uses the directory listing, if the server provides one, to find the checksum lists.
       WebClient.Page folder = web.page(address.resolve("."));
       return firstChecksum(
-          ChecksumList.beside(address, WebListing.files(folder.text(), folder.address())), file);
+          ChecksumList.candidateUrls(address, WebListing.files(folder.text(), folder.address())),
+          file);
     } catch (WebException silent) {
       return null;
     }

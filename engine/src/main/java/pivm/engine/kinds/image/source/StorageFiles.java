@@ -31,7 +31,7 @@ final class StorageFiles {
    *
    * @param storage null if its supported content types are not known
    */
-  ImageObservation.Held list(ImagePlace place, @Nullable Storage storage) {
+  ImageObservation.StorageContent list(ImagePlace place, @Nullable Storage storage) {
     SortedMap<String, Storage.Volume> volumes = new TreeMap<>();
     try {
       for (String content : CONTENT) {
@@ -39,11 +39,11 @@ final class StorageFiles {
           list(place, content, volumes);
         }
       }
-      return new ImageObservation.Held.Files(volumes);
+      return new ImageObservation.StorageContent.Files(volumes);
     } catch (ProxmoxException.Unreachable | ProxmoxException.Unauthenticated away) {
       throw away;
     } catch (ProxmoxException hidden) {
-      return new ImageObservation.Held.Hidden(String.valueOf(hidden.getMessage()));
+      return new ImageObservation.StorageContent.Hidden(String.valueOf(hidden.getMessage()));
     }
   }
 

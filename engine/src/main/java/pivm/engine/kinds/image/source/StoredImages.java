@@ -34,7 +34,7 @@ final class StoredImages {
 
   /** Returns an error if the file name is already in use; null if it is free. */
   @Nullable WorkEnd taken(ImageOperation.Fetch fetch, String node, WorkContext context) {
-    return size(fetch.volume(), node, context) == null ? null : meanwhile(fetch);
+    return size(fetch.volume(), node, context) == null ? null : createdMeanwhile(fetch);
   }
 
   /**
@@ -53,7 +53,7 @@ final class StoredImages {
         : end.exitStatus();
   }
 
-  static WorkEnd meanwhile(ImageOperation.Fetch fetch) {
+  static WorkEnd createdMeanwhile(ImageOperation.Fetch fetch) {
     return WorkEnd.refused(
         fetch.volume() + " was created in the meantime and was not changed; plan again");
   }

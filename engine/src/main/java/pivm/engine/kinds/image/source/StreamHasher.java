@@ -24,14 +24,14 @@ final class StreamHasher implements AutoCloseable {
    */
   private static final int BUFFERS = 64;
 
-  private static final Piece LAST = new Piece(new byte[0], -1);
+  private static final Chunk LAST = new Chunk(new byte[0], -1);
 
   /** The used part of a buffer. */
-  private static final class Piece {
+  private static final class Chunk {
     final byte[] bytes;
     final int length;
 
-    Piece(byte[] bytes, int length) {
+    Chunk(byte[] bytes, int length) {
       this.bytes = bytes;
       this.length = length;
     }
@@ -42,8 +42,8 @@ final class StreamHasher implements AutoCloseable {
   /** The most recently returned buffer is reused first, as it is still in the CPU cache. */
   private final BlockingDeque<byte[]> free = new LinkedBlockingDeque<>();
 
-  private int made;
-  private final BlockingQueue<Piece> full = new ArrayBlockingQueue<>(BUFFERS + 1);
+  private int allocatedBuffers;
+  private final BlockingQueue<Chunk> full = new ArrayBlockingQueue<>(BUFFERS + 1);
   private final Thread thread;
   private final String algorithm;
 
@@ -66,7 +66,7 @@ final class StreamHasher implements AutoCloseable {
 
   private void work() {
     try {
-      for (Piece piece = full.take(); piece != LAST; piece = full.take()) {
+      for (Chunk piece = full.take(); piece != LAST; piece = full.take()) {
         digest.update(piece.bytes, 0, piece.length);
         free.addFirst(piece.bytes);
       }
@@ -81,8 +81,8 @@ final class StreamHasher implements AutoCloseable {
     if (back != null) {
       return back;
     }
-    if (made < BUFFERS) {
-      made++;
+    if (allocatedBuffers < BUFFERS) {
+      allocatedBuffers++;
       return new byte[BUFFER];
     }
     return free.takeFirst();
@@ -90,7 +90,7 @@ final class StreamHasher implements AutoCloseable {
 
   /** Hashes the first bytes of a borrowed buffer. The caller must not modify it afterwards. */
   void hash(byte[] buffer, int length) throws InterruptedException {
-    full.put(new Piece(buffer, length));
+    full.put(new Chunk(buffer, length));
   }
 
   /** Hashes the rest of a stream and returns the checksum of all data. */

@@ -19,7 +19,7 @@ final class Unpacker {
 
   /** Checks the free space while a file is decompressed. */
   @FunctionalInterface
-  interface Room {
+  interface SpaceCheck {
     /**
      * @throws IOException if the disk is full
      */
@@ -32,7 +32,7 @@ final class Unpacker {
    * @return the SHA-256 checksum of the decompressed file
    * @throws IOException if the format is invalid or the disk is full
    */
-  static Checksum unpack(Path from, Path to, Compression form, Room room)
+  static Checksum unpack(Path from, Path to, Compression form, SpaceCheck room)
       throws IOException, InterruptedException {
     Files.deleteIfExists(to);
     if (form == Compression.GZ) {
@@ -45,7 +45,7 @@ final class Unpacker {
     return byTool(from, to, form, room);
   }
 
-  private static Checksum byTool(Path from, Path to, Compression form, Room room)
+  private static Checksum byTool(Path from, Path to, Compression form, SpaceCheck room)
       throws IOException, InterruptedException {
     String tool =
         switch (form) {
@@ -54,32 +54,32 @@ final class Unpacker {
           case BZ2 -> "bzip2";
           case GZ, NONE -> throw new IllegalArgumentException("no tool for " + form);
         };
-    Path complaints = Files.createTempFile(to.toAbsolutePath().getParent(), "unpack", ".err");
+    Path errorFile = Files.createTempFile(to.toAbsolutePath().getParent(), "unpack", ".err");
     Process process = null;
     try {
-      process = start(List.of(tool, "-d", "-c", from.toString()), complaints);
+      process = start(List.of(tool, "-d", "-c", from.toString()), errorFile);
       Checksum checksum;
       try (InputStream unpacked = process.getInputStream()) {
         checksum = copy(unpacked, to, room);
       }
       if (process.waitFor() != 0) {
-        String said = Files.readString(complaints).strip();
+        String errorOutput = Files.readString(errorFile).strip();
         throw new IOException(
-            "can't be unpacked: " + said.lines().findFirst().orElse(tool + " failed"));
+            "can't be unpacked: " + errorOutput.lines().findFirst().orElse(tool + " failed"));
       }
       return checksum;
     } finally {
       if (process != null) {
         process.destroyForcibly();
       }
-      Files.deleteIfExists(complaints);
+      Files.deleteIfExists(errorFile);
     }
   }
 
-  private static Process start(List<String> command, Path complaints) throws IOException {
+  private static Process start(List<String> command, Path errorFile) throws IOException {
     try {
       return new ProcessBuilder(command)
-          .redirectError(complaints.toFile())
+          .redirectError(errorFile.toFile())
           .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
           .start();
     } catch (IOException absent) {
@@ -94,7 +94,7 @@ final class Unpacker {
     }
   }
 
-  private static Checksum copy(InputStream from, Path to, Room room)
+  private static Checksum copy(InputStream from, Path to, SpaceCheck room)
       throws IOException, InterruptedException {
     long written = 0;
     try (var hashing = new StreamHasher("sha256");

@@ -36,14 +36,14 @@ public final class WebClient {
    * The time limit for loading a page or its headers, so that a slow source doesn't delay the other
    * sources.
    */
-  public static final Duration PATIENCE = Duration.ofSeconds(5);
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Maximum pause during a download. */
   private static final int STALL_MILLIS = 30_000;
 
   private final Map<String, String> environment;
   private final String agent;
-  private final Duration patience;
+  private final Duration timeout;
   private final Duration stall;
 
   /**
@@ -51,15 +51,15 @@ public final class WebClient {
    * @param version PIVM's version for the User-Agent header
    */
   public WebClient(Map<String, String> environment, String version) {
-    this(environment, version, PATIENCE, Duration.ofMillis(STALL_MILLIS));
+    this(environment, version, TIMEOUT, Duration.ofMillis(STALL_MILLIS));
   }
 
   /** Sets other time limits. */
   public WebClient(
-      Map<String, String> environment, String version, Duration patience, Duration stall) {
+      Map<String, String> environment, String version, Duration timeout, Duration stall) {
     this.environment = environment;
     this.agent = "pivm/" + version;
-    this.patience = patience;
+    this.timeout = timeout;
     this.stall = stall;
   }
 
@@ -85,7 +85,8 @@ public final class WebClient {
     return bounded(
         address,
         holder -> {
-          try (WebAnswer answer = open(address, new Ask("GET", 0, null, false), holder)) {
+          try (WebAnswer answer =
+              open(address, new RequestOptions("GET", 0, null, false), holder)) {
             return new Page(answer.head().address(), text(answer.body(), address));
           }
         });
@@ -100,7 +101,8 @@ public final class WebClient {
     return bounded(
         address,
         holder -> {
-          try (WebAnswer answer = open(address, new Ask("HEAD", 0, null, true), holder)) {
+          try (WebAnswer answer =
+              open(address, new RequestOptions("HEAD", 0, null, true), holder)) {
             return answer.head();
           } catch (WebException refused) {
             if (!refused.lasting()) {
@@ -114,7 +116,7 @@ public final class WebClient {
   /** Some servers reject HEAD requests. A GET request returns the same headers. */
   private Head headOfFile(URI address, AtomicReference<@Nullable HttpURLConnection> holder)
       throws WebException {
-    try (WebAnswer answer = open(address, new Ask("GET", 0, null, true), holder)) {
+    try (WebAnswer answer = open(address, new RequestOptions("GET", 0, null, true), holder)) {
       return answer.head();
     }
   }
@@ -128,23 +130,24 @@ public final class WebClient {
    * @param plain true to allow redirects from HTTPS to unencrypted URLs
    */
   WebAnswer file(URI address, long from, @Nullable String mark, boolean plain) throws WebException {
-    return open(address, new Ask("GET", from, mark, plain), new AtomicReference<>());
+    return open(address, new RequestOptions("GET", from, mark, plain), new AtomicReference<>());
   }
 
-  private record Ask(String method, long from, @Nullable String mark, boolean plain) {}
+  private record RequestOptions(String method, long from, @Nullable String mark, boolean plain) {}
 
   @FunctionalInterface
-  private interface Reading<T> {
+  private interface ResponseReader<T> {
     T read(AtomicReference<@Nullable HttpURLConnection> holder) throws IOException;
   }
 
   /** Runs in a separate thread, since a DNS lookup can't be interrupted. */
-  private <T> T bounded(URI address, Reading<T> reading) throws WebException, InterruptedException {
+  private <T> T bounded(URI address, ResponseReader<T> reading)
+      throws WebException, InterruptedException {
     var holder = new AtomicReference<@Nullable HttpURLConnection>();
     var task = new FutureTask<T>(() -> reading.read(holder));
     Thread.ofVirtual().name("web").start(task);
     try {
-      return task.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException slow) {
       throw new WebException(
           WebAddresses.shown(address.toString()) + " did not respond within " + seconds(),
@@ -164,10 +167,11 @@ public final class WebClient {
   }
 
   private String seconds() {
-    return patience.toSeconds() > 0 ? patience.toSeconds() + " s" : patience.toMillis() + " ms";
+    return timeout.toSeconds() > 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
   }
 
-  private WebAnswer open(URI address, Ask ask, AtomicReference<@Nullable HttpURLConnection> holder)
+  private WebAnswer open(
+      URI address, RequestOptions ask, AtomicReference<@Nullable HttpURLConnection> holder)
       throws WebException {
     Set<URI> seen = new HashSet<>();
     URI at = address;
@@ -205,7 +209,8 @@ public final class WebClient {
     return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
   }
 
-  private static URI next(URI at, @Nullable String location, Ask ask) throws WebException {
+  private static URI next(URI at, @Nullable String location, RequestOptions ask)
+      throws WebException {
     String shown = WebAddresses.shown(at.toString());
     if (location == null) {
       throw new WebException(shown + " returned a redirect without a target address", true, null);
@@ -232,7 +237,8 @@ public final class WebClient {
         null);
   }
 
-  private HttpURLConnection connect(URI at, boolean ownHost, Ask ask) throws IOException {
+  private HttpURLConnection connect(URI at, boolean ownHost, RequestOptions ask)
+      throws IOException {
     HttpURLConnection connection =
         OutgoingHttp.proxied(environment, CONNECT_TIMEOUT, stall).open(withoutUser(at));
     connection.setUseCaches(false);
@@ -258,7 +264,7 @@ public final class WebClient {
   }
 
   private String text(InputStream body, URI address) throws IOException {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     var read = new ByteArrayOutputStream();
     var piece = new byte[16_384];
     for (int n = body.read(piece); n >= 0; n = body.read(piece)) {

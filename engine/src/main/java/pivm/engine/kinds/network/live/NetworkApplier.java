@@ -34,19 +34,19 @@ final class NetworkApplier {
   private final StagedStore store;
   private final NodeRollback back;
   private final ReachabilityCheck reach;
-  private final NetworkConfirmation attendant;
+  private final NetworkConfirmation confirmation;
 
   NetworkApplier(
       NodeNetworks networks,
       StagedStore store,
       NodeRollback back,
       ReachabilityCheck reach,
-      NetworkConfirmation attendant) {
+      NetworkConfirmation confirmation) {
     this.networks = networks;
     this.store = store;
     this.back = back;
     this.reach = reach;
-    this.attendant = attendant;
+    this.confirmation = confirmation;
   }
 
   WorkEnd work(NetworkOperation.Apply apply, WorkContext context) throws InterruptedException {
@@ -61,7 +61,7 @@ final class NetworkApplier {
     context.mark(ARMING + id);
     try {
       back.arm(node, apply.seconds(), id);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       networks.revert(node);
       store.forget(node);
       return WorkEnd.failed(
@@ -100,7 +100,7 @@ final class NetworkApplier {
       throws InterruptedException {
     try {
       back.back(node);
-    } catch (NodeRollback.Refused unreachable) {
+    } catch (NodeRollback.CommandFailedException unreachable) {
       context.log("it reverts automatically: " + unreachable.getMessage());
     }
     forgetUnlessPending(node);
@@ -146,7 +146,7 @@ final class NetworkApplier {
     try {
       NetworkRollback.State state = back.status(node).state();
       return state == NetworkRollback.State.REVERTED || state == NetworkRollback.State.REVERTING;
-    } catch (NodeRollback.Refused notKnown) {
+    } catch (NodeRollback.CommandFailedException notKnown) {
       return false;
     }
   }
@@ -154,7 +154,7 @@ final class NetworkApplier {
   private WorkEnd confirmed(String node, String id) throws InterruptedException {
     try {
       back.confirm(node, id);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       forgetUnlessPending(node);
       return WorkEnd.failed("the network of " + node + " was not kept: " + refused.getMessage());
     }
@@ -171,7 +171,7 @@ final class NetworkApplier {
     while (true) {
       try {
         status = back.status(node);
-      } catch (NodeRollback.Refused notNow) {
+      } catch (NodeRollback.CommandFailedException notNow) {
         context.log(
             "the automatic revert on " + node + " can't be checked: " + notNow.getMessage());
       }
@@ -189,21 +189,21 @@ final class NetworkApplier {
                 + " is active and will revert unless you run: pivm network confirm "
                 + node);
       }
-      WorkEnd said = applyAnswer(node, id, context);
-      if (said != null) {
-        return said;
+      WorkEnd outcome = applyAnswer(node, id, context);
+      if (outcome != null) {
+        return outcome;
       }
       Integer left = status == null ? null : status.left();
       context.waiting(
           "to keep it: "
-              + attendant.offer(node)
+              + confirmation.offer(node)
               + "pivm network confirm "
               + node
               + (left == null ? "" : " (" + left + " s left)"));
       context.pause(PAUSE);
     }
     forgetUnlessPending(node);
-    return kept(Objects.requireNonNull(status), id)
+    return isConfirmed(Objects.requireNonNull(status), id)
         ? WorkEnd.done("active and confirmed")
         : WorkEnd.failed(
             "it was not confirmed within "
@@ -219,11 +219,11 @@ final class NetworkApplier {
    */
   private @Nullable WorkEnd applyAnswer(String node, String id, WorkContext context)
       throws InterruptedException {
-    NetworkConfirmation.Word word = attendant.said(node);
+    NetworkConfirmation.Decision word = confirmation.decision(node);
     if (word == null) {
       return null;
     }
-    if (word == NetworkConfirmation.Word.TAKE_BACK) {
+    if (word == NetworkConfirmation.Decision.TAKE_BACK) {
       return takenBack(node, "it was declined", context);
     }
     String problem = reach.problem(node);
@@ -234,7 +234,7 @@ final class NetworkApplier {
     return confirmed(node, id);
   }
 
-  private static boolean kept(NetworkRollback.Status status, String id) {
+  private static boolean isConfirmed(NetworkRollback.Status status, String id) {
     return status.state() == NetworkRollback.State.CONFIRMED && id.equals(status.id());
   }
 
@@ -258,10 +258,10 @@ final class NetworkApplier {
               + "), so PIVM can't tell whether its network has been reverted");
     }
     try {
-      if (kept(back.status(node), id)) {
+      if (isConfirmed(back.status(node), id)) {
         return WorkEnd.done("active and confirmed");
       }
-    } catch (NodeRollback.Refused notKnown) {
+    } catch (NodeRollback.CommandFailedException notKnown) {
       context.log(
           "the automatic revert on " + node + " can't be checked: " + notKnown.getMessage());
     }
@@ -307,7 +307,7 @@ final class NetworkApplier {
           return settled;
         }
         why = "a network change on " + node + " needs confirmation: pivm network confirm " + node;
-      } catch (NodeRollback.Refused away) {
+      } catch (NodeRollback.CommandFailedException away) {
         why = "the automatic revert on " + node + " can't be checked: " + away.getMessage();
       }
       if (context.stopping() || !context.now().isBefore(end)) {
@@ -320,7 +320,7 @@ final class NetworkApplier {
 
   /** The run was interrupted before the rollback was armed, so nothing was applied. */
   private CallSettlement notApplied(String node, String id, NetworkRollback.Status status)
-      throws NodeRollback.Refused, InterruptedException {
+      throws NodeRollback.CommandFailedException, InterruptedException {
     if (status.state() == NetworkRollback.State.ARMED && id.equals(status.id())) {
       back.back(node);
     }
@@ -330,7 +330,7 @@ final class NetworkApplier {
   /** Returns null while the change is still waiting for confirmation. */
   private static @Nullable CallSettlement outcome(
       String node, String id, NetworkRollback.Status status) {
-    if (kept(status, id)) {
+    if (isConfirmed(status, id)) {
       return new CallSettlement.Done(
           "the network of " + node + " is active and confirmed", List.of());
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface NetworkConfirmation {
   /** The user's answer. */
-  enum Word {
+  enum Decision {
     KEEP,
     TAKE_BACK
   }
@@ -22,7 +22,7 @@ public interface NetworkConfirmation {
         }
 
         @Override
-        public @Nullable Word said(String node) {
+        public @Nullable Decision decision(String node) {
           return null;
         }
       };
@@ -34,5 +34,5 @@ public interface NetworkConfirmation {
   String offer(String node);
 
   /** The user's answer for a node; null if not answered yet. Doesn't wait. */
-  @Nullable Word said(String node);
+  @Nullable Decision decision(String node);
 }

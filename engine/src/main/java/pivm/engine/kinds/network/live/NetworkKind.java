@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.HostsFile;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.kinds.network.NetworkPlanner;
-import pivm.engine.kinds.network.NetworkPlanner.Look;
+import pivm.engine.kinds.network.NetworkPlanner.NodeObservation;
 import pivm.engine.kinds.network.NodeFacts;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.ObservedNetwork;
@@ -79,20 +79,20 @@ public final class NetworkKind implements KindObserver {
   @Override
   public KindPlanner observe(Inventory inventory) throws InterruptedException {
     SortedMap<String, DesiredNetwork.OfNode> declared = NetworkPlanner.declared(desired, inventory);
-    SortedMap<String, Look> looks = new TreeMap<>();
+    SortedMap<String, NodeObservation> observations = new TreeMap<>();
     if (!declared.isEmpty()) {
       var cluster = Addresses.read(networks.proxmox(), endpoints);
-      looks.putAll(looks(declared, inventory, cluster));
+      observations.putAll(observeNodes(declared, inventory, cluster));
     }
-    return new NetworkPlanner(desired, looks, options);
+    return new NetworkPlanner(desired, observations, options);
   }
 
-  private SortedMap<String, Look> looks(
+  private SortedMap<String, NodeObservation> observeNodes(
       SortedMap<String, DesiredNetwork.OfNode> declared, Inventory inventory, Addresses cluster)
       throws InterruptedException {
     var places = new Semaphore(AT_ONCE);
-    SortedMap<String, Future<Look>> begun = new TreeMap<>();
-    SortedMap<String, Look> looks = new TreeMap<>();
+    SortedMap<String, Future<NodeObservation>> begun = new TreeMap<>();
+    SortedMap<String, NodeObservation> observations = new TreeMap<>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       declared.forEach((node, of) ->
           begun.put(
@@ -100,15 +100,15 @@ public final class NetworkKind implements KindObserver {
               threads.submit(() -> {
                 places.acquire();
                 try {
-                  return look(node, of, inventory, cluster);
+                  return observeNode(node, of, inventory, cluster);
                 } finally {
                   places.release();
                 }
               })));
-      for (Map.Entry<String, Future<Look>> one : begun.entrySet()) {
-        looks.put(one.getKey(), one.getValue().get());
+      for (Map.Entry<String, Future<NodeObservation>> one : begun.entrySet()) {
+        observations.put(one.getKey(), one.getValue().get());
       }
-      return looks;
+      return observations;
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof RuntimeException reason) {
         throw reason;
@@ -117,16 +117,16 @@ public final class NetworkKind implements KindObserver {
     }
   }
 
-  private Look look(
+  private NodeObservation observeNode(
       String node, DesiredNetwork.OfNode declared, Inventory inventory, Addresses cluster)
       throws InterruptedException {
     if (!inventory.online(node)) {
-      return new Look.Offline();
+      return new NodeObservation.Offline();
     }
     try {
-      return new Look.Seen(read(node, declared, inventory, cluster));
+      return new NodeObservation.Observed(read(node, declared, inventory, cluster));
     } catch (ProxmoxException | UncheckedIOException unreadable) {
-      return new Look.Unseen(String.valueOf(unreadable.getMessage()));
+      return new NodeObservation.Unreadable(String.valueOf(unreadable.getMessage()));
     }
   }
 
@@ -161,7 +161,8 @@ public final class NetworkKind implements KindObserver {
    *
    * @throws ProxmoxException if the node can't be read
    */
-  ObservedNetwork whole(String node, Inventory inventory) throws InterruptedException {
+  ObservedNetwork observeForReplacement(String node, Inventory inventory)
+      throws InterruptedException {
     NodeNetwork now = networks.read(node);
     var cluster = Addresses.read(networks.proxmox(), endpoints);
     GuestBridges bridges = GuestBridges.of(node, inventory, networks.proxmox());

@@ -10,8 +10,8 @@ public final class NetworkPreview {
   private NetworkPreview() {}
 
   /** Thrown if no preview is possible at the moment; the message contains the reason. */
-  public static final class Impossible extends Exception {
-    Impossible(String message) {
+  public static final class UnavailableException extends Exception {
+    UnavailableException(String message) {
       super(message);
     }
   }
@@ -19,11 +19,12 @@ public final class NetworkPreview {
   /**
    * Returns the removed and added lines. Read-only.
    *
-   * @throws Impossible if changes by others are pending, or the network has changed since the plan
+   * @throws UnavailableException if changes by others are pending, or the network has changed since
+   *     the plan
    * @throws pivm.proxmox.ProxmoxException if the network can't be read
    */
   public static List<String> of(NetworkWorker worker, NetworkOperation.Stage stage)
-      throws Impossible, InterruptedException {
+      throws UnavailableException, InterruptedException {
     return worker.staging().preview(stage);
   }
 

@@ -31,12 +31,13 @@ public final class NetworkRestore {
   /**
    * Plans the restore. Read-only.
    *
-   * @throws NodeRollback.Refused if there is no earlier state, or changes are pending
+   * @throws NodeRollback.CommandFailedException if there is no earlier state, or changes are
+   *     pending
    * @throws pivm.proxmox.ProxmoxException if the node can't be read
    */
   public Plan plan(String node, NetworkKind kind, Inventory inventory, NetworkOptions options)
-      throws NodeRollback.Refused, InterruptedException {
-    ObservedNetwork now = kind.whole(node, inventory);
+      throws NodeRollback.CommandFailedException, InterruptedException {
+    ObservedNetwork now = kind.observeForReplacement(node, inventory);
     return NetworkPlanner.returning(
         node, now, back.earlier(node), options.with(NetworkPlanner.activeHa(inventory)));
   }
@@ -51,7 +52,7 @@ public final class NetworkRestore {
     store.keep(node, null, before);
     try {
       back.restage(node);
-    } catch (NodeRollback.Refused refused) {
+    } catch (NodeRollback.CommandFailedException refused) {
       store.forget(node);
       return WorkEnd.refused(node + ": " + refused.getMessage());
     }
@@ -74,7 +75,7 @@ public final class NetworkRestore {
     }
     try {
       back.unstage(node);
-    } catch (NodeRollback.Refused away) {
+    } catch (NodeRollback.CommandFailedException away) {
       return new CallSettlement.OutOfReach(node + ": " + away.getMessage());
     }
     store.forget(node);

@@ -25,8 +25,8 @@ final class NetworkStaging {
   }
 
   /** Thrown if the network is not in the expected state; the message contains the reason. */
-  private static final class Wrong extends Exception {
-    Wrong(String message) {
+  private static final class UnexpectedStateException extends Exception {
+    UnexpectedStateException(String message) {
       super(message);
     }
   }
@@ -41,24 +41,24 @@ final class NetworkStaging {
       String diff = write(stage, before);
       PendingDiff.lines(diff).forEach(context::log);
       return WorkEnd.done("saved as pending on " + node + "; not active yet");
-    } catch (Wrong wrong) {
+    } catch (UnexpectedStateException wrong) {
       return WorkEnd.refused(String.valueOf(wrong.getMessage()));
     }
   }
 
   /** Predicts the changes to the file without writing anything. */
   List<String> preview(NetworkOperation.Stage stage)
-      throws NetworkPreview.Impossible, InterruptedException {
+      throws NetworkPreview.UnavailableException, InterruptedException {
     String node = stage.node();
     NodeNetwork now = networks.read(node);
     StagedStore.Staged ours = store.of(node);
     boolean staged = ours != null && ours.is(now.pending());
     NodeNetwork inUse = staged && ours != null ? ours.before() : now;
     if (now.pending() != null && !staged) {
-      throw new NetworkPreview.Impossible(foreign(node));
+      throw new NetworkPreview.UnavailableException(foreign(node));
     }
     if (!inUse.fingerprint().equals(stage.basis())) {
-      throw new NetworkPreview.Impossible(moved(node));
+      throw new NetworkPreview.UnavailableException(moved(node));
     }
     return InterfacesDiff.lines(
         inUse.interfaces(), StagedState.after(inUse, stage.calls(), all(stage)));
@@ -83,27 +83,27 @@ final class NetworkStaging {
    * without them.
    */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
-      throws Wrong, InterruptedException {
+      throws UnexpectedStateException, InterruptedException {
     String node = stage.node();
     NodeNetwork now = networks.read(node);
     String pending = now.pending();
     if (pending != null) {
       StagedStore.Staged ours = store.of(node);
       if (ours == null || !ours.is(pending)) {
-        throw new Wrong(foreign(node));
+        throw new UnexpectedStateException(foreign(node));
       }
       networks.revert(node);
       now = networks.read(node);
     }
     store.forget(node);
     if (!now.fingerprint().equals(stage.basis())) {
-      throw new Wrong(moved(node));
+      throw new UnexpectedStateException(moved(node));
     }
     return now;
   }
 
   private String write(NetworkOperation.Stage stage, NodeNetwork before)
-      throws Wrong, InterruptedException {
+      throws UnexpectedStateException, InterruptedException {
     String node = stage.node();
     store.keep(node, null, before);
     List<ApiCall> calls = stage.calls();
@@ -114,7 +114,7 @@ final class NetworkStaging {
         throw away;
       } catch (ProxmoxException refused) {
         String left = takeBack(stage, before, i);
-        throw new Wrong(
+        throw new UnexpectedStateException(
             "Proxmox refused to write "
                 + calls.get(i).path()
                 + ": "
@@ -126,18 +126,19 @@ final class NetworkStaging {
   }
 
   private String checked(NetworkOperation.Stage stage, NodeNetwork before)
-      throws Wrong, InterruptedException {
+      throws UnexpectedStateException, InterruptedException {
     String node = stage.node();
     NodeNetwork staged = networks.read(node);
     String diff = staged.pending();
     if (diff == null) {
       networks.revert(node);
       store.forget(node);
-      throw new Wrong("Proxmox left the network of " + node + " unchanged; nothing is pending");
+      throw new UnexpectedStateException(
+          "Proxmox left the network of " + node + " unchanged; nothing is pending");
     }
     if (!staged.sameAs(StagedState.after(before, stage.calls(), all(stage)))) {
       store.forget(node);
-      throw new Wrong(
+      throw new UnexpectedStateException(
           "the pending changes on "
               + node
               + " were not made by PIVM: someone else may be editing the network; check the"
@@ -147,7 +148,7 @@ final class NetworkStaging {
     if (!lost.isEmpty()) {
       networks.revert(node);
       store.forget(node);
-      throw new Wrong(
+      throw new UnexpectedStateException(
           "writing the network of "
               + node
               + " would drop the address "

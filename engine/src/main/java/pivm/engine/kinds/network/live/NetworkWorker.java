@@ -16,17 +16,17 @@ public final class NetworkWorker implements OperationWorker {
   private final NetworkRestore returning;
 
   /**
-   * @param attendant can confirm a network change that is waiting for confirmation
+   * @param confirmation can confirm a network change that is waiting for confirmation
    */
   public NetworkWorker(
       NodeNetworks networks,
       StagedStore store,
       NodeRollback back,
       ReachabilityCheck reach,
-      NetworkConfirmation attendant) {
+      NetworkConfirmation confirmation) {
     this.staging = new NetworkStaging(networks, store);
     this.returning = new NetworkRestore(networks, store, back);
-    this.applying = new NetworkApplier(networks, store, back, reach, attendant);
+    this.applying = new NetworkApplier(networks, store, back, reach, confirmation);
   }
 
   /** Restores the interfaces to their state before the last confirmed change. */

@@ -47,7 +47,7 @@ public final class NodeNetworks {
    * @throws ProxmoxException if it can't be read
    */
   NodeNetwork read(String node) throws InterruptedException {
-    Proxmox.Answer answer = proxmox.answer(ApiCall.get(path(node)));
+    Proxmox.Response answer = proxmox.answer(ApiCall.get(path(node)));
     return byShell ? NodeNetwork.of(answer.data(), diff(node)) : NodeNetwork.of(answer);
   }
 

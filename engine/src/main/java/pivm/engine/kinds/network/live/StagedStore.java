@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.PendingDiff;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.RecordCodec.Spelling;
+import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -19,7 +19,7 @@ public final class StagedStore {
   private static final String DOCUMENT = "network";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
-          new Spelling<>(
+          new Adapter<>(
               NodeNetwork.class, NodeNetwork::listed, json -> NodeNetwork.of(json, null)));
 
   private final Store store;
@@ -50,7 +50,7 @@ public final class StagedStore {
   /** The last changes written on a node; null if not found. */
   public @Nullable Staged of(String node) {
     Json form = store.read(DOCUMENT).asObject().get(node);
-    return form instanceof Json.Obj kept ? CODEC.read(Staged.class, kept) : null;
+    return form instanceof Json.Obj stored ? CODEC.read(Staged.class, stored) : null;
   }
 
   /**

@@ -39,7 +39,7 @@ public record UnfinishedNetworkChange(String node, boolean applied, @Nullable In
    *
    * @param local the node that PIVM runs on; null if it doesn't run on a node
    */
-  public static List<UnfinishedNetworkChange> look(
+  public static List<UnfinishedNetworkChange> findAll(
       NodeNetworks networks,
       StagedStore store,
       NodeRollback back,
@@ -71,7 +71,7 @@ public record UnfinishedNetworkChange(String node, boolean applied, @Nullable In
       return status.state() == NetworkRollback.State.ARMED
           ? new UnfinishedNetworkChange(node, true, status.left())
           : null;
-    } catch (NodeRollback.Refused notKnown) {
+    } catch (NodeRollback.CommandFailedException notKnown) {
       return null;
     }
   }

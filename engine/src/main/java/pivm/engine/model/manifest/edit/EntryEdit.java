@@ -42,16 +42,16 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
    *
    * @param inherited the guests as they would be declared if their entries omitted this field
    */
-  public EntryEdit plainest(DesiredState inherited) {
+  public EntryEdit simplify(DesiredState inherited) {
     DesiredGuest guest = path.isEmpty() ? null : inherited.guest(vmid);
     if (guest == null) {
       return this;
     }
-    String says = DeclaredField.says(guest, path);
+    String inheritedValue = DeclaredField.declaredValue(guest, path);
     if (value == null) {
-      return says == null ? this : new EntryEdit(vmid, path, Json.Null.NULL);
+      return inheritedValue == null ? this : new EntryEdit(vmid, path, Json.Null.NULL);
     }
-    return says != null && says.equals(value.asText()) ? without() : this;
+    return inheritedValue != null && inheritedValue.equals(value.asText()) ? without() : this;
   }
 
   /**

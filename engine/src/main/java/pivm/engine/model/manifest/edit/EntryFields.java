@@ -69,7 +69,7 @@ public final class EntryFields {
    *
    * @throws IllegalArgumentException if a field is a relative amount
    */
-  public static void requireWhole(List<String> fields) {
+  public static void requireAbsolute(List<String> fields) {
     for (String field : fields) {
       RelativeAmount addition = addition(field);
       if (addition != null) {
@@ -86,18 +86,18 @@ public final class EntryFields {
    *
    * @throws IllegalArgumentException if the guest has no declared value to add the amount to
    */
-  public static List<String> whole(DesiredGuest guest, List<String> fields) {
-    List<String> whole = new ArrayList<>();
+  public static List<String> toAbsolute(DesiredGuest guest, List<String> fields) {
+    List<String> absolute = new ArrayList<>();
     for (String field : fields) {
       RelativeAmount addition = addition(field);
-      whole.add(
+      absolute.add(
           addition == null
               ? field
               : String.join(".", addition.path())
                   + "="
                   + addition.sum(guest, guest.vmid()).asText());
     }
-    return whole;
+    return absolute;
   }
 
   /** Returns true if a field is a relative amount. */
@@ -117,14 +117,14 @@ public final class EntryFields {
    *
    * @throws IllegalArgumentException with the absolute value to use instead
    */
-  public static void requireWhole(String text, SortedSet<Integer> vmids, List<String> fields) {
+  public static void requireAbsolute(String text, SortedSet<Integer> vmids, List<String> fields) {
     for (String field : fields) {
       RelativeAmount addition = addition(field);
       if (addition != null) {
-        List<String> whole = new ArrayList<>();
+        List<String> absolute = new ArrayList<>();
         values(text, vmids, addition.path(), addition.amount())
             .forEach((value, guests) ->
-                whole.add(
+                absolute.add(
                     String.join(".", addition.path())
                         + "="
                         + value.asText()
@@ -133,7 +133,7 @@ public final class EntryFields {
         throw new IllegalArgumentException(
             addition
                 + " would be added again each time the change is planned; instead, write "
-                + String.join(" and ", whole));
+                + String.join(" and ", absolute));
       }
     }
   }
@@ -147,7 +147,7 @@ public final class EntryFields {
   public static String set(String text, int vmid, List<String> fields) {
     String edited = text;
     for (String typed : fields) {
-      String field = FieldPart.whole(edited, vmid, typed);
+      String field = FieldPart.toFullField(edited, vmid, typed);
       int equals = field.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(field + " is not FIELD=VALUE");
@@ -159,15 +159,15 @@ public final class EntryFields {
           value.isEmpty()
               ? ManifestEditor.unset(edited, vmid, path)
               : ManifestEditor.set(edited, vmid, path, value(edited, vmid, path, value));
-      FieldSource elsewhere = edited.equals(before) ? FieldSource.of(edited, vmid, path) : null;
-      if (value.isEmpty() && elsewhere != null) {
+      FieldSource source = edited.equals(before) ? FieldSource.of(edited, vmid, path) : null;
+      if (value.isEmpty() && source != null) {
         throw new IllegalArgumentException(
             "guest "
                 + vmid
                 + " inherits "
                 + String.join(".", path)
                 + " from "
-                + elsewhere
+                + source
                 + "; change the inherited value, or give the guest its own value");
       }
     }

@@ -48,16 +48,16 @@ public final class EntryUnderDefaults {
           "snapshot");
 
   /** A container's login credentials are only set at creation and are never compared. */
-  private static final String MADE_ONLY = "login";
+  private static final String CREATION_ONLY = "login";
 
   private final SharedFields shared;
   private final KnownKeys keys;
-  private final Findings unheard;
+  private final Findings ignoredFindings;
 
-  private EntryUnderDefaults(SharedFields shared, KnownKeys keys, Findings unheard) {
+  private EntryUnderDefaults(SharedFields shared, KnownKeys keys, Findings ignoredFindings) {
     this.shared = shared;
     this.keys = keys;
-    this.unheard = unheard;
+    this.ignoredFindings = ignoredFindings;
   }
 
   /**
@@ -66,47 +66,48 @@ public final class EntryUnderDefaults {
    * @throws IllegalArgumentException if the text isn't a manifest
    */
   public static EntryUnderDefaults of(String manifest, KnownKeys keys) {
-    var unheard = new Findings(new SourceText("", manifest));
+    var ignoredFindings = new Findings(new SourceText("", manifest));
     SharedFields shared =
         JsonTreeReader.parse(manifest) instanceof JsonTree.Obj object
-            ? SharedFields.read(object, unheard)
+            ? SharedFields.read(object, ignoredFindings)
             : SharedFields.NONE;
-    return new EntryUnderDefaults(shared, keys, unheard);
+    return new EntryUnderDefaults(shared, keys, ignoredFindings);
   }
 
   /**
    * Rewrites an entry so that applying these defaults doesn't change its meaning.
    *
-   * @param whole all settings of the guest; the entry may contain fewer
+   * @param fullEntry all settings of the guest; the entry may contain fewer
    */
-  public Json.Obj fit(Json.Obj entry, Json.Obj whole) {
+  public Json.Obj fit(Json.Obj entry, Json.Obj fullEntry) {
     GuestType type = "lxc".equals(entry.text("type")) ? GuestType.LXC : GuestType.QEMU;
     int vmid = (int) entry.integer("vmid", 0);
-    var texts = new VmidText(vmid, unheard);
-    EntryLayers below = shared.under(new JsonTree.Obj(0, 0, List.of()), List.of(), unheard);
+    var texts = new VmidText(vmid, ignoredFindings);
+    EntryLayers below = shared.under(new JsonTree.Obj(0, 0, List.of()), List.of(), ignoredFindings);
     SequencedMap<String, JsonTree.Member> fields = below.fields(type, keys, texts);
     fields.remove("profile");
-    fields.keySet().removeIf(name -> NO_PROPERTIES.contains(name) && !whole.has(name));
+    fields.keySet().removeIf(name -> NO_PROPERTIES.contains(name) && !fullEntry.has(name));
     var fitted = new Members(entry);
     if (type == GuestType.QEMU) {
       impliedDrive(fields);
     }
     for (String group : List.of("cloud_init", "ha")) {
-      JsonTree.Member byDefault = whole.get(group).isNull() ? fields.remove(group) : null;
+      JsonTree.Member byDefault = fullEntry.get(group).isNull() ? fields.remove(group) : null;
       if (byDefault != null) {
-        boolean none = byDefault.value() instanceof JsonTree.Nothing;
+        boolean none = byDefault.value() instanceof JsonTree.Null;
         fitted.put(List.of(group), none ? null : Json.Null.NULL);
       }
     }
-    Map<String, FieldValue> own = said(entry, type, texts);
-    Map<String, FieldValue> all = said(whole, type, texts);
-    said(fields.values(), type)
+    Map<String, FieldValue> own = declaredValues(entry, type, texts);
+    Map<String, FieldValue> all = declaredValues(fullEntry, type, texts);
+    declaredValues(fields.values(), type)
         .forEach((key, byDefault) -> {
           FieldValue mine = own.get(key);
-          FieldValue said = mine == null ? all.get(key) : mine;
-          boolean same = said != null && same(type, key, byDefault.value(), said.value());
+          FieldValue declared = mine == null ? all.get(key) : mine;
+          boolean same = declared != null && same(type, key, byDefault.value(), declared.value());
           if (mine == null && !same) {
-            fitted.put(byDefault.path(), said == null ? Json.Null.NULL : said.in(whole));
+            fitted.put(
+                byDefault.path(), declared == null ? Json.Null.NULL : declared.in(fullEntry));
           } else if (mine != null && same && mine.path().equals(byDefault.path())) {
             fitted.put(mine.path(), null);
           }
@@ -146,9 +147,10 @@ public final class EntryUnderDefaults {
     }
   }
 
-  private static Map<String, FieldValue> said(Json.Obj entry, GuestType type, VmidText texts) {
+  private static Map<String, FieldValue> declaredValues(
+      Json.Obj entry, GuestType type, VmidText texts) {
     return texts.fill(JsonTreeReader.read(JsonText.write(entry))) instanceof JsonTree.Obj object
-        ? said(object.members(), type)
+        ? declaredValues(object.members(), type)
         : Map.of();
   }
 
@@ -156,8 +158,9 @@ public final class EntryUnderDefaults {
    * Collects all declared values. Values that have a config key are indexed by that key, because
    * the same key can be declared in several places.
    */
-  private static Map<String, FieldValue> said(Iterable<JsonTree.Member> fields, GuestType type) {
-    var said = new LinkedHashMap<String, FieldValue>();
+  private static Map<String, FieldValue> declaredValues(
+      Iterable<JsonTree.Member> fields, GuestType type) {
+    var declared = new LinkedHashMap<String, FieldValue>();
     for (JsonTree.Member member : fields) {
       String name = member.name();
       SchemaField field = SchemaFields.ENTRY.find(name);
@@ -171,16 +174,16 @@ public final class EntryUnderDefaults {
         for (JsonTree.Member one : object.members()) {
           if (!one.comment()) {
             String key = options ? one.name() : key(inner, name + ".", one.name(), type);
-            said.put(key, new FieldValue(List.of(name, one.name()), one.value()));
+            declared.put(key, new FieldValue(List.of(name, one.name()), one.value()));
           }
         }
       } else {
-        said.put(
+        declared.put(
             key(SchemaFields.ENTRY, "", name, type), new FieldValue(List.of(name), member.value()));
       }
     }
-    said.remove(MADE_ONLY);
-    return said;
+    declared.remove(CREATION_ONLY);
+    return declared;
   }
 
   private static String key(
@@ -189,35 +192,36 @@ public final class EntryUnderDefaults {
     boolean vm = type == GuestType.QEMU;
     return switch (field == null ? new FieldShape.Flag() : field.shape()) {
       case FieldShape.Key(String key) -> key.endsWith("[n]") ? name : key;
-      case FieldShape.SshKeys _ -> vm ? "sshkeys" : MADE_ONLY;
-      case FieldShape.Secret _ -> vm ? "cipassword" : MADE_ONLY;
+      case FieldShape.SshKeys _ -> vm ? "sshkeys" : CREATION_ONLY;
+      case FieldShape.Secret _ -> vm ? "cipassword" : CREATION_ONLY;
       case FieldShape.RootDisk _ -> vm ? "scsi0" : "rootfs";
       default -> prefix + name;
     };
   }
 
   /** True if a default is equivalent to the value in an entry. */
-  private boolean same(GuestType type, String key, JsonTree byDefault, JsonTree said) {
-    if (byDefault instanceof JsonTree.Nothing || said instanceof JsonTree.Nothing) {
-      return byDefault instanceof JsonTree.Nothing && said instanceof JsonTree.Nothing;
+  private boolean same(GuestType type, String key, JsonTree byDefault, JsonTree declared) {
+    if (byDefault instanceof JsonTree.Null || declared instanceof JsonTree.Null) {
+      return byDefault instanceof JsonTree.Null && declared instanceof JsonTree.Null;
     }
     if (key.equals("cipassword")) {
       // Proxmox does not return the value, so any existing value counts as equal.
       return true;
     }
     if (keys.find(type, key) == null || key.equals("sshkeys")) {
-      return words(byDefault).equals(words(said));
+      return words(byDefault).equals(words(declared));
     }
     var reader =
-        new SettingReader(type, keys, unheard, new UnknownKeyFindings(unheard, () -> true));
+        new SettingReader(
+            type, keys, ignoredFindings, new UnknownKeyFindings(ignoredFindings, () -> true));
     Setting one = reader.read(key, key, byDefault);
-    return one != null && one.equals(reader.read(key, key, said));
+    return one != null && one.equals(reader.read(key, key, declared));
   }
 
   private static List<String> words(JsonTree value) {
     return value instanceof JsonTree.Arr list
-        ? list.elements().stream().map(JsonTree::what).toList()
-        : List.of(value.what());
+        ? list.elements().stream().map(JsonTree::describe).toList()
+        : List.of(value.describe());
   }
 
   /** The members of an entry that is being edited. */

@@ -26,7 +26,7 @@ final class FieldPart {
    * @param text the manifest's text
    * @throws IllegalArgumentException if the guest doesn't declare the field
    */
-  static String whole(String text, int vmid, String field) {
+  static String toFullField(String text, int vmid, String field) {
     Matcher part = PART.matcher(field);
     DesiredGuest guest = part.matches() ? ManifestReader.read("", text).value().guest(vmid) : null;
     if (guest == null) {
@@ -38,8 +38,8 @@ final class FieldPart {
     if (key == null || key.parts().isEmpty() || DiskSetting.isDisk(guest.type(), path.getLast())) {
       return field;
     }
-    String said = DeclaredField.says(guest, path);
-    if (said == null || said.isEmpty()) {
+    String declared = DeclaredField.declaredValue(guest, path);
+    if (declared == null || declared.isEmpty()) {
       throw new IllegalArgumentException(
           "guest "
               + vmid
@@ -60,7 +60,7 @@ final class FieldPart {
     }
     return name
         + "="
-        + PropertyString.parseLeniently(key, said)
+        + PropertyString.parseLeniently(key, declared)
             .with(part.group(2), value.isEmpty() ? null : value)
             .print();
   }

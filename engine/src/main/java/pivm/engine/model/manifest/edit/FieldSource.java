@@ -34,26 +34,29 @@ public record FieldSource(String part, int line, int end, String value) {
     if (guest == null) {
       return null;
     }
-    var unheard = new Findings(new SourceText("", manifest));
+    var ignoredFindings = new Findings(new SourceText("", manifest));
     SharedFields shared =
         tree instanceof JsonTree.Obj object
-            ? SharedFields.read(object, unheard)
+            ? SharedFields.read(object, ignoredFindings)
             : SharedFields.NONE;
-    unheard.about(guest.vmids().isRow() ? "its row" : "its entry");
+    ignoredFindings.setSubject(guest.vmids().isRow() ? "its row" : "its entry");
     if (path.isEmpty()) {
-      return of(guest.entry().start(), guest.entry().end(), "", unheard);
+      return of(guest.entry().start(), guest.entry().end(), "", ignoredFindings);
     }
-    List<EntryLayer> own = EntryRow.read(guest.entry(), "guest", unheard).guest(vmid);
-    JsonTree.Member member = shared.under(guest.entry(), own, unheard).find(path.getFirst());
+    List<EntryLayer> own = EntryRow.read(guest.entry(), "guest", ignoredFindings).guest(vmid);
+    JsonTree.Member member =
+        shared.under(guest.entry(), own, ignoredFindings).find(path.getFirst());
     if (member != null && path.size() > 1) {
       member = member.value() instanceof JsonTree.Obj group ? group.find(path.get(1)) : null;
     }
-    return member == null ? null : of(member.start(), member.end(), plain(member.value()), unheard);
+    return member == null
+        ? null
+        : of(member.start(), member.end(), plain(member.value()), ignoredFindings);
   }
 
-  private static FieldSource of(int start, int end, String value, Findings unheard) {
-    Finding first = unheard.finding(Finding.Severity.WARNING, start, "");
-    Finding last = unheard.finding(Finding.Severity.WARNING, end - 1, "");
+  private static FieldSource of(int start, int end, String value, Findings ignoredFindings) {
+    Finding first = ignoredFindings.finding(Finding.Severity.WARNING, start, "");
+    Finding last = ignoredFindings.finding(Finding.Severity.WARNING, end - 1, "");
     return new FieldSource(first.subject(), first.place().line(), last.place().line(), value);
   }
 
@@ -68,7 +71,7 @@ public record FieldSource(String part, int line, int end, String value) {
               .map(FieldSource::plain)
               .collect(Collectors.joining(", ", "[", "]"));
       case JsonTree.Text text -> text.value();
-      case JsonTree.Num _, JsonTree.Flag _, JsonTree.Nothing _ -> value.what();
+      case JsonTree.Num _, JsonTree.Flag _, JsonTree.Null _ -> value.describe();
     };
   }
 

@@ -26,7 +26,7 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
         VmidRange vmids = member == null ? null : VmidRange.of(member.value());
         if (vmids != null && vmids.contains(vmid)) {
           var found = new GuestDeclaration(entry, i, vmids, vmid);
-          if (!(found.exception() instanceof JsonTree.Nothing)) {
+          if (!(found.exception() instanceof JsonTree.Null)) {
             return found;
           }
         }
@@ -58,7 +58,7 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
     JsonTree.Obj exceptions = exceptions();
     if (exceptions != null) {
       exceptions.members().stream()
-          .filter(one -> one.value() instanceof JsonTree.Nothing)
+          .filter(one -> one.value() instanceof JsonTree.Null)
           .forEach(one -> guests.removeIf(guest -> one.name().equals(guest.toString())));
     }
     return guests;

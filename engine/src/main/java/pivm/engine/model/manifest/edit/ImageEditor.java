@@ -35,7 +35,7 @@ public final class ImageEditor {
   /** Sets fields of an image. */
   public static String set(String text, String os, List<String> fields) {
     declared(text, os);
-    return FIELDS.set(text, whole -> entry(whole, os), fields);
+    return FIELDS.set(text, root -> entry(root, os), fields);
   }
 
   /** Removes an image. */
@@ -54,12 +54,12 @@ public final class ImageEditor {
     return entry;
   }
 
-  private static @Nullable JsonTree entry(JsonTree whole, String os) {
-    return ObjectFields.entry(images(whole), NAME, os);
+  private static @Nullable JsonTree entry(JsonTree root, String os) {
+    return ObjectFields.entry(images(root), NAME, os);
   }
 
-  private static @Nullable JsonTree images(JsonTree whole) {
-    return whole instanceof JsonTree.Arr ? whole : ObjectFields.member(whole, "images");
+  private static @Nullable JsonTree images(JsonTree root) {
+    return root instanceof JsonTree.Arr ? root : ObjectFields.member(root, "images");
   }
 
   private ImageEditor() {}

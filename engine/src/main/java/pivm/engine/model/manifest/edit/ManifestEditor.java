@@ -166,7 +166,7 @@ public final class ManifestEditor {
       return text;
     }
     var edit = new TextEdit(text);
-    return empty && path.size() > 1 && edit.isAlone(object, member)
+    return empty && path.size() > 1 && edit.isOnlyMember(object, member)
         ? unset(text, entry, path.subList(0, path.size() - 1), true)
         : edit.remove(object, object.members().indexOf(member));
   }

@@ -55,7 +55,7 @@ public final class ManifestWriter {
   static Json.Obj ordered(Json.Obj entry) {
     var members = new LinkedHashMap<String, Json>();
     entry.members().keySet().stream()
-        .sorted(Comparator.comparingInt(ManifestWriter::rank).thenComparingInt(Numbered::of))
+        .sorted(Comparator.comparingInt(ManifestWriter::rank).thenComparingInt(NumericSuffix::of))
         .forEach(name -> members.put(name, entry.get(name)));
     return new Json.Obj(members);
   }
@@ -72,8 +72,8 @@ public final class ManifestWriter {
     return rank;
   }
 
-  private static final class Numbered {
-    private Numbered() {}
+  private static final class NumericSuffix {
+    private NumericSuffix() {}
 
     /** Returns the number at the end of a field's name, so that net10 comes after net2. */
     static int of(String name) {

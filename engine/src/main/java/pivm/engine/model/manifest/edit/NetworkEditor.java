@@ -38,25 +38,27 @@ public final class NetworkEditor {
   private static String setInterface(String text, String node, String name, List<String> fields) {
     if (ObjectFields.entry(interfaces(JsonTreeReader.parse(text), node), NAME, name) != null) {
       return INTERFACE.set(
-          text, whole -> ObjectFields.entry(interfaces(whole, node), NAME, name), fields);
+          text, root -> ObjectFields.entry(interfaces(root, node), NAME, name), fields);
     }
     var all = new ArrayList<>(List.of(NAME + "=" + name));
     all.addAll(fields);
     Json.Obj entry = INTERFACE.entry(all);
-    JsonTree whole = JsonTreeReader.parse(text);
-    if (interfaces(whole, node) instanceof JsonTree.Arr list) {
+    JsonTree root = JsonTreeReader.parse(text);
+    if (interfaces(root, node) instanceof JsonTree.Arr list) {
       return new TextEdit(text).append(list, List.of(entry));
     }
-    if (ObjectFields.member(whole, NODES) instanceof JsonTree.Obj nodes
+    if (ObjectFields.member(root, NODES) instanceof JsonTree.Obj nodes
         && nodes.find(node) == null) {
       return new TextEdit(text).insert(nodes, _ -> 0, node, Json.array(List.of(entry)));
     }
     throw new IllegalArgumentException("the network manifest has no list for " + node);
   }
 
-  private static @Nullable JsonTree interfaces(JsonTree whole, String node) {
-    JsonTree said = node(whole, node);
-    return said instanceof JsonTree.Obj ? ObjectFields.member(said, "interfaces") : said;
+  private static @Nullable JsonTree interfaces(JsonTree root, String node) {
+    JsonTree nodeEntry = node(root, node);
+    return nodeEntry instanceof JsonTree.Obj
+        ? ObjectFields.member(nodeEntry, "interfaces")
+        : nodeEntry;
   }
 
   private static String setServers(String text, String node, List<String> words) {
@@ -69,25 +71,25 @@ public final class NetworkEditor {
       }
       fields.add(word.substring(DNS.length() + 1));
     }
-    JsonTree said = node(JsonTreeReader.parse(text), node);
-    if (said == null) {
+    JsonTree nodeEntry = node(JsonTreeReader.parse(text), node);
+    if (nodeEntry == null) {
       if (!(ObjectFields.member(JsonTreeReader.parse(text), NODES) instanceof JsonTree.Obj map)) {
         throw new IllegalArgumentException("the network manifest doesn't list any nodes");
       }
       return new TextEdit(text)
           .insert(map, _ -> 0, node, Json.object().put(DNS, SERVERS.entry(fields)).build());
     }
-    String open = said instanceof JsonTree.Arr list ? asMember(text, list) : text;
+    String open = nodeEntry instanceof JsonTree.Arr list ? asMember(text, list) : text;
     if (!(node(JsonTreeReader.parse(open), node) instanceof JsonTree.Obj parts)) {
       throw new IllegalArgumentException("the network manifest has no entry for " + node);
     }
     return parts.find(DNS) == null
         ? new TextEdit(open).insert(parts, _ -> 0, DNS, SERVERS.entry(fields))
-        : SERVERS.set(open, whole -> ObjectFields.member(node(whole, node), DNS), fields);
+        : SERVERS.set(open, root -> ObjectFields.member(node(root, node), DNS), fields);
   }
 
-  private static @Nullable JsonTree node(JsonTree whole, String node) {
-    return ObjectFields.member(ObjectFields.member(whole, NODES), node);
+  private static @Nullable JsonTree node(JsonTree root, String node) {
+    return ObjectFields.member(ObjectFields.member(root, NODES), node);
   }
 
   /** Wraps a plain list of interfaces in a JSON object, so that other members can be added. */

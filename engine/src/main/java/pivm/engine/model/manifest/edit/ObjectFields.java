@@ -22,7 +22,7 @@ record ObjectFields(SchemaFields fields) {
 
   /** Finds the object to edit. */
   interface Place {
-    @Nullable JsonTree find(JsonTree whole);
+    @Nullable JsonTree find(JsonTree root);
   }
 
   /**
@@ -102,8 +102,8 @@ record ObjectFields(SchemaFields fields) {
   static @Nullable JsonTree entry(@Nullable JsonTree list, String field, String value) {
     if (list instanceof JsonTree.Arr entries) {
       for (JsonTree one : entries.elements()) {
-        JsonTree said = member(one, field);
-        if (said != null && value.equals(said.scalar())) {
+        JsonTree declared = member(one, field);
+        if (declared != null && value.equals(declared.scalar())) {
           return one;
         }
       }

@@ -63,16 +63,16 @@ record RelativeAmount(List<String> path, String amount) {
   }
 
   Json sum(@Nullable DesiredGuest guest, int vmid) {
-    String said = guest == null ? null : DeclaredField.says(guest, path);
+    String declared = guest == null ? null : DeclaredField.declaredValue(guest, path);
     if (guest != null && path.equals(TAGS)) {
-      return Json.of(tags(vmid, Objects.requireNonNullElse(said, "")));
+      return Json.of(tags(vmid, Objects.requireNonNullElse(declared, "")));
     }
-    if (guest == null || said == null || said.isEmpty()) {
+    if (guest == null || declared == null || declared.isEmpty()) {
       throw refused(vmid, "declares none");
     }
     String key = DeclaredField.key(guest.type(), path);
     if (DiskSetting.isDisk(guest.type(), key)) {
-      return Json.of(larger(vmid, DiskSetting.parse(guest.type(), key, said)));
+      return Json.of(larger(vmid, DiskSetting.parse(guest.type(), key, declared)));
     }
     String size = amount.substring(1).strip();
     if (MemoryKeys.contains(key)) {
@@ -85,10 +85,10 @@ record RelativeAmount(List<String> path, String amount) {
       throw new IllegalArgumentException(
           this + " can't be added, because the amount is not a valid number", none);
     }
-    var before = new BigDecimal(said.replace("current=", ""));
+    var before = new BigDecimal(declared.replace("current=", ""));
     BigDecimal sum = amount.startsWith("-") ? before.subtract(number) : before.add(number);
     if (sum.signum() < 0) {
-      throw refused(vmid, "has only " + said);
+      throw refused(vmid, "has only " + declared);
     }
     return new Json.Num(sum.toPlainString());
   }

@@ -15,13 +15,13 @@ public final class SectionEditor {
    * @throws IllegalArgumentException if the text isn't a JSON object with sections
    */
   public static String set(String text, String section, String name, Json value) {
-    if (!(JsonTreeReader.parse(text) instanceof JsonTree.Obj whole)) {
+    if (!(JsonTreeReader.parse(text) instanceof JsonTree.Obj root)) {
       throw new IllegalArgumentException("the file must contain an object with sections");
     }
-    JsonTree.Member found = whole.find(section);
+    JsonTree.Member found = root.find(section);
     if (found == null) {
       Json inner = Json.object().put(name, value).build();
-      return new TextEdit(text).insert(whole, _ -> 0, section, inner);
+      return new TextEdit(text).insert(root, _ -> 0, section, inner);
     }
     if (!(found.value() instanceof JsonTree.Obj settings)) {
       throw new IllegalArgumentException(

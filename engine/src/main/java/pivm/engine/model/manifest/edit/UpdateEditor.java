@@ -14,7 +14,7 @@ public final class UpdateEditor {
    */
   public static String set(String text, boolean nodes, List<String> fields) {
     return new ObjectFields(nodes ? UpdateFields.HOSTS : UpdateFields.CONTAINERS)
-        .set(text, whole -> whole, fields);
+        .set(text, root -> root, fields);
   }
 
   private UpdateEditor() {}

@@ -52,12 +52,12 @@ final class CloudInitReader {
   }
 
   void cloudInit(JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
+    if (value instanceof JsonTree.Null) {
       cloudInit = cloudInit == null ? Boolean.FALSE : cloudInit;
       return;
     }
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), "cloud_init is " + value.what() + "; it must be an object");
+      findings.error(value.start(), "cloud_init is " + value.describe() + "; it must be an object");
       return;
     }
     var members = check.read(object, SchemaFields.CLOUD_INIT, "cloud_init.");
@@ -82,7 +82,7 @@ final class CloudInitReader {
   }
 
   void sshKeys(String shown, JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
+    if (value instanceof JsonTree.Null) {
       settings.put("sshkeys", shown, value, new Setting.Unset());
       return;
     }
@@ -99,7 +99,7 @@ final class CloudInitReader {
   }
 
   void password(String shown, JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
+    if (value instanceof JsonTree.Null) {
       settings.put("cipassword", shown, value, new Setting.Unset());
       return;
     }

@@ -51,7 +51,7 @@ final class DeclaredSettings {
   }
 
   /** Finds settings that conflict with each other. */
-  void checkTogether(GuestType type, Origin origin, UnknownKeyFindings doubts) {
+  void checkTogether(GuestType type, Origin origin, UnknownKeyFindings unknownKeys) {
     SortedMap<String, String> values = Setting.values(all);
     boolean blank = !(origin instanceof Origin.Existing || origin instanceof Origin.Clone);
     if (blank && type == GuestType.QEMU) {
@@ -60,6 +60,6 @@ final class DeclaredSettings {
       values.putIfAbsent("cores", "1");
     }
     ContradictionCheck.in(type, values)
-        .forEach(found -> doubts.contradiction(found, place(found.keys().getFirst())));
+        .forEach(found -> unknownKeys.contradiction(found, place(found.keys().getFirst())));
   }
 }

@@ -25,7 +25,7 @@ final class DuplicateAddressCheck {
       int at = entry.place(card.key());
       String mine =
           card.key() + " of " + guest.subject() + " (" + findings.source().place(at) + ")";
-      card.doubts().forEach(doubt -> findings.warning(at, card.key() + " " + doubt));
+      card.warnings().forEach(warning -> findings.warning(at, card.key() + " " + warning));
       if (card.segment() == null) {
         continue;
       }

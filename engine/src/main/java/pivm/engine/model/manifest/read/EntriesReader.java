@@ -43,9 +43,10 @@ final class EntriesReader {
     for (JsonTree element : list.elements()) {
       if (element instanceof JsonTree.Obj entry) {
         entry(entry, shared, found);
-        found.about("");
+        found.setSubject("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
+        found.error(
+            element.start(), "an entry is " + element.describe() + "; it must be an object");
       }
     }
   }
@@ -54,9 +55,9 @@ final class EntriesReader {
     int before = found.errors();
     String type = scalar(entry.find("type"), shared.defaults().fields().get("type"));
     String subject = join(type, scalar(entry.find("vmid")), scalar(entry.find("hostname")));
-    found.about(subject);
+    found.setSubject(subject);
     EntryRow row = EntryRow.read(entry, type, found);
-    boolean sound = found.errors() == before;
+    boolean valid = found.errors() == before;
     if (row.vmids() == null) {
       guest(shared.under(entry, row.guest(null), found), null, shared.storage(), found);
       return;
@@ -64,10 +65,10 @@ final class EntriesReader {
     List<Integer> taken = taken(row, found);
     for (int vmid : row.guests()) {
       EntryLayers layers = shared.under(entry, row.guest(vmid), found);
-      found.about(subject, row.vmids().isRow() ? join(type, "" + vmid) : subject);
+      found.setSubject(subject, row.vmids().isRow() ? join(type, "" + vmid) : subject);
       int errors = found.errors();
       Read read = guest(layers, vmid, shared.storage(), found);
-      if (read != null && sound && found.errors() == errors && !taken.contains(vmid)) {
+      if (read != null && valid && found.errors() == errors && !taken.contains(vmid)) {
         keep(read, subject, found);
       }
     }
@@ -83,7 +84,7 @@ final class EntriesReader {
   private @Nullable Read guest(
       EntryLayers layers, @Nullable Integer vmid, @Nullable String storage, Findings found) {
     JsonTree.Member typeMember = layers.find("type");
-    if (typeMember == null || typeMember.value() instanceof JsonTree.Nothing) {
+    if (typeMember == null || typeMember.value() instanceof JsonTree.Null) {
       found.error(layers.entry().start(), "type is missing; write lxc or vm");
       return null;
     }
@@ -100,7 +101,7 @@ final class EntriesReader {
   }
 
   private void keep(Read read, String subject, Findings found) {
-    found.about(subject, read.guest().subject());
+    found.setSubject(subject, read.guest().subject());
     neighbours.add(read.guest(), read.reader(), found);
     hostname(read, found);
     guests.add(read.guest());

@@ -87,14 +87,14 @@ public record EntryLayer(
       return member;
     }
     GuestType other = type == GuestType.LXC ? GuestType.QEMU : GuestType.LXC;
-    List<JsonTree.Member> kept = new ArrayList<>();
+    List<JsonTree.Member> remaining = new ArrayList<>();
     for (JsonTree.Member option : object.members()) {
       boolean ofOther = keys.find(other, option.name()) != null;
       if (keys.find(type, option.name()) != null
           || (!ofOther && (keys.knows(type, option.name()) || !keys.knows(other, option.name())))) {
-        kept.add(option);
+        remaining.add(option);
       }
     }
-    return member.with(new JsonTree.Obj(object.start(), object.end(), kept));
+    return member.with(new JsonTree.Obj(object.start(), object.end(), remaining));
   }
 }

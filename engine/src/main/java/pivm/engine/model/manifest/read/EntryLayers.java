@@ -64,7 +64,7 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
       if (field != null && !onlyTakesBack(field, member)) {
         JsonTree value =
             field.shape() instanceof FieldShape.Group(SchemaFields group)
-                ? said(group, member)
+                ? withoutResets(group, member)
                 : member.value();
         fields.put(member.name(), member.with(texts.fill(value)));
       }
@@ -77,19 +77,19 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
    * a lower layer.
    */
   private static boolean onlyTakesBack(@Nullable SchemaField field, JsonTree.Member member) {
-    return field != null && !field.nullable() && member.value() instanceof JsonTree.Nothing;
+    return field != null && !field.nullable() && member.value() instanceof JsonTree.Null;
   }
 
-  private static JsonTree said(SchemaFields group, JsonTree.Member member) {
+  private static JsonTree withoutResets(SchemaFields group, JsonTree.Member member) {
     if (!(member.value() instanceof JsonTree.Obj object)) {
       return member.value();
     }
-    List<JsonTree.Member> said =
+    List<JsonTree.Member> remaining =
         object.members().stream()
             .filter(one -> !onlyTakesBack(group.find(one.name()), one))
             .toList();
-    return said.size() == object.members().size()
+    return remaining.size() == object.members().size()
         ? object
-        : new JsonTree.Obj(object.start(), object.end(), said);
+        : new JsonTree.Obj(object.start(), object.end(), remaining);
   }
 }

@@ -33,7 +33,7 @@ final class EntryReader {
   private final SequencedMap<String, JsonTree.Member> fields;
   private final FieldReader reader;
   private final OptionNames names;
-  private final UnknownKeyFindings doubts;
+  private final UnknownKeyFindings unknownKeys;
   private final SettingReader settingReader;
   private final DeclaredSettings settings;
   private final SequencedMap<String, Setting> creation = new TreeMap<>();
@@ -58,9 +58,9 @@ final class EntryReader {
     this.fields = fields;
     this.reader = new FieldReader(findings, SchemaFields.ENTRY, "");
     this.names = new OptionNames(type, keys);
-    this.doubts = new UnknownKeyFindings(findings, this::isThere);
+    this.unknownKeys = new UnknownKeyFindings(findings, this::guestExists);
     this.settings = new DeclaredSettings(layers, findings);
-    this.settingReader = new SettingReader(type, keys, findings, doubts);
+    this.settingReader = new SettingReader(type, keys, findings, unknownKeys);
     this.init = new CloudInitReader(findings, type, settingReader, settings, creation, this::keep);
   }
 
@@ -79,7 +79,7 @@ final class EntryReader {
     cloneOnly(origin);
     noAccountsInCopies(origin);
     openSizes(origin);
-    settings.checkTogether(type, origin, doubts);
+    settings.checkTogether(type, origin, unknownKeys);
     HighAvailability ha = new HaReader(findings).read(fields.get("ha"));
     GuestSetup setup = new SetupReader(findings).read(fields.get("setup"));
     GuestHealth health = new HealthReader(findings).read(fields.get("health"));
@@ -101,7 +101,7 @@ final class EntryReader {
         origin,
         settings.all(),
         shortDisk,
-        doubts.all(),
+        unknownKeys.all(),
         creation,
         defaultStorage,
         init.enabled(),
@@ -147,12 +147,12 @@ final class EntryReader {
   }
 
   /** True if the entry or the cluster shows that the guest exists. */
-  private boolean isThere() {
+  private boolean guestExists() {
     JsonTree.Member template = fields.get("template");
     String origin = template == null ? null : template.value().scalar();
     JsonTree.Member vmid = fields.get("vmid");
     return (origin != null && OriginReader.isExisting(origin))
-        || (vmid != null && keys.isThere(vmid.value().wholeNumber()));
+        || (vmid != null && keys.guestExists(vmid.value().wholeNumber()));
   }
 
   /**
@@ -163,17 +163,17 @@ final class EntryReader {
     return settings.place(key);
   }
 
-  private JsonTree.@Nullable Member required(String name, String what) {
+  private JsonTree.@Nullable Member required(String name, String hint) {
     JsonTree.Member member = fields.get(name);
     if (member == null) {
-      findings.error(start(), name + " is missing; " + what);
+      findings.error(start(), name + " is missing; " + hint);
     }
     return member;
   }
 
   private boolean isNull(String name) {
     JsonTree.Member member = fields.get(name);
-    return member != null && member.value() instanceof JsonTree.Nothing;
+    return member != null && member.value() instanceof JsonTree.Null;
   }
 
   /** Adds a field to the settings. */
@@ -213,7 +213,7 @@ final class EntryReader {
 
   private void keep(String key, String shown, JsonTree.Member member) {
     String unknown = names.unknown(key, shown);
-    if (unknown != null && !doubts.keep(key, member.start(), unknown)) {
+    if (unknown != null && !unknownKeys.keep(key, member.start(), unknown)) {
       return;
     }
     Setting setting = settingReader.read(key, shown, member.value());
@@ -227,7 +227,7 @@ final class EntryReader {
     String key = type == GuestType.LXC ? "rootfs" : "scsi0";
     if (value instanceof JsonTree.Num) {
       findings.error(
-          value.start(), "storage is missing the storage name; use STORAGE:" + value.what());
+          value.start(), "storage is missing the storage name; use STORAGE:" + value.describe());
       return;
     }
     keep(key, "storage", member);
@@ -251,7 +251,7 @@ final class EntryReader {
         member.value().start(),
         member.name()
             + " is "
-            + member.value().what()
+            + member.value().describe()
             + "; it must be an object: {\"KEY\": VALUE}");
   }
 

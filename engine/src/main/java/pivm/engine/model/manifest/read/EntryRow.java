@@ -98,11 +98,11 @@ public record EntryRow(
       switch (value) {
         case JsonTree.Obj object ->
             new MemberCheck(findings).read(object, this::unknown).values().forEach(this::one);
-        case JsonTree.Nothing _ -> {}
+        case JsonTree.Null _ -> {}
         default ->
             findings.error(
                 value.start(),
-                "except is " + value.what() + "; write {\"VMID\": {\"FIELD\": VALUE}}");
+                "except is " + value.describe() + "; write {\"VMID\": {\"FIELD\": VALUE}}");
       }
     }
 
@@ -116,7 +116,7 @@ public record EntryRow(
       Integer vmid = Integer.valueOf(member.name());
       findings.within(member.start(), member.end(), (type + " " + vmid).strip());
       switch (member.value()) {
-        case JsonTree.Nothing _ -> without.add(vmid);
+        case JsonTree.Null _ -> without.add(vmid);
         case JsonTree.Obj object -> {
           var fields = new MemberCheck(findings).read(object, SchemaFields.ENTRY, "");
           for (String own : List.of("vmid", "except")) {
@@ -133,7 +133,7 @@ public record EntryRow(
                 "except."
                     + vmid
                     + " is "
-                    + member.value().what()
+                    + member.value().describe()
                     + "; write {\"FIELD\": VALUE}, or null to skip this VMID");
       }
     }

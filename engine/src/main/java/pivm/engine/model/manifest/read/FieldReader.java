@@ -36,7 +36,8 @@ public final class FieldReader {
 
   private void wrong(JsonTree.Member member, String instead) {
     JsonTree value = member.value();
-    findings.error(value.start(), prefix + member.name() + " is " + value.what() + "; " + instead);
+    findings.error(
+        value.start(), prefix + member.name() + " is " + value.describe() + "; " + instead);
   }
 
   public @Nullable String choice(JsonTree.@Nullable Member member) {
@@ -60,19 +61,19 @@ public final class FieldReader {
         : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
   }
 
-  public @Nullable Integer whole(JsonTree.@Nullable Member member) {
+  public @Nullable Integer integer(JsonTree.@Nullable Member member) {
     return member != null && shape(member) instanceof FieldShape.Whole(long least, long most)
-        ? whole(member, least, most, "")
+        ? integer(member, least, most, "")
         : null;
   }
 
   @Nullable Integer vmid(JsonTree.@Nullable Member member) {
     return member != null && shape(member) instanceof FieldShape.Vmids(long least, long most)
-        ? whole(member, least, most, ", or several guests as \"401-410\"")
+        ? integer(member, least, most, ", or several guests as \"401-410\"")
         : null;
   }
 
-  private @Nullable Integer whole(JsonTree.Member member, long least, long most, String more) {
+  private @Nullable Integer integer(JsonTree.Member member, long least, long most, String more) {
     Long number = member.value().wholeNumber();
     if (number == null || number < least || number > most) {
       String range = "write a whole number from " + least + " to " + most;
@@ -130,7 +131,7 @@ public final class FieldReader {
         names.add(String.valueOf(value.wholeNumber()));
       } else {
         findings.error(
-            value.start(), prefix + member.name() + " has " + value.what() + "; write names");
+            value.start(), prefix + member.name() + " has " + value.describe() + "; write names");
       }
     }
     return names;

@@ -32,8 +32,8 @@ public final class Findings implements VmidText.Listener {
   }
 
   /** Sets the subject of all findings that are added after this call. */
-  public void about(String newSubject) {
-    about(newSubject, newSubject);
+  public void setSubject(String newSubject) {
+    setSubject(newSubject, newSubject);
   }
 
   /**
@@ -41,7 +41,7 @@ public final class Findings implements VmidText.Listener {
    *
    * @param newGuest the subject of findings that only this guest has
    */
-  void about(String newSubject, String newGuest) {
+  void setSubject(String newSubject, String newGuest) {
     subject = newSubject;
     guest = newGuest;
   }
@@ -96,8 +96,8 @@ public final class Findings implements VmidText.Listener {
     keep(finding, filled.contains(offset) ? finding.severity().toString() : finding.message());
   }
 
-  private void keep(Finding finding, String what) {
-    if (seen.add(finding.place() + what)) {
+  private void keep(Finding finding, String key) {
+    if (seen.add(finding.place() + key)) {
       found.add(finding);
     }
   }

@@ -20,7 +20,7 @@ final class HaReader {
     if (member == null) {
       return null;
     }
-    if (member.value() instanceof JsonTree.Nothing) {
+    if (member.value() instanceof JsonTree.Null) {
       return HighAvailability.NONE;
     }
     if (member.value() instanceof JsonTree.Obj object) {
@@ -28,7 +28,7 @@ final class HaReader {
     }
     findings.error(
         member.value().start(),
-        "ha is " + member.value().what() + "; it must be an object: {\"KEY\": VALUE}");
+        "ha is " + member.value().describe() + "; it must be an object: {\"KEY\": VALUE}");
     return null;
   }
 
@@ -39,8 +39,8 @@ final class HaReader {
     return new HighAvailability(
         reader.choice(members.get("state")),
         reader.flag(members.get("failback")),
-        reader.whole(members.get("max_restart")),
-        reader.whole(members.get("max_relocate")),
+        reader.integer(members.get("max_restart")),
+        reader.integer(members.get("max_relocate")),
         reader.names(members.get("rules")));
   }
 

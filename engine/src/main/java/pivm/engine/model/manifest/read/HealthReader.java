@@ -18,17 +18,18 @@ final class HealthReader {
   }
 
   @Nullable GuestHealth read(JsonTree.@Nullable Member member) {
-    if (member == null || member.value() instanceof JsonTree.Nothing) {
+    if (member == null || member.value() instanceof JsonTree.Null) {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
       findings.error(
-          member.value().start(), "health is " + member.value().what() + "; write {\"tcp\": 443}");
+          member.value().start(),
+          "health is " + member.value().describe() + "; write {\"tcp\": 443}");
       return null;
     }
     var members = new MemberCheck(findings).read(object, SchemaFields.HEALTH, "health.");
     var reader = new FieldReader(findings, SchemaFields.HEALTH, "health.");
-    Integer tcp = reader.whole(members.get("tcp"));
+    Integer tcp = reader.integer(members.get("tcp"));
     String http = reader.text(members.get("http"));
     boolean agent = Boolean.TRUE.equals(reader.flag(members.get("agent")));
     String command = reader.text(members.get("command"));

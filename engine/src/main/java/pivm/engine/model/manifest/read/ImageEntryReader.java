@@ -69,7 +69,7 @@ final class ImageEntryReader {
     if (source != null && checksum == null) {
       warnOfPlainHttp(source, checksumUrl);
     }
-    Integer keep = reader.whole(fields.get("keep"));
+    Integer keep = reader.integer(fields.get("keep"));
     var image =
         new DesiredImage(
             found.source().place(entry.start()),
@@ -155,7 +155,7 @@ final class ImageEntryReader {
 
   private @Nullable ImageSource pinned(JsonTree.Member member, @Nullable String version) {
     String text = reader.text(member);
-    if (text == null || lacksVersion(member, text, version)) {
+    if (text == null || isVersionMissing(member, text, version)) {
       return null;
     }
     String url = pinned(text, version);
@@ -172,7 +172,7 @@ final class ImageEntryReader {
     found.error(
         member.value().start(),
         "url is "
-            + member.value().what()
+            + member.value().describe()
             + "; write https://…, oci:REPOSITORY:TAG or pveam:TEMPLATE.tar.zst");
     return null;
   }
@@ -195,7 +195,7 @@ final class ImageEntryReader {
     }
     found.error(
         page.value().start(),
-        "source_page is " + page.value().what() + "; write https://…, oci:REPOSITORY or pveam");
+        "source_page is " + page.value().describe() + "; write https://…, oci:REPOSITORY or pveam");
     return null;
   }
 
@@ -237,7 +237,7 @@ final class ImageEntryReader {
         + rest.replace(VERSION, "\\k<version>");
   }
 
-  private boolean lacksVersion(JsonTree.Member member, String text, @Nullable String version) {
+  private boolean isVersionMissing(JsonTree.Member member, String text, @Nullable String version) {
     if (!text.contains(VERSION) || version != null) {
       return false;
     }
@@ -260,7 +260,7 @@ final class ImageEntryReader {
       found.error(
           member.value().start(),
           "checksum is "
-              + member.value().what()
+              + member.value().describe()
               + "; use sha256: followed by 64 hexadecimal digits");
     } else if (source != null && !(source instanceof ImageSource.Address)) {
       found.error(

@@ -56,7 +56,7 @@ public final class ImageReader {
           found.error(
               tree.start(),
               "the manifest is "
-                  + tree.what()
+                  + tree.describe()
                   + "; it must be a list of images, or {\"storage\": \"local\", \"images\": […]}");
     }
   }
@@ -79,7 +79,8 @@ public final class ImageReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries(array);
     } else {
-      found.error(list.value().start(), "images is " + list.value().what() + "; it must be a list");
+      found.error(
+          list.value().start(), "images is " + list.value().describe() + "; it must be a list");
     }
   }
 
@@ -95,14 +96,15 @@ public final class ImageReader {
   private void entries(JsonTree.Arr list) {
     for (JsonTree element : list.elements()) {
       if (element instanceof JsonTree.Obj entry) {
-        found.about(subject(entry));
+        found.setSubject(subject(entry));
         DesiredImage image = new ImageEntryReader(found, entry).read();
         if (image != null) {
           images.add(image);
         }
-        found.about("");
+        found.setSubject("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
+        found.error(
+            element.start(), "an entry is " + element.describe() + "; it must be an object");
       }
     }
   }

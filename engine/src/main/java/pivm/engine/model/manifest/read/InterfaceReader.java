@@ -118,7 +118,7 @@ final class InterfaceReader {
     address("6", "cidr6");
     leftAsItIs();
     if (absent) {
-      alone();
+      rejectFieldsIfAbsent();
     } else if (name != null && type != null) {
       together(name, type);
     }
@@ -128,10 +128,10 @@ final class InterfaceReader {
             findings.source().place(entry.start()), name, type, absent, set, unset);
   }
 
-  private JsonTree.@Nullable Member required(String name, String what) {
+  private JsonTree.@Nullable Member required(String name, String hint) {
     JsonTree.Member member = members.get(name);
     if (member == null) {
-      findings.error(entry.start(), name + " is missing; " + what);
+      findings.error(entry.start(), name + " is missing; " + hint);
     }
     return member;
   }
@@ -154,14 +154,14 @@ final class InterfaceReader {
       return;
     }
     String text = mask == null || address.indexOf('/') >= 0 ? address : address + "/" + mask;
-    String said = set.get(cidr);
-    if (text.indexOf('/') < 0 && said != null) {
-      text += said.substring(said.indexOf('/'));
+    String declared = set.get(cidr);
+    if (text.indexOf('/') < 0 && declared != null) {
+      text += declared.substring(declared.indexOf('/'));
     }
     String subnet = subnet(member, text, suffix.equals("6"));
-    if (subnet != null && said != null && !subnet.equals(said)) {
+    if (subnet != null && declared != null && !subnet.equals(declared)) {
       findings.error(
-          member.start(), cidr + " is " + said + ", but address and netmask specify " + subnet);
+          member.start(), cidr + " is " + declared + ", but address and netmask specify " + subnet);
     } else if (subnet != null && !unset.contains(cidr)) {
       set.put(cidr, subnet);
     }
@@ -204,7 +204,7 @@ final class InterfaceReader {
           member.start(), name + " only applies to a " + types.iterator().next() + "; remove it");
       return;
     }
-    if (member.value() instanceof JsonTree.Nothing) {
+    if (member.value() instanceof JsonTree.Null) {
       if (field.nullable()) {
         unset.add(name);
       } else {
@@ -222,7 +222,7 @@ final class InterfaceReader {
     return switch (shape) {
       case FieldShape.Choice _ -> reader.choice(member);
       case FieldShape.Whole _ -> {
-        Integer number = reader.whole(member);
+        Integer number = reader.integer(member);
         yield number == null ? null : number.toString();
       }
       case FieldShape.Flag _ -> {
@@ -292,7 +292,7 @@ final class InterfaceReader {
     return six ? "IPv6" : "IPv4";
   }
 
-  private void alone() {
+  private void rejectFieldsIfAbsent() {
     for (String name : set.keySet()) {
       JsonTree.Member member = members.get(name);
       if (member != null) {
@@ -367,15 +367,16 @@ final class InterfaceReader {
     }
   }
 
-  private void agrees(String field, String said) {
-    String value = set.putIfAbsent(field, said);
-    if (value != null && !value.equals(said)) {
+  private void agrees(String field, String implied) {
+    String value = set.putIfAbsent(field, implied);
+    if (value != null && !value.equals(implied)) {
       findings.error(
-          at(field), field + " is " + value + ", but the interface name implies " + said);
+          at(field), field + " is " + value + ", but the interface name implies " + implied);
     }
-    if (field.equals("vlan-id") && (said.length() > 4 || Integer.parseInt(said) > 4094)) {
+    if (field.equals("vlan-id") && (implied.length() > 4 || Integer.parseInt(implied) > 4094)) {
       findings.error(
-          at("iface"), "the interface name implies VLAN " + said + ", but valid IDs are 1 to 4094");
+          at("iface"),
+          "the interface name implies VLAN " + implied + ", but valid IDs are 1 to 4094");
     }
   }
 

@@ -35,12 +35,12 @@ public final class ManifestReader {
     var reader = new ManifestReader(keys);
     sources.forEach(reader::read);
     var guests = new DesiredState(reader.entries.guests());
-    List<Finding> doubts =
+    List<Finding> warnings =
         guests.guests().stream()
             .flatMap(guest -> guest.doubts().values().stream())
             .distinct()
             .toList();
-    return new ReadManifest<>(guests, reader.findings, doubts);
+    return new ReadManifest<>(guests, reader.findings, warnings);
   }
 
   /** Reads a single file, using only PIVM's own table of config keys. */
@@ -57,7 +57,7 @@ public final class ManifestReader {
     var faults = new ArrayList<Finding>(edited.findings());
     faults.removeIf(found -> !found.isError());
     for (DesiredGuest guest : edited.value().guests()) {
-      faults.addAll(guest.doubtsSince(before.value().guest(guest.vmid())).values());
+      faults.addAll(guest.warningsSince(before.value().guest(guest.vmid())).values());
     }
     return faults;
   }
@@ -88,7 +88,7 @@ public final class ManifestReader {
           found.error(
               tree.start(),
               "the manifest is "
-                  + tree.what()
+                  + tree.describe()
                   + "; it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
     }
   }
@@ -112,7 +112,8 @@ public final class ManifestReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries.read(array, shared, found);
     } else {
-      found.error(list.value().start(), "guests is " + list.value().what() + "; it must be a list");
+      found.error(
+          list.value().start(), "guests is " + list.value().describe() + "; it must be a list");
     }
   }
 }

@@ -56,11 +56,11 @@ public final class MemberCheck {
    * @return true if the object is an entry
    */
   public boolean isLoneEntry(JsonTree.Obj object, String list, String own) {
-    boolean alone = object.find(list) == null && object.find(own) != null;
-    if (alone) {
+    boolean loneEntry = object.find(list) == null && object.find(own) != null;
+    if (loneEntry) {
       findings.error(object.start(), "this is a single entry; wrap it in [ ]");
     }
-    return alone;
+    return loneEntry;
   }
 
   /** Returns those members of the object that are defined in the given field table. */

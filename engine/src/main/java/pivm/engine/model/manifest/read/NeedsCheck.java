@@ -40,8 +40,8 @@ public final class NeedsCheck {
         }
       }
     }
-    for (List<Integer> circle : order.circles()) {
-      List<DesiredGuest> guests = circle.stream().map(vmid -> entry(desired, vmid)).toList();
+    for (List<Integer> cycle : order.cycles()) {
+      List<DesiredGuest> guests = cycle.stream().map(vmid -> entry(desired, vmid)).toList();
       String names =
           Stream.concat(guests.stream(), Stream.of(guests.getFirst()))
               .map(guest -> guest.hostname() == null ? guest.subject() : guest.hostname())

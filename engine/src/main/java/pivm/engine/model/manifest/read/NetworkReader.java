@@ -28,7 +28,7 @@ public final class NetworkReader {
 
   private final Findings found;
   private final SortedMap<String, DesiredNetwork.OfNode> nodes = new TreeMap<>();
-  private DesiredNetwork.@Nullable OfNode everywhere;
+  private DesiredNetwork.@Nullable OfNode common;
   private DesiredNetwork.@Nullable OfNode single;
 
   private NetworkReader(Findings found) {
@@ -43,12 +43,12 @@ public final class NetworkReader {
         () -> DesiredNetwork.NONE,
         (tree, found) -> {
           var reader = new NetworkReader(found);
-          reader.whole(tree);
-          return new DesiredNetwork(reader.nodes, reader.everywhere, reader.single);
+          reader.readRoot(tree);
+          return new DesiredNetwork(reader.nodes, reader.common, reader.single);
         });
   }
 
-  private void whole(JsonTree tree) {
+  private void readRoot(JsonTree tree) {
     switch (tree) {
       case JsonTree.Arr list -> {
         if (!list.elements().isEmpty()) {
@@ -60,7 +60,7 @@ public final class NetworkReader {
           found.error(
               tree.start(),
               "the manifest is "
-                  + tree.what()
+                  + tree.describe()
                   + "; write {\"nodes\": {\"NODE\": […]}}, or a list of interfaces for a single"
                   + " node");
     }
@@ -90,7 +90,7 @@ public final class NetworkReader {
     } else {
       found.error(
           member.value().start(),
-          "nodes is " + member.value().what() + "; it must be an object: {\"NODE\": […]}");
+          "nodes is " + member.value().describe() + "; it must be an object: {\"NODE\": […]}");
     }
   }
 
@@ -119,11 +119,11 @@ public final class NetworkReader {
           member.value().start(),
           node
               + " is "
-              + member.value().what()
+              + member.value().describe()
               + "; it must be a list of interfaces, or {\"interfaces\": […], \"dns\": {…}, \"hosts\":"
               + " […]}");
     } else if (node.equals("*")) {
-      everywhere = read;
+      common = read;
       noAddresses(read);
     } else {
       nodes.put(node, read);
@@ -161,7 +161,7 @@ public final class NetworkReader {
       interfaces = interfaces(array, where);
     } else if (list != null) {
       found.error(
-          list.value().start(), "interfaces is " + list.value().what() + "; it must be a list");
+          list.value().start(), "interfaces is " + list.value().describe() + "; it must be a list");
     }
     return new DesiredNetwork.OfNode(
         place(object),
@@ -176,12 +176,12 @@ public final class NetworkReader {
     for (JsonTree element : list.elements()) {
       if (!(element instanceof JsonTree.Obj entry)) {
         found.error(
-            element.start(), "an interface is " + element.what() + "; it must be an object");
+            element.start(), "an interface is " + element.describe() + "; it must be an object");
         continue;
       }
       JsonTree.Member name = entry.find("iface");
       String text = name == null ? null : name.value().scalar();
-      found.about((text == null ? "an interface" : text) + where);
+      found.setSubject((text == null ? "an interface" : text) + where);
       DesiredInterface one = InterfaceReader.read(found, entry);
       if (text != null && name != null) {
         Place first = names.putIfAbsent(text, place(entry));
@@ -190,7 +190,7 @@ public final class NetworkReader {
               name.start(), text + " is already declared on line " + first.line() + "; remove one");
         }
       }
-      found.about("");
+      found.setSubject("");
       if (one != null) {
         read.add(one);
       }
@@ -204,16 +204,16 @@ public final class NetworkReader {
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
       found.error(
-          member.value().start(), "dns is " + member.value().what() + "; it must be an object");
+          member.value().start(), "dns is " + member.value().describe() + "; it must be an object");
       return null;
     }
-    found.about("dns" + where);
+    found.setSubject("dns" + where);
     var members = new MemberCheck(found).read(object, NetworkFields.DNS, "dns.");
     var reader = new FieldReader(found, NetworkFields.DNS, "dns.");
     String search = reader.text(members.get("search"));
     JsonTree.Member list = members.get("servers");
     List<String> servers = list == null ? null : addresses(list, reader.names(list));
-    found.about("");
+    found.setSubject("");
     return new DesiredNetwork.Dns(search, servers);
   }
 
@@ -244,10 +244,10 @@ public final class NetworkReader {
     }
     if (!(member.value() instanceof JsonTree.Arr list)) {
       found.error(
-          member.value().start(), "hosts is " + member.value().what() + "; it must be a list");
+          member.value().start(), "hosts is " + member.value().describe() + "; it must be a list");
       return hosts;
     }
-    found.about("hosts" + where);
+    found.setSubject("hosts" + where);
     for (JsonTree element : list.elements()) {
       DesiredNetwork.Host host = host(element);
       if (host == null) {
@@ -259,7 +259,7 @@ public final class NetworkReader {
       }
       hosts.add(host);
     }
-    found.about("");
+    found.setSubject("");
     return hosts;
   }
 
@@ -267,7 +267,7 @@ public final class NetworkReader {
     if (!(element instanceof JsonTree.Obj entry)) {
       found.error(
           element.start(),
-          "an entry is " + element.what() + "; write {\"address\": …, \"names\": […]}");
+          "an entry is " + element.describe() + "; write {\"address\": …, \"names\": […]}");
       return null;
     }
     var members = new MemberCheck(found).read(entry, NetworkFields.HOST, "");

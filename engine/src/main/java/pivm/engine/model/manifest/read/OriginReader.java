@@ -34,7 +34,7 @@ final class OriginReader {
   @Nullable Origin read(JsonTree value, boolean linked) {
     String text = value.scalar();
     if (text == null) {
-      return wrong(value, "is " + value.what());
+      return wrong(value, "is " + value.describe());
     }
     if (isExisting(text)) {
       return new Origin.Existing();
@@ -45,7 +45,7 @@ final class OriginReader {
     Matcher volume = VOLUME.matcher(text);
     return volume.matches()
         ? volume(value, text, volume.group(2), volume.group(3).toLowerCase(Locale.ROOT))
-        : wrong(value, "is " + value.what());
+        : wrong(value, "is " + value.describe());
   }
 
   static boolean isExisting(String text) {
@@ -84,12 +84,12 @@ final class OriginReader {
     return null;
   }
 
-  private @Nullable Origin wrong(JsonTree value, String what) {
+  private @Nullable Origin wrong(JsonTree value, String problem) {
     String forms =
         type == GuestType.LXC
             ? "STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING"
             : "STORAGE:iso/FILE, STORAGE:import/FILE.qcow2, the VMID of a VM to clone, or EXISTING";
-    findings.error(value.start(), "template " + what + "; write " + forms);
+    findings.error(value.start(), "template " + problem + "; write " + forms);
     return null;
   }
 }

@@ -35,14 +35,14 @@ public final class SettingReader {
   private final GuestType type;
   private final KnownKeys keys;
   private final Findings findings;
-  private final UnknownKeyFindings doubts;
+  private final UnknownKeyFindings unknownKeys;
 
   public SettingReader(
-      GuestType type, KnownKeys keys, Findings findings, UnknownKeyFindings doubts) {
+      GuestType type, KnownKeys keys, Findings findings, UnknownKeyFindings unknownKeys) {
     this.type = type;
     this.keys = keys;
     this.findings = findings;
-    this.doubts = doubts;
+    this.unknownKeys = unknownKeys;
   }
 
   /**
@@ -52,7 +52,7 @@ public final class SettingReader {
    * @return null if it is invalid
    */
   public @Nullable Setting read(String key, String shown, JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
+    if (value instanceof JsonTree.Null) {
       return unset(key, shown, value);
     }
     GuestKey known = keys.find(type, key);
@@ -79,7 +79,7 @@ public final class SettingReader {
       }
     }
     String problem = known == null ? null : ValueCheck.problem(known, text);
-    return problem == null || doubts.keep(key, value.start(), shown + " " + problem)
+    return problem == null || unknownKeys.keep(key, value.start(), shown + " " + problem)
         ? Setting.of(text)
         : null;
   }
@@ -107,26 +107,27 @@ public final class SettingReader {
       findings.error(value.start(), problem);
       return null;
     }
-    return doubts.keep(key, value.start(), problem) ? Setting.of(text) : null;
+    return unknownKeys.keep(key, value.start(), problem) ? Setting.of(text) : null;
   }
 
   private static String unreadable(JsonTree value) {
-    return alone(value) != null
+    return soleSecret(value) != null
         ? " can't be a secret: Proxmox shows it to everyone who can view the guest"
-        : " is " + value.what() + "; write it as one string, as Proxmox does";
+        : " is " + value.describe() + "; write it as one string, as Proxmox does";
   }
 
   private @Nullable Setting unset(String key, String shown, JsonTree value) {
     boolean needed = type == GuestType.LXC && REQUIRED.contains(key);
     return !needed
-            || doubts.keep(key, value.start(), shown + " is null, but every container needs one")
+            || unknownKeys.keep(
+                key, value.start(), shown + " is null, but every container needs one")
         ? new Setting.Unset()
         : null;
   }
 
   /** Reads {@code {"secret": "env:NAME"}}; returns null if it is invalid. */
   @Nullable SecretReference secret(String shown, JsonTree value) {
-    if (alone(value) instanceof JsonTree.Text text) {
+    if (soleSecret(value) instanceof JsonTree.Text text) {
       SecretReference reference = SecretReference.parse(text.value());
       if (reference == null) {
         findings.error(
@@ -147,7 +148,7 @@ public final class SettingReader {
   /**
    * Returns the value of the object's {@code secret} member, provided that it is the only member.
    */
-  private static @Nullable JsonTree alone(JsonTree value) {
+  private static @Nullable JsonTree soleSecret(JsonTree value) {
     if (!(value instanceof JsonTree.Obj object)) {
       return null;
     }
@@ -165,7 +166,8 @@ public final class SettingReader {
     for (JsonTree element : values) {
       if (!(element instanceof JsonTree.Text text)) {
         findings.error(
-            element.start(), shown + " has " + element.what() + "; specify public keys as strings");
+            element.start(),
+            shown + " has " + element.describe() + "; specify public keys as strings");
         return null;
       }
       if (!publicKeys(shown, text.value(), element.start())) {
@@ -183,7 +185,7 @@ public final class SettingReader {
   private boolean publicKeys(String shown, String text, int start) {
     for (String line : text.lines().toList()) {
       String problem = PublicKey.problem(line);
-      if (problem != null && !doubts.keep("sshkeys", start, shown + " " + problem)) {
+      if (problem != null && !unknownKeys.keep("sshkeys", start, shown + " " + problem)) {
         return false;
       }
     }
@@ -195,7 +197,7 @@ public final class SettingReader {
       DiskSetting disk = DiskSetting.parse(type, key, text);
       GuestKey known = keys.find(type, key);
       String problem = known == null ? null : ValueCheck.problem(known, checkable(disk));
-      return problem == null || doubts.keep(key, value.start(), shown + " " + problem)
+      return problem == null || unknownKeys.keep(key, value.start(), shown + " " + problem)
           ? Setting.of(disk.text())
           : null;
     } catch (IllegalArgumentException wrong) {
@@ -228,7 +230,7 @@ public final class SettingReader {
       case JsonTree.Num num -> number(num.literal());
       case JsonTree.Text text -> spelled(key, text.value());
       case JsonTree.Arr list -> joined(key, list);
-      case JsonTree.Obj _, JsonTree.Nothing _ -> null;
+      case JsonTree.Obj _, JsonTree.Null _ -> null;
     };
   }
 

@@ -21,13 +21,13 @@ final class SetupReader {
   }
 
   @Nullable GuestSetup read(JsonTree.@Nullable Member member) {
-    if (member == null || member.value() instanceof JsonTree.Nothing) {
+    if (member == null || member.value() instanceof JsonTree.Null) {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
       findings.error(
           member.value().start(),
-          "setup is " + member.value().what() + "; write {\"packages\": [\"NAME\"]}");
+          "setup is " + member.value().describe() + "; write {\"packages\": [\"NAME\"]}");
       return null;
     }
     var members = new MemberCheck(findings).read(object, SchemaFields.SETUP, "setup.");

@@ -43,7 +43,7 @@ public record SharedFields(
     if (!(member.value() instanceof JsonTree.Obj object)) {
       findings.error(
           member.value().start(),
-          "profiles is " + member.value().what() + "; write {\"NAME\": {\"FIELD\": VALUE}}");
+          "profiles is " + member.value().describe() + "; write {\"NAME\": {\"FIELD\": VALUE}}");
       return Map.of();
     }
     var profiles = new LinkedHashMap<String, EntryLayer>();
@@ -86,7 +86,7 @@ public record SharedFields(
     JsonTree value = member.value();
     findings.within(member.start(), value.end(), name.replace("profiles.", "profile "));
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), name + " is " + value.what() + "; it must be an object");
+      findings.error(value.start(), name + " is " + value.describe() + "; it must be an object");
       return EntryLayer.NONE;
     }
     SequencedMap<String, JsonTree.Member> fields =
@@ -114,7 +114,8 @@ public record SharedFields(
       // This error isn't reported here, because the message below explains it better.
     }
     findings.error(
-        value.start(), "defaults.storage is " + value.what() + "; write STORAGE or STORAGE:GIB");
+        value.start(),
+        "defaults.storage is " + value.describe() + "; write STORAGE or STORAGE:GIB");
     return null;
   }
 
@@ -130,7 +131,7 @@ public record SharedFields(
     if (named == null) {
       named = defaults.fields().get("profile");
     }
-    if (named != null && !(named.value() instanceof JsonTree.Nothing)) {
+    if (named != null && !(named.value() instanceof JsonTree.Null)) {
       List<JsonTree> names =
           named.value() instanceof JsonTree.Arr list ? list.elements() : List.of(named.value());
       names.forEach(name -> all.add(profile(name, findings)));
@@ -154,7 +155,9 @@ public record SharedFields(
                         + text.value()
                         + "\": {…}}"
                     : NearestName.hint(text.value(), profiles.keySet()))
-            : "profile contains " + name.what() + "; it must be a profile name or a list of names");
+            : "profile contains "
+                + name.describe()
+                + "; it must be a profile name or a list of names");
     return EntryLayer.NONE;
   }
 }

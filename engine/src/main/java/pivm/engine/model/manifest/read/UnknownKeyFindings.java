@@ -15,15 +15,15 @@ import pivm.engine.model.manifest.Finding;
  */
 public final class UnknownKeyFindings {
   private final Findings findings;
-  private final BooleanSupplier guestIsThere;
+  private final BooleanSupplier guestExists;
   private final SortedMap<String, Finding> all = new TreeMap<>();
 
   /**
-   * @param guestIsThere tests if the guest exists; only called for a questionable value
+   * @param guestExists tests if the guest exists; only called for a questionable value
    */
-  public UnknownKeyFindings(Findings findings, BooleanSupplier guestIsThere) {
+  public UnknownKeyFindings(Findings findings, BooleanSupplier guestExists) {
     this.findings = findings;
-    this.guestIsThere = guestIsThere;
+    this.guestExists = guestExists;
   }
 
   /**
@@ -32,18 +32,18 @@ public final class UnknownKeyFindings {
    * @return true if the setting is kept anyway
    */
   boolean keep(String key, int offset, String message) {
-    boolean there = guestIsThere.getAsBoolean();
-    if (there) {
+    boolean exists = guestExists.getAsBoolean();
+    if (exists) {
       all.putIfAbsent(key, findings.finding(Finding.Severity.WARNING, offset, message));
     } else {
       findings.error(offset, message);
     }
-    return there;
+    return exists;
   }
 
   /** Reports settings that conflict with each other. */
   void contradiction(ContradictionCheck contradiction, int offset) {
-    if (guestIsThere.getAsBoolean()) {
+    if (guestExists.getAsBoolean()) {
       Finding finding = findings.finding(Finding.Severity.WARNING, offset, contradiction.message());
       contradiction.keys().forEach(key -> all.putIfAbsent(key, finding));
     } else {

@@ -55,7 +55,8 @@ public final class UpdateReader {
   private static Map<String, JsonTree.Member> members(
       JsonTree tree, SchemaFields table, Findings found) {
     if (!(tree instanceof JsonTree.Obj object)) {
-      found.error(tree.start(), "the manifest is " + tree.what() + "; it must be an object: {…}");
+      found.error(
+          tree.start(), "the manifest is " + tree.describe() + "; it must be an object: {…}");
       return new TreeMap<>();
     }
     return new MemberCheck(found)
@@ -73,15 +74,15 @@ public final class UpdateReader {
         selectors("include"),
         selectors("exclude"),
         "start-patch-stop".equals(fields.choice(members.get("stopped"))),
-        whole("parallel", 4),
-        whole("parallel_per_storage", 4),
+        integer("parallel", 4),
+        integer("parallel_per_storage", 4),
         "if-required".equals(fields.choice(members.get("reboot"))),
         healthCheck(),
         flag("rollback_on_failure"),
         "unavailable-accepted".equals(fields.choice(members.get("snapshot"))),
-        whole("lock_wait", 300),
-        whole("timeout", 60),
-        whole("keep_logs_days", 90),
+        integer("lock_wait", 300),
+        integer("timeout", 60),
+        integer("keep_logs_days", 90),
         flag("dry_run"),
         selectors("vms"),
         selectors("groups"),
@@ -100,8 +101,8 @@ public final class UpdateReader {
         flag("dry_run"),
         flag("window"),
         fields.names(members.get("health_checks")),
-        whole("min_free_mib", 1024),
-        whole("timeout", 60));
+        integer("min_free_mib", 1024),
+        integer("timeout", 60));
   }
 
   private HostUpdates.Reboot reboot() {
@@ -154,13 +155,11 @@ public final class UpdateReader {
 
   private @Nullable String healthCheck() {
     JsonTree.Member member = members.get("health_check");
-    return member == null || member.value() instanceof JsonTree.Nothing
-        ? null
-        : fields.text(member);
+    return member == null || member.value() instanceof JsonTree.Null ? null : fields.text(member);
   }
 
-  private int whole(String name, int otherwise) {
-    Integer number = fields.whole(members.get(name));
+  private int integer(String name, int otherwise) {
+    Integer number = fields.integer(members.get(name));
     return number == null ? otherwise : number;
   }
 
@@ -187,7 +186,7 @@ public final class UpdateReader {
             word.start(),
             name
                 + " has "
-                + word.what()
+                + word.describe()
                 + "; write VMIDs, ranges (102-110), tag:NAME, pool:NAME, node:NAME, or a name with"
                 + " * and ?");
       }

@@ -17,11 +17,11 @@ public record VmidRange(int first, int last) {
    * Parses one VMID or a range; returns null if the value is neither. The limits aren't checked.
    */
   public static @Nullable VmidRange of(JsonTree value) {
-    Long alone = value.wholeNumber();
-    if (alone != null) {
-      return alone < 0 || alone > Integer.MAX_VALUE
+    Long single = value.wholeNumber();
+    if (single != null) {
+      return single < 0 || single > Integer.MAX_VALUE
           ? null
-          : new VmidRange(alone.intValue(), alone.intValue());
+          : new VmidRange(single.intValue(), single.intValue());
     }
     Matcher row = ROW.matcher(value instanceof JsonTree.Text text ? text.value().strip() : "");
     return row.matches()

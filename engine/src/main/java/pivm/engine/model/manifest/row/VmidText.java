@@ -50,7 +50,7 @@ public final class VmidText {
       case JsonTree.Arr list ->
           new JsonTree.Arr(
               list.start(), list.end(), list.elements().stream().map(this::fill).toList());
-      case JsonTree.Num _, JsonTree.Flag _, JsonTree.Nothing _ -> value;
+      case JsonTree.Num _, JsonTree.Flag _, JsonTree.Null _ -> value;
     };
   }
 

@@ -92,7 +92,7 @@ public final class GuestSchema {
         .put(
             "entry",
             Json.object().put("$ref", "#/$defs/fields").put("required", names("vmid")).build())
-        .put("fields", said())
+        .put("fields", entryFields())
         .put("defaults", without("vmid", "except"))
         .put("profile", without("vmid", "except", "profile"))
         .put("exception", without("vmid", "except"))
@@ -103,10 +103,11 @@ public final class GuestSchema {
   }
 
   /** Returns all fields allowed in an entry, a profile or the defaults. */
-  private Json.Obj said() {
-    var said = Json.object();
-    fields(SchemaFields.ENTRY).members().forEach(said::put);
-    return said.put("allOf", Json.array(List.of(only(GuestType.LXC), only(GuestType.QEMU))))
+  private Json.Obj entryFields() {
+    var schema = Json.object();
+    fields(SchemaFields.ENTRY).members().forEach(schema::put);
+    return schema
+        .put("allOf", Json.array(List.of(only(GuestType.LXC), only(GuestType.QEMU))))
         .build();
   }
 
@@ -224,14 +225,14 @@ public final class GuestSchema {
   }
 
   private static Json.Obj vmids(long least, long most) {
-    Json.Obj alone =
+    Json.Obj single =
         Json.object().put("type", "integer").put("minimum", least).put("maximum", most).build();
     Json.Obj row =
         Json.object()
             .put("type", "string")
             .put("pattern", "^[1-9][0-9]{2,8}-[1-9][0-9]{2,8}$")
             .build();
-    return Json.object().put("anyOf", Json.array(List.of(alone, row))).build();
+    return Json.object().put("anyOf", Json.array(List.of(single, row))).build();
   }
 
   private static Json.Obj exceptions() {

@@ -80,14 +80,14 @@ final class KeySchema {
   }
 
   private static String description(GuestKey key, @Nullable String description) {
-    String text = description == null ? what(key) : description;
+    String text = description == null ? describe(key) : description;
     String standard = key.defaultText();
     return standard == null || standard.isEmpty()
         ? text
         : text + ". Proxmox's default: " + standard;
   }
 
-  private static String what(GuestKey key) {
+  private static String describe(GuestKey key) {
     if (!key.parts().isEmpty()) {
       List<String> parts = new ArrayList<>();
       for (SubKey part : key.parts().values()) {

@@ -19,7 +19,7 @@ public final class KnownKeys {
   private final Supplier<Map<GuestType, Set<String>>> source;
   private final Supplier<Set<Integer>> guests;
   private @Nullable Map<GuestType, Set<String>> newer;
-  private @Nullable Set<Integer> there;
+  private @Nullable Set<Integer> existingVmids;
 
   private KnownKeys(Supplier<Map<GuestType, Set<String>>> source, Supplier<Set<Integer>> guests) {
     this.source = source;
@@ -52,15 +52,15 @@ public final class KnownKeys {
 
   /** True if any lookup has needed information that PIVM's own table doesn't contain. */
   public boolean hasAsked() {
-    return newer != null || there != null;
+    return newer != null || existingVmids != null;
   }
 
   /** True if the cluster has a guest with that VMID; false if the cluster is not available. */
-  public boolean isThere(@Nullable Long vmid) {
-    Set<Integer> asked = there;
+  public boolean guestExists(@Nullable Long vmid) {
+    Set<Integer> asked = existingVmids;
     if (asked == null) {
       asked = Set.copyOf(guests.get());
-      there = asked;
+      existingVmids = asked;
     }
     return vmid != null && vmid <= Integer.MAX_VALUE && asked.contains(vmid.intValue());
   }

@@ -38,7 +38,7 @@ class AppliedEntriesTest {
     List<Change> made = PlanningWorld.standard().plan(manifest).changes();
     PlanningWorld there = PlanningWorld.standard().stoppedVm(310, "name: db");
     assertThat(after(named("net0.tag"), manifest, there, made))
-        .isEqualTo(DeclaredBefore.whole(310).withName(310, "db"));
+        .isEqualTo(DeclaredBefore.complete(310).withName(310, "db"));
     assertThat(after(DeclaredBefore.UNKNOWN, manifest, PlanningWorld.standard(), made))
         .isEqualTo(DeclaredBefore.UNKNOWN);
 
@@ -47,8 +47,8 @@ class AppliedEntriesTest {
     var both = new DeclaredBefore(new TreeSet<>(List.of(310)), named("net0.tag").parts());
     assertThat(after(both, absent, PlanningWorld.standard(), destroyed))
         .isEqualTo(DeclaredBefore.UNKNOWN);
-    assertThat(after(DeclaredBefore.whole(310), manifest, there, there.plan(manifest).changes()))
-        .isEqualTo(DeclaredBefore.whole(310).withName(310, "db"));
+    assertThat(after(DeclaredBefore.complete(310), manifest, there, there.plan(manifest).changes()))
+        .isEqualTo(DeclaredBefore.complete(310).withName(310, "db"));
   }
 
   /** The part was declared before and no longer is. */

@@ -119,7 +119,7 @@ final class GuestAdoptionPropertyTest {
             .plan(read.value(), inventory, PlanOptions.defaults());
 
     assertThat(plan.obstacles()).as(context).isEmpty();
-    if (!guest.beingMade()) {
+    if (!guest.isBeingCreated()) {
       assertThat(plan.unknown()).as(context).isEmpty();
       assertThat(plan.changes())
           .as(context)

@@ -215,7 +215,7 @@ final class GuestAdoptionTest {
         .containsExactly(
             "vm 310 a b: its name 'a b' is not a valid DNS name, so the entry leaves the name out");
     assertThat(adoption.guests()).hasSize(1);
-    String text = adoption.alone();
+    String text = adoption.standaloneManifest();
     assertThat(adoption.readBack(text, KEYS).differing()).isEmpty();
     assertThat(adoption.readBack(text.replace("1024", "2048"), KEYS).differing())
         .containsExactly("vm 310 a b differs from its entry");

@@ -76,7 +76,7 @@ class RestorePlannerTest {
   }
 
   private static Plan restore(PlanningWorld world, RestoreOptions options, String saved) {
-    RestorePlanner.Saved configs =
+    RestorePlanner.BackupConfigReader configs =
         (_, type, _) -> GuestConfigFile.read(type, saved.getBytes(StandardCharsets.UTF_8)).config();
     return options.as() == null
         ? new RestorePlanner(310, options)

@@ -17,8 +17,8 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DoneToGuest;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
@@ -50,13 +50,14 @@ class UndoPlanTest {
     return this;
   }
 
-  private UndoPlanner.Back back() {
+  private UndoPlanner.Result back() {
     return back(false, "", false);
   }
 
-  private UndoPlanner.Back back(boolean made, String name, boolean destroyed) {
+  private UndoPlanner.Result back(boolean made, String name, boolean destroyed) {
     var done =
-        new DoneToGuest(GuestType.LXC, 210, made, name, destroyed, false, fields, new TreeSet<>());
+        new GuestRunChanges(
+            GuestType.LXC, 210, made, name, destroyed, false, fields, new TreeSet<>());
     return UndoPlanner.plan(
         List.of(done),
         world.inventory(),
@@ -65,11 +66,11 @@ class UndoPlanTest {
         KnownKeys.builtIn());
   }
 
-  private static List<String> remains(UndoPlanner.Back back) {
+  private static List<String> remains(UndoPlanner.Result back) {
     return back.remains().stream().map(UndoRemainder::what).toList();
   }
 
-  private static List<String> edits(UndoPlanner.Back back) {
+  private static List<String> edits(UndoPlanner.Result back) {
     return back.edits().stream().map(EntryEdit::words).toList();
   }
 
@@ -98,7 +99,7 @@ class UndoPlanTest {
       })
   void aFieldGoesBackOrItIsSaidWhyNot(
       String path, @Nullable String from, @Nullable String to, @Nullable String plan, String why) {
-    UndoPlanner.Back back = changed(path, from, to).back();
+    UndoPlanner.Result back = changed(path, from, to).back();
     assertThat(PlanningWorld.fields(back.plan())).isEqualTo(plan == null ? "" : plan);
     if (why == null) {
       assertThat(remains(back)).isEmpty();
@@ -109,14 +110,15 @@ class UndoPlanTest {
 
   @Test
   void aDiskThatWasTakenAwayIsAttachedAgain() {
-    UndoPlanner.Back back = changed("mp0", "local-lvm:vm-210-disk-1,mp=/data,size=8G", null).back();
+    UndoPlanner.Result back =
+        changed("mp0", "local-lvm:vm-210-disk-1,mp=/data,size=8G", null).back();
     assertThat(back.remains()).isEmpty();
     assertThat(PlanningWorld.fields(back.plan())).startsWith("mp0: null → local-lvm:vm-210-disk-1");
   }
 
   @Test
   void aDiskGoesBackToItsStorage() {
-    UndoPlanner.Back back = changed("rootfs.storage", "ceph", "local-lvm").back();
+    UndoPlanner.Result back = changed("rootfs.storage", "ceph", "local-lvm").back();
     assertThat(PlanningWorld.field(back.plan(), "rootfs.storage").to()).isEqualTo("ceph");
     fields.clear();
     assertThat(remains(changed("rootfs.storage", "ceph", "local").back()))
@@ -125,7 +127,7 @@ class UndoPlanTest {
 
   @Test
   void nodeAndPowerGoBack() {
-    UndoPlanner.Back back =
+    UndoPlanner.Result back =
         changed("node", "pve-02", "pve-01").changed("power", "stopped", "running").back();
     assertThat(PlanningWorld.field(back.plan(), "node").to()).isEqualTo("pve-02");
     assertThat(PlanningWorld.field(back.plan(), "power").to()).isEqualTo("stopped");
@@ -140,7 +142,7 @@ class UndoPlanTest {
         PowerState.RUNNING,
         new HaResource("started", true, 3, 2),
         CONFIG);
-    UndoPlanner.Back back =
+    UndoPlanner.Result back =
         changed("ha.max_restart", "1", "3")
             .changed("ha.max_relocate", "1", "2")
             .changed("ha.failback", "false", "true")
@@ -157,7 +159,7 @@ class UndoPlanTest {
   @Test
   void theManifestSaysOnlyWhatTheRunChangedDifferently() {
     manifest = ENTRY;
-    UndoPlanner.Back back =
+    UndoPlanner.Result back =
         changed("memory", "1024", "2048")
             .changed("net0", "name=eth0,bridge=vmbr0", "name=eth0,bridge=vmbr0,tag=40")
             .changed("cores", null, "4")
@@ -169,11 +171,11 @@ class UndoPlanTest {
   @Test
   void aGuestThatTheRunMadeIsDestroyedAndAnotherOneIsNot() {
     manifest = ENTRY;
-    UndoPlanner.Back back = back(true, "web", false);
+    UndoPlanner.Result back = back(true, "web", false);
     assertThat(PlanningWorld.stepIds(back.plan())).contains("210/destroy");
     assertThat(edits(back)).containsExactly("no entry");
 
-    UndoPlanner.Back other = back(true, "db", false);
+    UndoPlanner.Result other = back(true, "db", false);
     assertThat(other.plan().steps()).isEmpty();
     assertThat(remains(other)).singleElement().asString().contains("may be a different guest");
   }
@@ -188,7 +190,7 @@ class UndoPlanTest {
             PlanningWorld.backup("local:backup/vzdump-lxc-210-2026_01_01-00_00_00.tar.zst", 210, 1),
             PlanningWorld.backup(
                 "local:backup/vzdump-qemu-210-2026_01_03-00_00_00.vma.zst", 210, 3));
-    UndoPlanner.Back back = back(false, "", true);
+    UndoPlanner.Result back = back(false, "", true);
     assertThat(back.remains())
         .containsExactly(
             new UndoRemainder(
@@ -203,7 +205,7 @@ class UndoPlanTest {
   @Test
   void whatAnEarlierVersionDidNotRecordIsNamed() {
     var done =
-        new DoneToGuest(
+        new GuestRunChanges(
             GuestType.LXC,
             210,
             false,
@@ -212,7 +214,7 @@ class UndoPlanTest {
             false,
             fields,
             new TreeSet<>(List.of("210/configure")));
-    UndoPlanner.Back back =
+    UndoPlanner.Result back =
         UndoPlanner.plan(
             new ArrayList<>(List.of(done)),
             world.inventory(),

@@ -9,15 +9,15 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.image.Compression;
-import pivm.simulator.mirror.Behaviour;
 import pivm.simulator.mirror.Mirror;
+import pivm.simulator.mirror.MirrorBehaviour;
 import pivm.simulator.state.Certificate;
 
 /** Downloads from servers that misbehave, redirect or can't be trusted. */
 class FaultyImageServerTest extends FetcherScene {
   @Test
   void aServerThatLiesAboutTheLengthIsNotBelieved() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.WrongLength(CONTENT.length + 10));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.WrongLength(CONTENT.length + 10));
     assertThatThrownBy(() -> fetch("/a.iso", null))
         .isInstanceOf(WebException.class)
         .hasMessageContaining("ended after 3000000 of 3000010 bytes");
@@ -25,7 +25,7 @@ class FaultyImageServerTest extends FetcherScene {
 
   @Test
   void aPageInsteadOfAnImageIsRefused() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.LoginPage());
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.LoginPage());
     assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("is a web page");
     mirror.put("/b.iso", "\n<!DOCTYPE html><html>log in</html>");
     assertThatThrownBy(() -> fetch("/b.iso", null)).hasMessageContaining("is a web page");
@@ -33,9 +33,9 @@ class FaultyImageServerTest extends FetcherScene {
 
   @Test
   void aFileWithoutEndIsLeftWhenItIsLongerThanSaid() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.Endless());
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.Endless());
     var wanted =
-        new ImageFetcher.Wanted(
+        new ImageFetcher.FetchRequest(
             mirror.url("/a.iso"), "a.iso", Compression.NONE, null, null, 1_000_000L);
     assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
         .hasMessageContaining("is larger than the announced 1000000 bytes");
@@ -43,25 +43,25 @@ class FaultyImageServerTest extends FetcherScene {
 
   @Test
   void aFileWithoutLengthEndsWithTheConnection() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.WithoutLength());
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.WithoutLength());
     assertThat(fetch("/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
   }
 
   @Test
   void aServerThatSaysNothingIsGivenUp() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.Silent());
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.Silent());
     assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("did not respond in time");
   }
 
   @Test
   void otherAddressesAreFollowedButNotInCirclesNorOffTheWeb() throws Exception {
     mirror.put("/b.iso", CONTENT);
-    mirror.put("/a.iso", CONTENT, new Behaviour.Elsewhere(302, "/b.iso"));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.Redirect(302, "/b.iso"));
     assertThat(fetch("/a.iso", null).file()).hasBinaryContent(CONTENT);
-    mirror.put("/c.iso", CONTENT, new Behaviour.Elsewhere(302, "/d.iso"));
-    mirror.put("/d.iso", CONTENT, new Behaviour.Elsewhere(302, "/c.iso"));
+    mirror.put("/c.iso", CONTENT, new MirrorBehaviour.Redirect(302, "/d.iso"));
+    mirror.put("/d.iso", CONTENT, new MirrorBehaviour.Redirect(302, "/c.iso"));
     assertThatThrownBy(() -> fetch("/c.iso", null)).hasMessageContaining("in a loop");
-    mirror.put("/e.iso", CONTENT, new Behaviour.Elsewhere(302, "file:///etc/passwd"));
+    mirror.put("/e.iso", CONTENT, new MirrorBehaviour.Redirect(302, "file:///etc/passwd"));
     assertThatThrownBy(() -> fetch("/e.iso", null)).hasMessageContaining("not a web address");
   }
 
@@ -74,9 +74,9 @@ class FaultyImageServerTest extends FetcherScene {
     client.init(null, new TrustManager[] {new Trusting()}, null);
     HttpsURLConnection.setDefaultSSLSocketFactory(client.getSocketFactory());
     try (Mirror encrypted =
-        Mirror.startEncrypted(Mirror.Look.NGINX, server.getServerSocketFactory())) {
+        Mirror.startEncrypted(Mirror.ListingStyle.NGINX, server.getServerSocketFactory())) {
       mirror.put("/a.iso", CONTENT);
-      encrypted.put("/a.iso", CONTENT, new Behaviour.Elsewhere(302, mirror.url("/a.iso")));
+      encrypted.put("/a.iso", CONTENT, new MirrorBehaviour.Redirect(302, mirror.url("/a.iso")));
       encrypted.put("/b.iso", CONTENT);
       assertThat(encrypted.url("/a.iso")).startsWith("https://");
       assertThatThrownBy(() -> fetch(encrypted, "/a.iso", null))
@@ -94,7 +94,7 @@ class FaultyImageServerTest extends FetcherScene {
   void aCertificateThatNobodyVouchesForIsRefused() throws Exception {
     SSLContext server = Certificate.selfSigned("mirror.example").context();
     try (Mirror encrypted =
-        Mirror.startEncrypted(Mirror.Look.NGINX, server.getServerSocketFactory())) {
+        Mirror.startEncrypted(Mirror.ListingStyle.NGINX, server.getServerSocketFactory())) {
       encrypted.put("/a.iso", CONTENT);
       assertThatThrownBy(() -> fetch(encrypted, "/a.iso", sha256(CONTENT)))
           .hasMessageContaining("the connection can't be trusted");

@@ -25,7 +25,7 @@ abstract class FetcherScene {
   static final byte[] CONTENT = content(3_000_000);
 
   @TempDir Path state;
-  final Mirror mirror = Mirror.start(Mirror.Look.NGINX);
+  final Mirror mirror = Mirror.start(Mirror.ListingStyle.NGINX);
   final List<String> log = new ArrayList<>();
 
   static byte[] content(int length) {
@@ -55,9 +55,9 @@ abstract class FetcherScene {
     return new ImageFetcher(web, new ImageCache(state.resolve("images/cache")), new Hurried());
   }
 
-  ImageFetcher.Wanted wanted(String path, @Nullable Checksum checksum) {
+  ImageFetcher.FetchRequest wanted(String path, @Nullable Checksum checksum) {
     String name = Compression.of(path).without(path.substring(1));
-    return new ImageFetcher.Wanted(
+    return new ImageFetcher.FetchRequest(
         mirror.url(path), name, Compression.of(path), checksum, null, null);
   }
 
@@ -90,7 +90,7 @@ abstract class FetcherScene {
 
   FetchedFile fetch(Mirror from, String path, @Nullable Checksum checksum) throws Exception {
     var wanted =
-        new ImageFetcher.Wanted(
+        new ImageFetcher.FetchRequest(
             from.url(path), path.substring(1), Compression.NONE, checksum, null, null);
     return fetcher().fetch(wanted, TransferProgress.silent(), log::add);
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.image.Compression;
 import pivm.engine.model.manifest.Checksum;
-import pivm.simulator.mirror.Behaviour;
+import pivm.simulator.mirror.MirrorBehaviour;
 
 class ImageFetcherTest extends FetcherScene {
   @Test
@@ -43,8 +43,8 @@ class ImageFetcherTest extends FetcherScene {
 
   @Test
   void aPartThatAnotherBootLeftIsOfNoUse() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.BrokenOff(1_000, 1_000));
-    ImageFetcher.Wanted wanted = wanted("/a.iso", sha256(CONTENT));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000, 1_000));
+    ImageFetcher.FetchRequest wanted = wanted("/a.iso", sha256(CONTENT));
     assertThatThrownBy(() ->
             fetcher()
                 .fetch(
@@ -55,7 +55,7 @@ class ImageFetcherTest extends FetcherScene {
                     log::add))
         .hasMessage("ended");
     afterABoot();
-    mirror.behave("/a.iso", new Behaviour.Honest());
+    mirror.behave("/a.iso", new MirrorBehaviour.Honest());
     assertThat(fetch("/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
     assertThat(mirror.requests()).noneMatch(line -> line.contains("bytes="));
   }
@@ -78,7 +78,7 @@ class ImageFetcherTest extends FetcherScene {
 
   @Test
   void whatBreaksOffGoesOnWhereItWas() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.BrokenOff(1_000_000, 2));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000_000, 2));
     FetchedFile fetched = fetch("/a.iso", sha256(CONTENT));
     assertThat(fetched.file()).hasBinaryContent(CONTENT);
     assertThat(mirror.requests())
@@ -88,7 +88,7 @@ class ImageFetcherTest extends FetcherScene {
 
   @Test
   void aLaterRunGoesOnToo() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.BrokenOff(1_000, 1_000));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000, 1_000));
     assertThatThrownBy(
             () -> {
               while (true) {
@@ -97,14 +97,14 @@ class ImageFetcherTest extends FetcherScene {
               }
             })
         .isInstanceOf(InterruptedException.class);
-    mirror.behave("/a.iso", new Behaviour.BrokenOff(1_000, 0));
+    mirror.behave("/a.iso", new MirrorBehaviour.BrokenOff(1_000, 0));
     fetch("/a.iso", null);
     assertThat(fetch("/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
   }
 
   @Test
   void aServerWithoutPartsIsAskedForAllOfIt() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.BrokenOff(1_000_000, 1));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000_000, 1));
     ImageFetcher fetcher = fetcher();
     FetchedFile fetched =
         fetcher.fetch(
@@ -112,14 +112,14 @@ class ImageFetcherTest extends FetcherScene {
             TransferProgress.silent(),
             line -> {
               log.add(line);
-              mirror.behave("/a.iso", new Behaviour.WithoutParts());
+              mirror.behave("/a.iso", new MirrorBehaviour.WithoutParts());
             });
     assertThat(fetched.file()).hasBinaryContent(CONTENT);
   }
 
   @Test
   void whatChangedMeanwhileIsFetchedAnew() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.BrokenOff(1_000_000, 1));
+    mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000_000, 1));
     byte[] other = content(2_000_001);
     FetchedFile fetched =
         fetcher()
@@ -174,7 +174,8 @@ class ImageFetcherTest extends FetcherScene {
   @Test
   void secretsOfAnAddressAreNeverShown() {
     String address = mirror.url("/a.iso?token=abc").replace("http://", "http://me:pw@");
-    var wanted = new ImageFetcher.Wanted(address, "a.iso", Compression.NONE, null, null, null);
+    var wanted =
+        new ImageFetcher.FetchRequest(address, "a.iso", Compression.NONE, null, null, null);
     assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
         .hasMessageNotContainingAny("pw", "abc")
         .hasMessageContaining("answered 404");

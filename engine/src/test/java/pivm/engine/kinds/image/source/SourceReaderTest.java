@@ -16,15 +16,15 @@ import pivm.engine.kinds.image.ImageFile;
 import pivm.engine.kinds.image.OfferedFile;
 import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.model.manifest.Checksum;
-import pivm.simulator.mirror.Behaviour;
 import pivm.simulator.mirror.Mirror;
+import pivm.simulator.mirror.MirrorBehaviour;
 import pivm.simulator.mirror.Pages;
 
 class SourceReaderTest {
   private static final byte[] ONE = {1};
   private static final byte[] TWO = {2};
 
-  private Mirror mirror = Mirror.start(Mirror.Look.NGINX);
+  private Mirror mirror = Mirror.start(Mirror.ListingStyle.NGINX);
   private final SourceReader reader =
       new SourceReader(
           new WebClient(Map.of(), "test", Duration.ofMillis(700), Duration.ofSeconds(5)));
@@ -35,8 +35,8 @@ class SourceReaderTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Mirror.Look.class)
-  void aListingGivesTheNewestWithTheChecksumBesideIt(Mirror.Look look) throws Exception {
+  @EnumSource(Mirror.ListingStyle.class)
+  void aListingGivesTheNewestWithTheChecksumBesideIt(Mirror.ListingStyle look) throws Exception {
     mirror.close();
     mirror = Mirror.start(look);
     mirror
@@ -67,7 +67,7 @@ class SourceReaderTest {
   void aPageOfReleasesNeedsTheVersionAsAFolder() throws Exception {
     mirror
         .put("/o/r/releases", Pages.releases("o/r", List.of("12.4", "12.3")))
-        .behave("/o/r/releases", new Behaviour.Honest())
+        .behave("/o/r/releases", new MirrorBehaviour.Honest())
         .put("/o/r/releases/expanded_assets/12.4", Pages.assets("o/r", "12.4", List.of("x.txt")))
         .put(
             "/o/r/releases/expanded_assets/12.3",
@@ -100,9 +100,9 @@ class SourceReaderTest {
 
   @Test
   void whatDoesNotAnswerOrNeverEndsIsGivenUpInTime() {
-    mirror.put("/silent/", ONE, new Behaviour.Silent());
-    mirror.put("/slow/", new byte[100_000], new Behaviour.Slow(10, 50));
-    mirror.put("/endless/", ONE, new Behaviour.Endless());
+    mirror.put("/silent/", ONE, new MirrorBehaviour.Silent());
+    mirror.put("/slow/", new byte[100_000], new MirrorBehaviour.Slow(10, 50));
+    mirror.put("/endless/", ONE, new MirrorBehaviour.Endless());
     for (String page : List.of("/silent/", "/slow/", "/endless/")) {
       assertThatThrownBy(() -> reader.newest(mirror.url(page), "x", null, null))
           .isInstanceOf(WebException.class)
@@ -113,7 +113,7 @@ class SourceReaderTest {
 
   @ParameterizedTest
   @EnumSource
-  void aLongListingWithOddNamesAndAListOfMixedFormsGivesTheNewest(Mirror.Look look)
+  void aLongListingWithOddNamesAndAListOfMixedFormsGivesTheNewest(Mirror.ListingStyle look)
       throws Exception {
     try (Mirror crowded = Mirror.start(look)) {
       var sums = new StringBuilder();
@@ -144,7 +144,7 @@ class SourceReaderTest {
 
   @Test
   void aServerThatAnswersForFilesOnlyIsAskedForTheFile() throws Exception {
-    mirror.put("/a.iso", new byte[1234], new Behaviour.WithoutHead());
+    mirror.put("/a.iso", new byte[1234], new MirrorBehaviour.WithoutHead());
     OfferedFile described = reader.described(OfferedFile.of("a.iso", mirror.url("/a.iso")));
     assertThat(described.size()).isEqualTo(1234);
     assertThat(described.mark()).isNotNull();

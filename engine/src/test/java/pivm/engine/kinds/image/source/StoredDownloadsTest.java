@@ -30,7 +30,7 @@ class StoredDownloadsTest {
     entry.startPart("etag");
     assertThat(metadata()).content().startsWith("{\"mark\":\"etag\"");
 
-    var file = new FetchedFile(entry.whole(), 3, SOURCE, ABC, false, "etag");
+    var file = new FetchedFile(entry.completeFile(), 3, SOURCE, ABC, false, "etag");
     entry.finish(Files.writeString(entry.part(), "abc"), file);
     String facts =
         "{\"size\":3,\"source\":\"%s\",\"stored\":\"%s\",\"mark\":\"etag\"".formatted(SOURCE, ABC);

@@ -93,8 +93,9 @@ class EntryFieldsTest {
   @Test
   void aChangeThatMayBeMadeAgainTakesOnlyWholeValues() {
     var guests = new TreeSet<>(List.of(100, 201));
-    EntryFields.requireWhole(MANIFEST, guests, List.of("memory=2G", "options.description=+49 30"));
-    assertThatThrownBy(() -> EntryFields.requireWhole(MANIFEST, guests, List.of("memory=+256")))
+    EntryFields.requireAbsolute(
+        MANIFEST, guests, List.of("memory=2G", "options.description=+49 30"));
+    assertThatThrownBy(() -> EntryFields.requireAbsolute(MANIFEST, guests, List.of("memory=+256")))
         .hasMessageEndingWith("write memory=4352 for 100 and memory=1280 for 201");
   }
 }

@@ -1,0 +1,110 @@
+package pivm.cli.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManifestTexts;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.rails.Hold;
+import pivm.gitops.proposal.GitProposals;
+import pivm.gitops.proposal.HeldUntilMerged;
+
+/**
+ * A manual change that makes guests differ from their declaration in git. The change is proposed in
+ * git, and the agent leaves it in place while the proposal waits to be merged.
+ */
+public record ManualGuestChange(CommandCall call, ClusterManager manager) {
+
+  /**
+   * Adds the change to the manifests, or proposes it in git.
+   *
+   * @param git null if the manifests can be edited directly
+   * @param cause the reason why the guests are held in the meantime
+   * @param done what was done, such as {@code shut down} or {@code moved to pve-2}
+   * @param fields each guest's fields as typed, such as {@code state=stopped}
+   */
+  public void declare(
+      @Nullable GitProposals git,
+      Hold.Cause cause,
+      String done,
+      SortedMap<Integer, List<String>> fields)
+      throws IOException, InterruptedException {
+    List<ManifestChange.SetFields> changes = new ArrayList<>();
+    for (List<String> same : new LinkedHashSet<>(fields.values())) {
+      var guests = new TreeSet<>(fields.keySet());
+      guests.removeIf(vmid -> !same.equals(fields.get(vmid)));
+      changes.add(new ManifestChange.SetFields(guests, same));
+    }
+    if (git != null) {
+      propose(git, cause, done, new TreeSet<>(fields.keySet()), changes);
+      return;
+    }
+    for (ManifestChange.SetFields change : changes) {
+      String fieldsText =
+          String.join(" and ", change.fields().stream().map(ManualGuestChange::inEntry).toList());
+      ManifestTexts.write(call.workspace(), List.of(change))
+          .files()
+          .forEach(file ->
+              call.printProgress(call.shell().relative(file) + " now says " + fieldsText + "."));
+    }
+  }
+
+  /**
+   * Converts a field to its form in an entry: {@code ha.state=started} becomes {@code "ha":
+   * {"state": "started"}}.
+   */
+  private static String inEntry(String field) {
+    int equals = field.indexOf('=');
+    String[] path = field.substring(0, equals).split("\\.", 2);
+    String value = "\"" + field.substring(equals + 1) + "\"";
+    return "\""
+        + path[0]
+        + "\": "
+        + (path.length == 1 ? value : "{\"" + path[1] + "\": " + value + "}");
+  }
+
+  /**
+   * Proposes the guests' current state in git, and puts the guests on hold until the proposal is
+   * merged.
+   *
+   * @param cause the reason why the guests are held
+   * @param done what was done, such as {@code shut down} or {@code moved to pve-2}
+   */
+  public void propose(
+      GitProposals git,
+      Hold.Cause cause,
+      String done,
+      SortedSet<Integer> guests,
+      List<? extends ManifestChange> changes)
+      throws InterruptedException {
+    var held = HeldUntilMerged.hold(manager, Actors.of(call.shell()), cause, done, guests);
+    List<DesiredGuest> entries = held.entries();
+    if (entries.isEmpty()) {
+      return;
+    }
+    call.printProgress(
+        "\nGit declares "
+            + held.subjects()
+            + " differently. The agent leaves "
+            + (entries.size() == 1 ? "it" : "them")
+            + " alone until git matches the cluster, or until you run pivm guest release "
+            + entries.getFirst().vmid()
+            + ".");
+    try {
+      new ProposalPrinter(call)
+          .send(git, git.draft(changes, held.title(), Actors.of(call.shell())));
+    } catch (PivmException refused) {
+      refused.lines().forEach(call::printProgress);
+    }
+  }
+}

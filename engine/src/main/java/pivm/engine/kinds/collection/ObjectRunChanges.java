@@ -1,0 +1,61 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+
+/**
+ * The changes that a run made to an object of a collection.
+ *
+ * @param fields the changed fields in normalized form, without secrets; {@link #ID} if the object
+ *     was created or removed
+ */
+public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChange> fields) {
+  private static final String ID = "id";
+
+  public ObjectRunChanges {
+    fields = List.copyOf(fields);
+  }
+
+  /** Returns the fields that an API call changes, so that they can be recorded in the journal. */
+  public static List<FieldChange> fields(ObjectDifference change) {
+    List<FieldChange> fields = new ArrayList<>();
+    if (change.action() != ChangeAction.CHANGE) {
+      fields.add(
+          field(ID, change.removes() ? change.id() : null, change.removes() ? null : change.id()));
+    }
+    SortedMap<String, String> after = change.after();
+    var names = new TreeSet<>(after.keySet());
+    names.addAll(change.before().keySet());
+    names.forEach(name -> fields.add(field(name, change.before().get(name), after.get(name))));
+    fields.removeIf(one -> Objects.equals(one.from(), one.to()));
+    return fields;
+  }
+
+  private static FieldChange field(String name, @Nullable String from, @Nullable String to) {
+    return new FieldChange(name, from, to, ChangeEffect.NONE, "");
+  }
+
+  String subject() {
+    return row.subject(id);
+  }
+
+  boolean isCreated() {
+    return fields.stream().anyMatch(one -> one.path().equals(ID) && one.from() == null);
+  }
+
+  boolean removed() {
+    return fields.stream().anyMatch(one -> one.path().equals(ID) && one.to() == null);
+  }
+
+  /** Returns only the changes to fields that the collection defines. */
+  List<FieldChange> values() {
+    return fields.stream().filter(one -> row.fields().containsKey(one.path())).toList();
+  }
+}

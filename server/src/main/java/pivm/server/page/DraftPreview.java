@@ -1,0 +1,82 @@
+package pivm.server.page;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.report.PlanGroup.Category;
+import pivm.engine.report.PrintableText;
+import pivm.server.service.DraftView;
+import pivm.server.service.EntryEditRequest;
+
+/**
+ * The preview of a proposal. If there is no repository, the preview shows the command for making
+ * the change locally.
+ */
+record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draft) {
+  private static final String PLAIN = "[A-Za-z0-9_.:/=,@+%-]+";
+
+  /**
+   * @param proposes true if changes can be proposed
+   */
+  Html shown(boolean proposes) {
+    if (request == null) {
+      return Html.of(
+          "<p class=\"soft\">{}</p>",
+          proposes
+              ? "The preview shows the changes to the manifest and what will happen when they are merged."
+              : "This cluster doesn’t follow a git repository, so you can’t open proposals. The"
+                  + " preview shows the command that edits the manifest.");
+    }
+    if (draft == null) {
+      return Html.of(
+          "<h2>Run this in the manifest folder</h2><pre>{}</pre><p class=\"small soft after\">To use proposals instead, run <code>pivm gitops enable</code></p>",
+          command(request));
+    }
+    if (!draft.problem().isEmpty()) {
+      return Html.of("<p class=\"loss\" role=\"alert\">{}</p>", draft.problem());
+    }
+    return Html.of(
+        """
+        <h2>Changes in git</h2><pre>{}</pre>
+        {}
+        <ul class="decide calm-one"><li><button class="main" formaction="/propose">Open proposal</button><small>Pushes the change to a new branch. Nothing changes on the cluster until the branch is merged.</small></li></ul>
+        """,
+        Html.all(draft.lines().stream().map(DraftPreview::line).toList()),
+        draft.groups().isEmpty()
+            ? new Html("<p class=\"after\">No guest changes.</p>")
+            : Html.of(
+                "<div class=\"stack after\">{}</div>",
+                PlanPage.groups(draft.groups(), Category.FREE.title())));
+  }
+
+  static Html line(String line) {
+    return line.startsWith("+++ ")
+        ? Html.of("<span>{}</span>\n", line.substring(4))
+        : line.startsWith("+") ? Html.of("<ins>{}</ins>\n", line) : Html.of("{}\n", line);
+  }
+
+  private static String command(EntryEditRequest request) {
+    if (request.kind() == EntryEditRequest.Kind.OBJECT) {
+      String[] names = request.object().split("/", 2);
+      String file = quoted(ClusterCollections.get(names[0]).manifest());
+      return "editor "
+          + file
+          + "    # "
+          + PrintableText.line(names[1] + ": " + String.join(", ", request.fields()))
+          + "\npivm apply "
+          + quoted(names[0]);
+    }
+    boolean added = request.kind() == EntryEditRequest.Kind.ADD;
+    List<String> words = request.fields().stream().map(DraftPreview::quoted).toList();
+    return "pivm guest "
+        + (added ? "add " : "set ")
+        + request.vmid()
+        + " "
+        + String.join(" ", words)
+        + "\npivm apply";
+  }
+
+  private static String quoted(String word) {
+    return word.matches(PLAIN) ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}
