@@ -62,10 +62,10 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   @Override
-  public ToolAnswer call(CallOrigin from, String tool, Json.Obj arguments, Progress progress)
+  public ToolAnswer call(CallOrigin origin, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException {
-    var callerRights = new CallerRights(UserRights.ofProxmox(), from.server(), progress);
-    return call(from.client(), tool, arguments, callerRights);
+    var callerRights = new CallerRights(UserRights.ofProxmox(), origin.server(), progress);
+    return call(origin.client(), tool, arguments, callerRights);
   }
 
   /**

@@ -26,11 +26,11 @@ record NetworkSegments(ToolContext context) {
 
   List<String> lines() {
     var connection = context.manager().connection();
-    GuestFinder.Result found =
+    GuestFinder.Result result =
         new GuestFinder(connection.proxmox(), connection.observer())
             .find(context.seen(), List.of(), true);
     SortedMap<String, List<Member>> segments = new TreeMap<>();
-    for (ObservedGuest guest : found.guests()) {
+    for (ObservedGuest guest : result.guests()) {
       for (NetworkCard card : NetworkCard.of(guest.config())) {
         String segment = card.segment();
         if (segment != null) {
@@ -40,7 +40,7 @@ record NetworkSegments(ToolContext context) {
     }
     List<String> lines = new ArrayList<>();
     segments.forEach((segment, members) -> lines.add(line(segment, members)));
-    lines.addAll(UntrustedText.unread(found.unread(), context.seen()));
+    lines.addAll(UntrustedText.unread(result.unread(), context.seen()));
     if (segments.size() > 1) {
       lines.add(
           "To make a guest reachable from another VLAN, add a card there, without gw so that its routes stay: net1=name=eth1,bridge=BRIDGE,tag=VLAN,ip=ADDRESS (VM: net1=virtio,bridge=BRIDGE,tag=VLAN)."

@@ -58,10 +58,10 @@ record StorageUsage(ToolContext context) {
 
   private List<String> largest(String id, Inventory seen) {
     var connection = context.manager().connection();
-    GuestFinder.Result found =
+    GuestFinder.Result result =
         new GuestFinder(connection.proxmox(), connection.observer()).find(seen, List.of(), true);
     List<String> guests =
-        found.guests().stream()
+        result.guests().stream()
             .map(guest -> Map.entry(guest, size(guest, id)))
             .filter(sized -> sized.getValue() > 0)
             .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
@@ -72,7 +72,7 @@ record StorageUsage(ToolContext context) {
                     + " "
                     + SpelledNumbers.size(sized.getValue()))
             .toList();
-    List<String> lines = new ArrayList<>(UntrustedText.unread(found.unread(), seen));
+    List<String> lines = new ArrayList<>(UntrustedText.unread(result.unread(), seen));
     if (!guests.isEmpty()) {
       lines.add("Largest disks, by their nominal size: " + NameList.some(guests, MOST_NAMED));
       lines.add(

@@ -22,7 +22,7 @@ public interface ToolCalls {
    *
    * @param progress receives the progress of a run
    */
-  ToolAnswer call(CallOrigin from, String tool, Json.Obj arguments, Progress progress)
+  ToolAnswer call(CallOrigin origin, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException;
 
   /** Variant without progress reports or a web page. */

@@ -41,10 +41,11 @@ record TwinPlacement(ToolContext context) {
     var details =
         new PlanningNeeds(
             new TreeSet<>(), new TreeSet<>(), storages, new TreeSet<>(others.keySet()));
-    NodePlacement.Requirements need = GuestMovability.need(guest);
+    NodePlacement.Requirements requirements = GuestMovability.need(guest);
     NodePlacement.Choice choice =
         NodePlacement.choose(
-            new NodePlacement.Requirements(need.memory(), need.storages(), need.bridges(), volumes),
+            new NodePlacement.Requirements(
+                requirements.memory(), requirements.storages(), requirements.bridges(), volumes),
             observer.details(seen.withNodes(others), details),
             context.workspace().settings().railPolicy(),
             Map.of());

@@ -55,13 +55,13 @@ final class DownloadBenchmark {
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Thread.ofPlatform().daemon().start(() -> serve(server, file));
       int port = ((InetSocketAddress) server.getLocalAddress()).getPort();
-      var fetching = new DownloadBenchmark(folder, "http://127.0.0.1:" + port + "/image.iso");
-      fetching.own();
-      fetching.curl();
+      var benchmark = new DownloadBenchmark(folder, "http://127.0.0.1:" + port + "/image.iso");
+      benchmark.own();
+      benchmark.curl();
       var result = new Result(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
       for (int i = 0; i < rounds; i++) {
-        double curl = fetching.curl();
-        double own = fetching.own();
+        double curl = benchmark.curl();
+        double own = benchmark.own();
         result.own().add(own);
         result.curls().add(curl);
         result.ratios().add(own / curl);
@@ -105,7 +105,7 @@ final class DownloadBenchmark {
   }
 
   private double own() throws IOException, InterruptedException {
-    var wanted =
+    var request =
         new ImageFetcher.FetchRequest(address, "image.iso", Compression.NONE, null, null, null);
     var fetcher =
         new ImageFetcher(
@@ -113,7 +113,7 @@ final class DownloadBenchmark {
     long began = System.nanoTime();
     FetchedFile fetched;
     try {
-      fetched = fetcher.fetch(wanted, TransferProgress.silent(), _ -> {});
+      fetched = fetcher.fetch(request, TransferProgress.silent(), _ -> {});
     } catch (WebException failed) {
       throw new IOException(failed);
     }

@@ -64,12 +64,12 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
   private void reaction(ServedPage page) throws IOException, InterruptedException {
     Path copy = Files.createDirectories(work.resolve("copy"));
     ServedPage.git(copy, "clone", "-q", page.folder().toString(), ".");
-    var warm = new WarmPlans(page.folder(), page.environment());
+    var plans = new WarmPlans(page.folder(), page.environment());
     var all = new ArrayList<Webhooks>();
     for (int i = 0; i < rounds; i++) {
       // The agent increases its delay if webhooks arrive in quick succession.
       Thread.sleep(i == 0 ? 0 : 70_000);
-      all.add(Webhooks.measure(processes, page, warm, copy, i));
+      all.add(Webhooks.measure(processes, page, plans, copy, i));
     }
     all.sort(Comparator.comparingDouble(Webhooks::ratio));
     Webhooks usual = all.get(all.size() / 2);

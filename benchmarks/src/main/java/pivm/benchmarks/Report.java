@@ -92,12 +92,12 @@ public final class Report {
 
   /** Alternates between the measurements, so that all of them run under the same conditions. */
   private void start() throws IOException, InterruptedException {
-    var smallest = new MinimalProgram(work.resolve("smallest"));
+    var program = new MinimalProgram(work.resolve("smallest"));
     var installed = new Processes(Installed.launcher(launcher, work.resolve("installed")), work);
     var theirs = new ArrayList<Double>();
     var ours = new ArrayList<Double>();
     for (int i = 0; i <= 4 * rounds; i++) {
-      theirs.add(smallest.seconds());
+      theirs.add(program.seconds());
       ours.add(installed.run(work, Map.of(), "version").seconds());
     }
     start = median(theirs);

@@ -15,13 +15,13 @@ record Webhooks(double seconds, double fetch, double plan) {
 
   /** Commits a change to one guest, and then sends the webhook. */
   static Webhooks measure(
-      Processes processes, ServedPage page, WarmPlans warm, Path copy, int round)
+      Processes processes, ServedPage page, WarmPlans plans, Path copy, int round)
       throws IOException, InterruptedException {
     String vmid = Integer.toString(100 + round);
     processes.run(
         page.folder(), page.environment(), "guest", "set", vmid, "options.tags=round-" + round);
     ServedPage.git(page.folder(), "commit", "-q", "-a", "-m", "Tag guest " + vmid);
-    double plan = warm.plan();
+    double plan = plans.plan();
     long began = System.nanoTime();
     ServedPage.git(copy, "fetch", "-q");
     double fetch = (System.nanoTime() - began) / 1e9;

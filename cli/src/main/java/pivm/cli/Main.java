@@ -8,9 +8,9 @@ public final class Main {
 
   public static void main(String[] args) {
     if (readsFiles(args)) {
-      var json = new JsonWarmUp();
-      json.setDaemon(true);
-      json.start();
+      var jsonWarmUp = new JsonWarmUp();
+      jsonWarmUp.setDaemon(true);
+      jsonWarmUp.start();
     }
     int code = new CommandLineInterface(CommandEnvironment.ofProcess()).run(args).code();
     if (code != 0 || !isLastThread()) {

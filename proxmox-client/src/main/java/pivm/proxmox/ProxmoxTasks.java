@@ -58,10 +58,10 @@ public final class ProxmoxTasks {
    * @throws InterruptedException if the thread is interrupted; the task continues
    */
   public Outcome run(ApiCall call, Consumer<String> log) throws InterruptedException {
-    Proxmox.Response answer = proxmox.answer(call);
-    Upid upid = Upid.parse(answer.data().asText());
+    Proxmox.Response response = proxmox.answer(call);
+    Upid upid = Upid.parse(response.data().asText());
     if (upid == null) {
-      answer.log().forEach(log);
+      response.log().forEach(log);
       return new Outcome.Ok();
     }
     return await(call, upid, log);

@@ -55,10 +55,10 @@ record HandshakeServer(ProtocolForms forms) {
   }
 
   static McpStatelessServerHandler handler(ServerFeatures offering, String version) {
-    var held = new HandlerHolder();
+    var holder = new HandlerHolder();
     offering
         .withHandshake(
-            McpServer.sync(held)
+            McpServer.sync(holder)
                 .serverInfo(Implementation.builder("pivm", version).build())
                 .instructions(ToolCatalog.INSTRUCTIONS)
                 .jsonMapper(McpProtocol.JSON)
@@ -68,7 +68,7 @@ record HandshakeServer(ProtocolForms forms) {
                 .validateToolInputs(false)
                 .jsonSchemaValidator((schema, value) -> ValidationResponse.asValid("")))
         .build();
-    return Objects.requireNonNull(held.handler);
+    return Objects.requireNonNull(holder.handler);
   }
 
   StatelessSyncSpecification offer(StatelessSyncSpecification server) {

@@ -52,26 +52,26 @@ public final class HttpEndpoint implements McpEndpoint {
 
   @Override
   public Reply answer(
-      AssistantService service, ClientRequest sent, @Nullable Consumer<String> notices) {
-    MessageBatch batch = MessageBatch.of(sent.body());
+      AssistantService service, ClientRequest request, @Nullable Consumer<String> notices) {
+    MessageBatch batch = MessageBatch.of(request.body());
     if (batch != null) {
-      return answer(batch, service, sent, notices);
+      return answer(batch, service, request, notices);
     }
-    ClientMessage message = ClientMessage.of(sent.body());
+    ClientMessage message = ClientMessage.of(request.body());
     return message == null
         ? new Reply(400, McpProtocol.unreadable())
-        : answer(message, service, sent, notices);
+        : answer(message, service, request, notices);
   }
 
   private Reply answer(
       MessageBatch batch,
       AssistantService service,
-      ClientRequest sent,
+      ClientRequest request,
       @Nullable Consumer<String> notices) {
     try {
       String answers =
           batch.answer(message -> {
-            String answer = answer(message, service, sent, notices).json();
+            String answer = answer(message, service, request, notices).json();
             return answer.isEmpty() ? null : answer;
           });
       return answers == null ? new Reply(202, "") : new Reply(200, answers);
@@ -84,13 +84,13 @@ public final class HttpEndpoint implements McpEndpoint {
   private Reply answer(
       ClientMessage first,
       AssistantService service,
-      ClientRequest sent,
+      ClientRequest request,
       @Nullable Consumer<String> notices) {
     ClientMessage message = first;
-    if (LATEST_PROTOCOL_VERSION.equals(sent.headers().get(VERSION))) {
+    if (LATEST_PROTOCOL_VERSION.equals(request.headers().get(VERSION))) {
       message = message.withoutHandshake();
     }
-    String mismatch = headerMismatch(message, sent.headers());
+    String mismatch = headerMismatch(message, request.headers());
     if (mismatch != null) {
       return new Reply(400, message.error(ErrorCodes.HEADER_MISMATCH, mismatch));
     }
@@ -98,8 +98,9 @@ public final class HttpEndpoint implements McpEndpoint {
       String answer =
           protocols
               .computeIfAbsent(
-                  sent.structured(), structured -> protocolFactory.apply(service, structured))
-              .answer(message, new ToolCalls.CallOrigin(sent.token(), sent.server()), notices);
+                  request.structured(), structured -> protocolFactory.apply(service, structured))
+              .answer(
+                  message, new ToolCalls.CallOrigin(request.token(), request.server()), notices);
       return answer == null
           ? new Reply(202, "")
           : new Reply(message.selfContained() ? status(answer) : 200, answer);

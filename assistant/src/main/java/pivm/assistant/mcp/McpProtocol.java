@@ -66,17 +66,17 @@ final class McpProtocol {
   /**
    * Answers a message.
    *
-   * @param from the sender
+   * @param origin the sender
    * @param notices receives notifications before the response; null if they can't be sent
    * @return null if no response is expected
    */
   @Nullable String answer(
-      ClientMessage message, ToolCalls.CallOrigin from, @Nullable Consumer<String> notices)
+      ClientMessage message, ToolCalls.CallOrigin origin, @Nullable Consumer<String> notices)
       throws IOException {
     if (message.method().isEmpty()) {
       return message.id().isEmpty() ? invalid() : null;
     }
-    var context = McpTransportContext.create(Map.of(FROM, from));
+    var context = McpTransportContext.create(Map.of(FROM, origin));
     if (notices != null) {
       context = context.putAll(Map.of(NOTICES, notices));
     }

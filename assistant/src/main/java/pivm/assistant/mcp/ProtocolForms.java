@@ -106,12 +106,11 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
    * @throws IllegalArgumentException if the address is unknown or the resource can't be read
    */
   Json.Obj read(McpTransportContext context, String uri) {
-    ToolCatalog.ResourceCall reading = offer.reading(uri);
-    if (reading == null) {
+    ToolCatalog.ResourceCall call = offer.reading(uri);
+    if (call == null) {
       throw new IllegalArgumentException("There is no " + uri);
     }
-    ToolAnswer answer =
-        call(context, reading.tool(), reading.arguments(), ToolCalls.Progress.none());
+    ToolAnswer answer = call(context, call.tool(), call.arguments(), ToolCalls.Progress.none());
     if (answer.error()) {
       throw new IllegalArgumentException(answer.text());
     }

@@ -52,7 +52,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   }
 
   @Override
-  public Workspace working(CommandCall call, RootCommands asRoot)
+  public Workspace working(CommandCall call, RootCommands commands)
       throws IOException, InterruptedException {
     ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
     if (own == null) {
@@ -61,9 +61,9 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     FollowedManifests.CommitWorkspace applied =
         FollowedManifests.applied(own.settings(), own.store());
     Workspace workspace = call.workspace().reading(applied.folder());
-    var added = new ArrayList<>(asRoot.in(workspace));
+    var added = new ArrayList<>(commands.in(workspace));
     if (!added.isEmpty()) {
-      added.removeAll(asRoot.in(call.workspace()));
+      added.removeAll(commands.in(call.workspace()));
     }
     if (!added.isEmpty()) {
       throw new PivmException(

@@ -134,11 +134,11 @@ public final class UninstallCommand implements Command {
         .orElse("there are none");
   }
 
-  private static void printRemoval(CommandCall call, PartRemover.Removal gone) {
-    String description = gone.entry().what() + " " + gone.entry().name();
+  private static void printRemoval(CommandCall call, PartRemover.Removal removal) {
+    String description = removal.entry().what() + " " + removal.entry().name();
     call.printProgress(
-        gone.stayed().isEmpty()
+        removal.stayed().isEmpty()
             ? "✓ removed " + description
-            : (gone.failed() ? "✗ " : "· ") + description + " stays: " + gone.stayed());
+            : (removal.failed() ? "✗ " : "· ") + description + " stays: " + removal.stayed());
   }
 }

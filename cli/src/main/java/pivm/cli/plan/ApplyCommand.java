@@ -67,11 +67,11 @@ public final class ApplyCommand implements Command {
     if (words.size() == 1) {
       Path file = call.shell().directory().resolve(words.getFirst());
       if (Files.isRegularFile(file)) {
-        SavedPlan saved = read(Files.readString(file));
-        if (saved == null) {
+        SavedPlan savedPlan = read(Files.readString(file));
+        if (savedPlan == null) {
           throw call.parsed().usage(words.getFirst() + " is not a saved plan");
         }
-        return saved;
+        return savedPlan;
       }
     }
     return null;

@@ -36,11 +36,12 @@ public interface FollowedCluster {
    * commit. This method is used for actions that only this machine may perform, such as package
    * updates.
    *
-   * @param asRoot the commands that manifests run as root. A repository may only use commands that
-   *     also appear in this machine's own manifests
+   * @param commands the commands that manifests run as root. A repository may only use commands
+   *     that also appear in this machine's own manifests
    * @throws pivm.engine.PivmException if that commit can't be read, or contains other commands
    */
-  Workspace working(CommandCall call, RootCommands asRoot) throws IOException, InterruptedException;
+  Workspace working(CommandCall call, RootCommands commands)
+      throws IOException, InterruptedException;
 
   /** The commands that a manifest tells PIVM to run as root. */
   interface RootCommands {

@@ -78,23 +78,23 @@ final class LiveBlock implements RunProgressView {
     }
   }
 
-  private List<String> lines(Status now) {
+  private List<String> lines(Status status) {
     int width = Math.min(shell.terminal().width() - 1, WIDEST);
     List<String> lines = new ArrayList<>();
-    if (!now.answer().isEmpty()) {
-      String passed = SpelledNumbers.passed(now.passed());
-      int gap = Math.max(2, width - now.answer().length() - passed.length());
+    if (!status.answer().isEmpty()) {
+      String passed = SpelledNumbers.passed(status.passed());
+      int gap = Math.max(2, width - status.answer().length() - passed.length());
       lines.add("");
-      lines.add(style.strong(now.answer()) + " ".repeat(gap) + passed);
+      lines.add(style.strong(status.answer()) + " ".repeat(gap) + passed);
     }
     List<Running> shown =
-        now.running().size() > MOST ? now.running().subList(0, MOST - 1) : now.running();
+        status.running().size() > MOST ? status.running().subList(0, MOST - 1) : status.running();
     lines.addAll(rows(shown, width));
-    if (now.running().size() > MOST) {
-      lines.add("  and " + (now.running().size() - shown.size()) + " more");
+    if (status.running().size() > MOST) {
+      lines.add("  and " + (status.running().size() - shown.size()) + " more");
     }
-    if (!now.answer().isEmpty()) {
-      lines.add(style.faint(lastLine(now.running().size())));
+    if (!status.answer().isEmpty()) {
+      lines.add(style.faint(lastLine(status.running().size())));
     }
     return lines;
   }

@@ -25,25 +25,25 @@ public record ProposalPrinter(CommandCall call) {
     } else {
       PlanPrinter.ofMerge(call, draft.planned());
     }
-    Proposals.SentProposal sent = proposals.send(draft);
+    Proposals.SentProposal proposal = proposals.send(draft);
     call.output().line("");
-    if (sent.page() != null) {
-      call.output().line("Proposed: " + sent.page());
+    if (proposal.page() != null) {
+      call.output().line("Proposed: " + proposal.page());
       call.printProgress("It will be applied when it is merged.");
       return ExitCode.DONE;
     }
-    call.output().line("Proposed as branch " + sent.branch() + ".");
-    call.printProgress("It will be applied when it is merged into " + sent.into() + ":");
-    call.printProgress("  " + sent.merging());
+    call.output().line("Proposed as branch " + proposal.branch() + ".");
+    call.printProgress("It will be applied when it is merged into " + proposal.into() + ":");
+    call.printProgress("  " + proposal.merging());
     return ExitCode.DONE;
   }
 
-  private static Json form(Proposals.Draft draft, Proposals.SentProposal sent) {
+  private static Json form(Proposals.Draft draft, Proposals.SentProposal proposal) {
     return Json.object()
-        .put("branch", sent.branch())
-        .put("into", sent.into())
+        .put("branch", proposal.branch())
+        .put("into", proposal.into())
         .put("commit", draft.commit().id())
-        .put("page", sent.page())
+        .put("page", proposal.page())
         .put(
             "plan",
             draft.planned() == null

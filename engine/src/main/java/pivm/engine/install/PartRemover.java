@@ -47,14 +47,14 @@ public final class PartRemover {
       throws IOException {
     List<Removal> stayed = new ArrayList<>();
     for (SetupRecord.Entry entry : planned) {
-      Removal gone = remove(entry);
-      if (gone.stayed().isEmpty()) {
+      Removal removal = remove(entry);
+      if (removal.stayed().isEmpty()) {
         setupRecord.write(
             new SetupRecord.Entry(entry.what(), entry.name(), Progress.REMOVED, "", entry.kept()));
       } else {
-        stayed.add(gone);
+        stayed.add(removal);
       }
-      listener.accept(gone);
+      listener.accept(removal);
     }
     return stayed;
   }

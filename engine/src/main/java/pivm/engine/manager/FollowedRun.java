@@ -32,8 +32,8 @@ record FollowedRun(PlanApplier application, ApplyClient client, @Nullable String
   /** Determines the outcome of everything that was in progress when a run was killed. */
   List<RunResumer.Report> settle() throws InterruptedException {
     var stop = new StopSignal();
-    try (ApplyClient.ProgressListener following = client.follow(stop)) {
-      return application.settle(stop, following::on);
+    try (ApplyClient.ProgressListener listener = client.follow(stop)) {
+      return application.settle(stop, listener::on);
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }
@@ -42,11 +42,11 @@ record FollowedRun(PlanApplier application, ApplyClient client, @Nullable String
   RunResult run(PreparedPlan approved, PlanApprovals answers) throws InterruptedException {
     var stop = new StopSignal();
     client.begins(approved);
-    try (ApplyClient.ProgressListener following = client.follow(stop)) {
+    try (ApplyClient.ProgressListener listener = client.follow(stop)) {
       return application.run(
           approved.planned(),
           stop,
-          following::on,
+          listener::on,
           planned -> {
             answers.use(planned);
             return approved.renewal().renew(planned);

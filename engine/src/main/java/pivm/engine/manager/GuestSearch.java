@@ -48,17 +48,17 @@ public record GuestSearch(ClusterManager manager) {
     boolean networks = words.stream().anyMatch(word -> NetworkQuery.of(word) != null);
     String aspect = show.isEmpty() && networks ? "network" : show;
     Proxmox proxmox = manager.connection().proxmox();
-    GuestFinder.Result found =
+    GuestFinder.Result result =
         new GuestFinder(proxmox, manager.connection().observer())
             .find(listed, words, aspect.equals("network") || aspect.equals("start"));
     return new Listing(
-        found,
+        result,
         switch (aspect) {
           case "network" ->
-              new GuestAspect.Network(new AddressReader(proxmox).read(found.guests()));
+              new GuestAspect.Network(new AddressReader(proxmox).read(result.guests()));
           case "load" -> new GuestAspect.Load(new LoadReader(proxmox).cpus());
           case "start" -> new GuestAspect.Start();
-          case "snapshots" -> snapshots(listed, found.guests());
+          case "snapshots" -> snapshots(listed, result.guests());
           default -> null;
         });
   }
@@ -81,10 +81,10 @@ public record GuestSearch(ClusterManager manager) {
       return Stream.of(word);
     }
     Observer observer = manager.connection().observer();
-    GuestFinder.Result found =
+    GuestFinder.Result result =
         new GuestFinder(manager.connection().proxmox(), observer)
             .find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
-    found
+    result
         .unread()
         .forEach(part ->
             manager
@@ -96,7 +96,7 @@ public record GuestSearch(ClusterManager manager) {
                         + part.subject()
                         + ", "
                         + part.reason()));
-    if (found.guests().isEmpty()) {
+    if (result.guests().isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
@@ -104,6 +104,6 @@ public record GuestSearch(ClusterManager manager) {
               "To list all guests: pivm guest list --show network"),
           null);
     }
-    return found.guests().stream().map(guest -> String.valueOf(guest.vmid()));
+    return result.guests().stream().map(guest -> String.valueOf(guest.vmid()));
   }
 }

@@ -30,7 +30,7 @@ public final class MaintenanceRequests {
 
   public MaintenanceForecast forecast(Request.Maintenance request) throws InterruptedException {
     PipelineContext context = parts.context();
-    var terms =
+    var parameters =
         new NodeMaintenance.Parameters(
             request.node(),
             declared.relations(),
@@ -40,8 +40,8 @@ public final class MaintenanceRequests {
             context.window(),
             context.time().now());
     return request.end()
-        ? parts.maintenance().returning(terms)
-        : parts.maintenance().emptying(terms, request.reason(), request.stopped() != null);
+        ? parts.maintenance().returning(parameters)
+        : parts.maintenance().emptying(parameters, request.reason(), request.stopped() != null);
   }
 
   /**

@@ -20,7 +20,7 @@ public final class PatchRenewal implements PlanRenewal {
   private final ContainerPatching patching;
   private final Observer observer;
   private final Prepared before;
-  private final Planner planning;
+  private final Planner planner;
   private final Consumer<SortedSet<Integer>> onOvertaken;
 
   /**
@@ -40,12 +40,12 @@ public final class PatchRenewal implements PlanRenewal {
       ContainerPatching patching,
       Observer observer,
       Prepared before,
-      Planner planning,
+      Planner planner,
       Consumer<SortedSet<Integer>> onOvertaken) {
     this.patching = patching;
     this.observer = observer;
     this.before = before;
-    this.planning = planning;
+    this.planner = planner;
     this.onOvertaken = onOvertaken;
   }
 
@@ -62,6 +62,6 @@ public final class PatchRenewal implements PlanRenewal {
       return approved;
     }
     onOvertaken.accept(overtaken);
-    return planning.plan(patching.again(observer, before, planned, overtaken), approved);
+    return planner.plan(patching.again(observer, before, planned, overtaken), approved);
   }
 }

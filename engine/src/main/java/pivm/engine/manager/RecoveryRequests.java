@@ -87,11 +87,11 @@ record RecoveryRequests(
   PlanningResult restore(Request.Restore request, PlanApprovals answers)
       throws InterruptedException {
     RestoreOptions options = request.options();
-    RestorePlanner.BackupConfigReader saved =
+    RestorePlanner.BackupConfigReader reader =
         (backup, type, node) -> SavedConfig.in(parts.context().proxmox(), backup, type, node);
     var named = new TreeSet<>(List.of(request.vmid()));
     if (options.as() == null && options.node() == null) {
-      return inPlace(request, named, saved, answers);
+      return inPlace(request, named, reader, answers);
     }
     // Including a free VMID in the observation makes the observer list the backups on all nodes.
     Integer given = options.newVmid();
@@ -103,25 +103,25 @@ record RecoveryRequests(
                 request.vmid());
     named.add(copy);
     if (options.as() == null) {
-      return inPlace(request, named, saved, answers);
+      return inPlace(request, named, reader, answers);
     }
     var planning =
         new CopyPlanner(
             request.vmid(), copy, options, parts.context().actor() instanceof Actor.Assistant);
-    return directly(named, answers, (inventory, all) -> planning.plan(all, inventory, saved));
+    return directly(named, answers, (inventory, all) -> planning.plan(all, inventory, reader));
   }
 
   private PlanningResult inPlace(
       Request.Restore request,
       SortedSet<Integer> named,
-      RestorePlanner.BackupConfigReader saved,
+      RestorePlanner.BackupConfigReader reader,
       PlanApprovals answers)
       throws InterruptedException {
     var planning = new RestorePlanner(request.vmid(), request.options());
     return directly(
         named,
         answers,
-        (inventory, all) -> planning.plan(all, inventory, pipeline.options(), saved));
+        (inventory, all) -> planning.plan(all, inventory, pipeline.options(), reader));
   }
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {
@@ -169,8 +169,8 @@ record RecoveryRequests(
               objects.set(collectionsUndo);
               return collectionsUndo.plan();
             });
-    UndoPlanner.Result back = undone.get();
-    List<UndoRemainder> remains = new ArrayList<>(back.remains());
+    UndoPlanner.Result result = undone.get();
+    List<UndoRemainder> remains = new ArrayList<>(result.remains());
     remains.addAll(objects.get().remains());
     remains.addAll(UndoTarget.remains(changes));
     return new PreparedPlan(
@@ -180,7 +180,7 @@ record RecoveryRequests(
         new TreeMap<>(),
         null,
         remains,
-        simplify(back.edits()),
+        simplify(result.edits()),
         objects.get().edits(),
         PlanRenewal.none());
   }

@@ -62,9 +62,9 @@ final class UsesReading {
         uses.addAll(own);
       }
     }
-    for (Result found : ParallelReads.mapSlow(guests, this::found)) {
-      uses.addAll(found.uses());
-      UnreadPart unknown = found.unread();
+    for (Result result : ParallelReads.mapSlow(guests, this::found)) {
+      uses.addAll(result.uses());
+      UnreadPart unknown = result.unread();
       if (unknown != null) {
         unread.add(unknown);
       }

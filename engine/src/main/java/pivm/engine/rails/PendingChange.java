@@ -73,14 +73,14 @@ public record PendingChange(
     GuestType type = config.type();
     String from = config.value(key);
     String to = pending.value();
-    Removal losing = from == null ? null : losing(type, key, from, pending);
+    Removal removal = from == null ? null : losing(type, key, from, pending);
     String lost =
-        losing == null || from == null
+        removal == null || from == null
             ? ""
             : DiskSetting.isDisk(type, key)
                 ? key + " (" + GuestDisk.read(type, key, from).volume() + ")"
                 : key;
-    return new PendingChange(type, key, from, to, losing, lost);
+    return new PendingChange(type, key, from, to, removal, lost);
   }
 
   private static @Nullable Removal losing(

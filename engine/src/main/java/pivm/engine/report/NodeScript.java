@@ -24,11 +24,11 @@ public final class NodeScript {
   public static String of(PlanReport report) {
     SequencedMap<String, SequencedMap<List<String>, List<CommandGroup>>> nodes =
         new LinkedHashMap<>();
-    for (CommandGroup work : works(report.steps())) {
+    for (CommandGroup group : works(report.steps())) {
       nodes
-          .computeIfAbsent(work.node(), _ -> new LinkedHashMap<>())
-          .computeIfAbsent(shape(work), _ -> new ArrayList<>())
-          .add(work);
+          .computeIfAbsent(group.node(), _ -> new LinkedHashMap<>())
+          .computeIfAbsent(shape(group), _ -> new ArrayList<>())
+          .add(group);
     }
     var text = new StringBuilder();
     nodes.forEach((node, shapes) -> {
@@ -55,14 +55,14 @@ public final class NodeScript {
   }
 
   /** Returns the commands, with a shell variable in place of the VMID. */
-  private static List<String> shape(CommandGroup work) {
-    Pattern number = Pattern.compile("(?<![\\w.:$-])" + work.vmid() + "(?![\\w.:-])");
+  private static List<String> shape(CommandGroup group) {
+    Pattern number = Pattern.compile("(?<![\\w.:$-])" + group.vmid() + "(?![\\w.:-])");
     List<String> shape = new ArrayList<>();
-    for (String command : work.commands()) {
+    for (String command : group.commands()) {
       Matcher quoted = QUOTED.matcher(command);
       boolean hidden = quoted.results().anyMatch(part -> number.matcher(part.group()).find());
-      if (work.vmid() == 0 || hidden || command.contains(ID)) {
-        return work.commands();
+      if (group.vmid() == 0 || hidden || command.contains(ID)) {
+        return group.commands();
       }
       shape.add(number.matcher(command).replaceAll(Matcher.quoteReplacement(ID)));
     }

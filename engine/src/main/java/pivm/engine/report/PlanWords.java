@@ -54,12 +54,12 @@ final class PlanWords {
   }
 
   /** {@code 3 nodes, 41 guests observed in 0.2 s}. */
-  static String seen(PlanReport.Observed seen) {
-    return CountedNouns.of(seen.nodes(), "node")
+  static String seen(PlanReport.Observed observed) {
+    return CountedNouns.of(observed.nodes(), "node")
         + ", "
-        + CountedNouns.of(seen.guests(), "guest")
+        + CountedNouns.of(observed.guests(), "guest")
         + " observed"
-        + (seen.took() == null ? "" : " in " + seconds(seen.took()));
+        + (observed.took() == null ? "" : " in " + seconds(observed.took()));
   }
 
   static String seconds(Duration duration) {

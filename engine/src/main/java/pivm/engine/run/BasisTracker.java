@@ -67,7 +67,7 @@ final class BasisTracker {
       case null -> null;
       case Expected.Planned(PlanBasis basis) -> planned(basis, guest);
       case Expected.Destroyed _ -> guest == null ? null : "it was destroyed and re-created";
-      case Expected.Tracked followed -> guest == null ? "it is gone" : followed(followed, guest);
+      case Expected.Tracked tracked -> guest == null ? "it is gone" : followed(tracked, guest);
     };
   }
 
@@ -105,20 +105,20 @@ final class BasisTracker {
     return state.name().toLowerCase(java.util.Locale.ROOT);
   }
 
-  private static @Nullable String followed(Expected.Tracked followed, ObservedGuest guest) {
-    String power = power(followed.power(), guest);
+  private static @Nullable String followed(Expected.Tracked tracked, ObservedGuest guest) {
+    String power = power(tracked.power(), guest);
     GuestConfig now = guest.config();
-    if (power != null || followed.config() == null || now == null) {
+    if (power != null || tracked.config() == null || now == null) {
       return power;
     }
-    SortedMap<String, String> before = ConfigView.next(followed.config());
+    SortedMap<String, String> before = ConfigView.next(tracked.config());
     SortedMap<String, String> after = ConfigView.next(now);
     var keys = new TreeSet<>(before.keySet());
     keys.addAll(after.keySet());
     for (String key : keys) {
       String was = before.get(key);
       String is = after.get(key);
-      if (!java.util.Objects.equals(was, is) && !ours(followed.since(), key, is)) {
+      if (!java.util.Objects.equals(was, is) && !ours(tracked.since(), key, is)) {
         return "somebody changed " + key;
       }
     }
@@ -221,10 +221,10 @@ final class BasisTracker {
       case Expected.Planned(PlanBasis basis) when !basis.meaning().equals(PlanBasis.ABSENT) ->
           new Expected.Tracked(null, parse(basis.power()), List.of(operation));
       case Expected.Planned _, Expected.Destroyed _ -> now;
-      case Expected.Tracked followed -> {
-        List<Operation.Call> since = new ArrayList<>(followed.since());
+      case Expected.Tracked tracked -> {
+        List<Operation.Call> since = new ArrayList<>(tracked.since());
         since.add(operation);
-        yield new Expected.Tracked(followed.config(), followed.power(), List.copyOf(since));
+        yield new Expected.Tracked(tracked.config(), tracked.power(), List.copyOf(since));
       }
     };
   }

@@ -77,12 +77,12 @@ final class CallSender {
       recorder.changing(step, CallFields.of(operation, before));
     }
     recorder.intent(step, attempts.nextSending(), node, digest);
-    var sending =
+    var pendingCall =
         new PendingCall(
             attempts,
             before,
             new SentCall(step.id(), operation, node, digest, recorder.now(), null));
-    StepAttempt attempt = sent(sending, call);
+    StepAttempt attempt = sent(pendingCall, call);
     if (attempt instanceof StepAttempt.End end) {
       basis.sent(operation, before, end.status() == StepStatus.DONE);
     }
@@ -116,43 +116,43 @@ final class CallSender {
     }
   }
 
-  private StepAttempt sent(PendingCall sending, ApiCall call) {
+  private StepAttempt sent(PendingCall pendingCall, ApiCall call) {
     try {
-      Proxmox.Response answer = context.connection().proxmox().answer(call);
-      Upid upid = Upid.parse(answer.data().asText());
+      Proxmox.Response response = context.connection().proxmox().answer(call);
+      Upid upid = Upid.parse(response.data().asText());
       if (upid == null) {
-        List<String> log = answer.log();
-        log.forEach(line -> recorder.log(sending.step(), line));
-        if (sending.operation() instanceof Operation.Backup && log.isEmpty()) {
+        List<String> log = response.log();
+        log.forEach(line -> recorder.log(pendingCall.step(), line));
+        if (pendingCall.operation() instanceof Operation.Backup && log.isEmpty()) {
           // If the guest is on another node, vzdump silently does nothing (pve-manager,
           // PVE/API2/VZDump.pm).
-          return maybeMoved(sending, "Proxmox did not create a backup", log);
+          return maybeMoved(pendingCall, "Proxmox did not create a backup", log);
         }
-        return TaskTypes.unnamed(sending.operation())
-            ? settle(sending, "Proxmox did not return the task's ID")
-            : effect(sending, "done", log);
+        return TaskTypes.unnamed(pendingCall.operation())
+            ? settle(pendingCall, "Proxmox did not return the task's ID")
+            : effect(pendingCall, "done", log);
       }
       parts.settler().claim(upid.text());
-      recorder.task(sending.step(), upid.text());
-      return followed(sending.withTask(upid), upid);
+      recorder.task(pendingCall.step(), upid.text());
+      return followed(pendingCall.withTask(upid), upid);
     } catch (ProxmoxException refused) {
-      return refused(sending, refused);
+      return refused(pendingCall, refused);
     }
   }
 
-  private StepAttempt followed(PendingCall sending, Upid upid) {
+  private StepAttempt followed(PendingCall pendingCall, Upid upid) {
     try {
-      TaskEnd end = parts.tasks().follow(upid, line -> recorder.log(sending.step(), line));
+      TaskEnd end = parts.tasks().follow(upid, line -> recorder.log(pendingCall.step(), line));
       return end.ok()
-          ? effect(sending, end.exitStatus(), end.log())
-          : failed(sending, end.exitStatus(), end.log());
+          ? effect(pendingCall, end.exitStatus(), end.log())
+          : failed(pendingCall, end.exitStatus(), end.log());
     } catch (ProxmoxException cannotFollow) {
-      return settle(sending, cannotFollow);
+      return settle(pendingCall, cannotFollow);
     }
   }
 
-  private StepAttempt effect(PendingCall sending, String message, List<String> log) {
-    if (!onlyAsked(sending)) {
+  private StepAttempt effect(PendingCall pendingCall, String message, List<String> log) {
+    if (!onlyAsked(pendingCall)) {
       return StepAttempt.done(message, log);
     }
     try {
@@ -160,9 +160,9 @@ final class CallSender {
           parts
               .ha()
               .await(
-                  sending.flight(),
-                  line -> recorder.log(sending.step(), line),
-                  reason -> recorder.waiting(sending.step(), reason));
+                  pendingCall.flight(),
+                  line -> recorder.log(pendingCall.step(), line),
+                  reason -> recorder.waiting(pendingCall.step(), reason));
       return failure == null ? StepAttempt.done(message, log) : StepAttempt.failed(failure, log);
     } catch (ProxmoxException cannotAsk) {
       return StepAttempt.unsettled(
@@ -175,30 +175,30 @@ final class CallSender {
    * this is the case. If the connection can't identify the task, the result is derived from the
    * guest's state.
    */
-  private static boolean onlyAsked(PendingCall sending) {
-    Upid upid = sending.flight().upid();
-    ObservedGuest before = sending.before();
+  private static boolean onlyAsked(PendingCall pendingCall) {
+    Upid upid = pendingCall.flight().upid();
+    ObservedGuest before = pendingCall.before();
     return upid == null
-        ? before != null && before.ha() != null && HaWatch.acts(sending.operation())
+        ? before != null && before.ha() != null && HaWatch.acts(pendingCall.operation())
         : TaskTypes.onlyAsksHa(upid.type());
   }
 
-  private StepAttempt refused(PendingCall sending, ProxmoxException refused) {
+  private StepAttempt refused(PendingCall pendingCall, ProxmoxException refused) {
     return switch (refused) {
       case ProxmoxException.Unreachable lost when lost.mayHaveTakenEffect() ->
-          settle(sending, refused);
+          settle(pendingCall, refused);
       case ProxmoxException.NodeUnreachable lost when lost.mayHaveTakenEffect() ->
-          settle(sending, refused);
+          settle(pendingCall, refused);
       case ProxmoxException.Unreachable _,
           ProxmoxException.NodeUnreachable _,
           ProxmoxException.NoQuorum _ ->
-          again(sending, refused.getMessage());
-      case ProxmoxException.Locked _ -> again(sending, refused.getMessage());
+          again(pendingCall, refused.getMessage());
+      case ProxmoxException.Locked _ -> again(pendingCall, refused.getMessage());
       case ProxmoxException.DigestMismatch _ -> new StepAttempt.Retry(text(refused), Duration.ZERO);
-      case ProxmoxException.NotFound _ -> maybeMoved(sending, text(refused), List.of());
-      case ProxmoxException.AlreadyExists _ -> exists(sending, text(refused));
-      case ProxmoxException.TaskFailed task -> failed(sending, text(task), List.of());
-      default -> advised(failed(sending, text(refused), List.of()), refused);
+      case ProxmoxException.NotFound _ -> maybeMoved(pendingCall, text(refused), List.of());
+      case ProxmoxException.AlreadyExists _ -> exists(pendingCall, text(refused));
+      case ProxmoxException.TaskFailed task -> failed(pendingCall, text(task), List.of());
+      default -> advised(failed(pendingCall, text(refused), List.of()), refused);
     };
   }
 
@@ -213,38 +213,38 @@ final class CallSender {
     return String.valueOf(failure.getMessage());
   }
 
-  private StepAttempt again(PendingCall sending, @Nullable String reason) {
+  private StepAttempt again(PendingCall pendingCall, @Nullable String reason) {
     return new StepAttempt.Retry(
-        String.valueOf(reason), context.limits().pauseAfter(sending.attempts().tries()));
+        String.valueOf(reason), context.limits().pauseAfter(pendingCall.attempts().tries()));
   }
 
   /**
    * Determines whether a call whose response was lost had any effect. The call must not be repeated
    * until its effect is known.
    */
-  private StepAttempt settle(PendingCall sending, ProxmoxException lost) {
-    return settle(sending, "the response was lost (" + lost.getMessage() + ")");
+  private StepAttempt settle(PendingCall pendingCall, ProxmoxException lost) {
+    return settle(pendingCall, "the response was lost (" + lost.getMessage() + ")");
   }
 
-  private StepAttempt settle(PendingCall sending, String lost) {
-    recorder.waiting(sending.step(), lost);
-    Upid[] found = {sending.flight().upid()};
+  private StepAttempt settle(PendingCall pendingCall, String lost) {
+    recorder.waiting(pendingCall.step(), lost);
+    Upid[] found = {pendingCall.flight().upid()};
     CallSettlement settlement =
         parts
             .settler()
             .settle(
-                sending.flight(),
-                line -> recorder.log(sending.step(), line),
+                pendingCall.flight(),
+                line -> recorder.log(pendingCall.step(), line),
                 upid -> {
                   found[0] = upid;
-                  recorder.task(sending.step(), upid.text());
+                  recorder.task(pendingCall.step(), upid.text());
                 });
-    recorder.settled(sending.step().id(), settlement);
-    PendingCall known = found[0] == null ? sending : sending.withTask(found[0]);
+    recorder.settled(pendingCall.step().id(), settlement);
+    PendingCall known = found[0] == null ? pendingCall : pendingCall.withTask(found[0]);
     return switch (settlement) {
       case CallSettlement.Done done -> effect(known, done.evidence(), done.log());
       case CallSettlement.Failed failed -> failed(known, failed.exitStatus(), failed.log());
-      case CallSettlement.NotDone notDone -> again(sending, lost + "; " + notDone.evidence());
+      case CallSettlement.NotDone notDone -> again(pendingCall, lost + "; " + notDone.evidence());
       case CallSettlement.Unclear unclear ->
           StepAttempt.failed(
               lost + ", and the outcome is unknown: " + unclear.evidence() + "; plan again",
@@ -255,24 +255,24 @@ final class CallSender {
     };
   }
 
-  private StepAttempt failed(PendingCall sending, String exitStatus, List<String> log) {
-    TaskLeftovers.CleanupResult cleared = clear(sending);
-    if (!cleared.finished()) {
+  private StepAttempt failed(PendingCall pendingCall, String exitStatus, List<String> log) {
+    TaskLeftovers.CleanupResult result = clear(pendingCall);
+    if (!result.finished()) {
       return StepAttempt.unsettled(
-          exitStatus + "; " + String.join("; ", cleared.remarks()) + "; to retry: pivm resume");
+          exitStatus + "; " + String.join("; ", result.remarks()) + "; to retry: pivm resume");
     }
     StepAttempt attempt =
         switch (ProxmoxMessages.of(exitStatus)) {
-          case LOCKED, NO_QUORUM -> again(sending, exitStatus);
+          case LOCKED, NO_QUORUM -> again(pendingCall, exitStatus);
           case CHANGED -> new StepAttempt.Retry(exitStatus, Duration.ZERO);
-          case MISSING -> maybeMoved(sending, exitStatus, log);
-          case EXISTS -> exists(sending, exitStatus);
-          case NOT_LIVE -> waitsForRestart(sending, exitStatus, log);
+          case MISSING -> maybeMoved(pendingCall, exitStatus, log);
+          case EXISTS -> exists(pendingCall, exitStatus);
+          case NOT_LIVE -> waitsForRestart(pendingCall, exitStatus, log);
           // A timeout may have occurred after the change was made, so the call isn't repeated.
-          case ROOT_ONLY, OWN_MISTAKE, TRANSIENT, OTHER -> overtaken(sending, exitStatus, log);
+          case ROOT_ONLY, OWN_MISTAKE, TRANSIENT, OTHER -> overtaken(pendingCall, exitStatus, log);
         };
     return attempt instanceof StepAttempt.End end && end.status() == StepStatus.FAILED
-        ? StepAttempt.failed(String.join("; ", prepend(end.message(), cleared.remarks())), log)
+        ? StepAttempt.failed(String.join("; ", prepend(end.message(), result.remarks())), log)
         : attempt;
   }
 
@@ -282,14 +282,14 @@ final class CallSender {
     return all;
   }
 
-  private TaskLeftovers.CleanupResult clear(PendingCall sending) {
-    String step = sending.step().id();
-    TaskLeftovers.CleanupResult cleared =
+  private TaskLeftovers.CleanupResult clear(PendingCall pendingCall) {
+    String step = pendingCall.step().id();
+    TaskLeftovers.CleanupResult result =
         parts
             .leftovers()
-            .clear(sending.flight(), null, fingerprint -> recorder.removing(step, fingerprint));
-    cleared.remarks().forEach(remark -> recorder.remark(step, remark));
-    return cleared;
+            .clear(pendingCall.flight(), null, fingerprint -> recorder.removing(step, fingerprint));
+    result.remarks().forEach(remark -> recorder.remark(step, remark));
+    return result;
   }
 
   /**
@@ -297,17 +297,17 @@ final class CallSender {
    * has just changed it. If Proxmox reported a timeout for a start, the process may still exit
    * soon, so the guest is checked again after a pause.
    */
-  private StepAttempt overtaken(PendingCall sending, String exitStatus, List<String> log) {
+  private StepAttempt overtaken(PendingCall pendingCall, String exitStatus, List<String> log) {
     try {
-      if (!holds(sending)) {
+      if (!holds(pendingCall)) {
         return StepAttempt.failed(exitStatus, log);
       }
-      if (!(sending.operation() instanceof Operation.Start) || exitStatus.contains(RUNS)) {
+      if (!(pendingCall.operation() instanceof Operation.Start) || exitStatus.contains(RUNS)) {
         return StepAttempt.done("already in the desired state", log);
       }
-      recorder.waiting(sending.step(), "to see if it stays running: " + exitStatus);
+      recorder.waiting(pendingCall.step(), "to see if it stays running: " + exitStatus);
       parts.waits().whileRunning(context.limits().quiet());
-      return holds(sending)
+      return holds(pendingCall)
           ? StepAttempt.done("it is running, although the start task reported an error", log)
           : StepAttempt.failed(exitStatus, log);
     } catch (ProxmoxException readFailure) {
@@ -319,12 +319,13 @@ final class CallSender {
    * The guest's operating system may keep a device busy; Proxmox then removes the device when the
    * guest stops.
    */
-  private StepAttempt waitsForRestart(PendingCall sending, String exitStatus, List<String> log) {
-    SentCall flight = sending.flight();
+  private StepAttempt waitsForRestart(
+      PendingCall pendingCall, String exitStatus, List<String> log) {
+    SentCall flight = pendingCall.flight();
     try {
-      ObservedGuest now = parts.guests().find(sending.operation().vmid());
+      ObservedGuest now = parts.guests().find(pendingCall.operation().vmid());
       Duration since = Duration.between(flight.sent(), recorder.now());
-      if (Postcondition.evaluate(sending.operation(), flight.digest(), since, now)
+      if (Postcondition.evaluate(pendingCall.operation(), flight.digest(), since, now)
           != Postcondition.Judgement.DONE) {
         return StepAttempt.failed(exitStatus, log);
       }
@@ -337,28 +338,28 @@ final class CallSender {
     }
   }
 
-  private boolean holds(PendingCall sending) {
-    Operation.Call operation = sending.operation();
+  private boolean holds(PendingCall pendingCall) {
+    Operation.Call operation = pendingCall.operation();
     return Postcondition.holdsAlready(operation, parts.guests().find(operation.vmid()));
   }
 
-  private StepAttempt maybeMoved(PendingCall sending, String message, List<String> log) {
+  private StepAttempt maybeMoved(PendingCall pendingCall, String message, List<String> log) {
     try {
-      Operation.Call operation = sending.operation();
+      Operation.Call operation = pendingCall.operation();
       int vmid = operation instanceof Operation.Clone clone ? clone.source() : operation.vmid();
       GuestLocation location = parts.guests().locate(vmid);
       if (Postcondition.holdsAlready(operation, null) && location == null) {
         return StepAttempt.done("it was already gone", log);
       }
       if (!operation.followsGuest()
-          || (location != null && location.node().equals(sending.flight().node()))) {
+          || (location != null && location.node().equals(pendingCall.flight().node()))) {
         return StepAttempt.failed(message, log);
       }
-      sending.attempts().moved();
+      pendingCall.attempts().moved();
       return new StepAttempt.Retry(
-          "the guest is no longer on node " + sending.flight().node(), Duration.ZERO);
+          "the guest is no longer on node " + pendingCall.flight().node(), Duration.ZERO);
     } catch (ProxmoxException readFailure) {
-      return again(sending, message);
+      return again(pendingCall, message);
     }
   }
 
@@ -372,24 +373,24 @@ final class CallSender {
    * An object that already exists belongs to this run only if a task from an earlier attempt
    * created it. That attempt may have been interrupted, or its response lost.
    */
-  private StepAttempt exists(PendingCall sending, String message) {
-    if (!sending.attempts().sentBefore()) {
-      return StepAttempt.failed(message + notOurs(sending.operation()), List.of());
+  private StepAttempt exists(PendingCall pendingCall, String message) {
+    if (!pendingCall.attempts().sentBefore()) {
+      return StepAttempt.failed(message + notOurs(pendingCall.operation()), List.of());
     }
     Instant now = recorder.now();
     SentCall earlier =
         new SentCall(
-            sending.step().id(),
-            sending.operation(),
-            sending.flight().node(),
-            sending.flight().digest(),
+            pendingCall.step().id(),
+            pendingCall.operation(),
+            pendingCall.flight().node(),
+            pendingCall.flight().digest(),
             now.minus(context.limits().quiet()),
             null);
     CallSettlement settlement =
-        parts.settler().settle(earlier, line -> recorder.log(sending.step(), line), _ -> {});
-    recorder.settled(sending.step().id(), settlement);
+        parts.settler().settle(earlier, line -> recorder.log(pendingCall.step(), line), _ -> {});
+    recorder.settled(pendingCall.step().id(), settlement);
     return settlement instanceof CallSettlement.Done done
-        ? effect(sending, done.evidence(), done.log())
+        ? effect(pendingCall, done.evidence(), done.log())
         : StepAttempt.failed(
             message + "; there is no evidence that this run created it, so it is left unchanged",
             List.of());

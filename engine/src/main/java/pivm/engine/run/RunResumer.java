@@ -137,14 +137,14 @@ public final class RunResumer {
     for (Run.InFlight flight : run.inFlight()) {
       try {
         Instant began = start == null ? flight.intent().at() : start.at();
-        StepSettler settling = new StepSettler(parts, recorder, flight, began);
+        StepSettler settler = new StepSettler(parts, recorder, flight, began);
         findings.add(
             switch (flight.intent().operation()) {
-              case Operation.Call call -> settling.settle(call, Upid.parse(flight.upid()));
-              case Work work -> settling.settle(work, flight, context(flight, recorder, waits));
+              case Operation.Call call -> settler.settle(call, Upid.parse(flight.upid()));
+              case Work work -> settler.settle(work, flight, context(flight, recorder, waits));
             });
-        allSettled &= settling.certain;
-      } catch (RunWaits.Abandoned left) {
+        allSettled &= settler.certain;
+      } catch (RunWaits.Abandoned abandoned) {
         allSettled = false;
         break;
       }
@@ -155,7 +155,7 @@ public final class RunResumer {
         Hold hold = holds.get(shutdown.operation().vmid());
         findings.add(startAgain(parts, recorder, now, shutdown, hold));
       }
-    } catch (RunWaits.Abandoned left) {
+    } catch (RunWaits.Abandoned abandoned) {
       allSettled = false;
     }
     allSettled &= new Run(run.id(), records, run.damaged()).openRestarts().isEmpty();
@@ -193,8 +193,8 @@ public final class RunResumer {
             null,
             StepCommand.of(start, found.node()));
     var flight = new Run.InFlight(intent, null, null, List.of());
-    var settling = new StepSettler(parts, recorder, flight, shutdown.at());
-    return found.settled() == null ? settling.send(start) : settling.end(found.settled());
+    var settler = new StepSettler(parts, recorder, flight, shutdown.at());
+    return found.settled() == null ? settler.send(start) : settler.end(found.settled());
   }
 
   private WorkContext context(Run.InFlight flight, RunRecorder recorder, RunWaits waits) {
@@ -340,14 +340,14 @@ public final class RunResumer {
       if (!(settlement instanceof CallSettlement.Failed)) {
         return List.of();
       }
-      TaskLeftovers.CleanupResult cleared =
+      TaskLeftovers.CleanupResult result =
           parts
               .leftovers()
               .clear(
                   flight, removing, fingerprint -> recorder.removing(intent.step(), fingerprint));
-      cleared.remarks().forEach(remark -> recorder.remark(intent.step(), remark));
-      certain &= cleared.finished();
-      return cleared.remarks();
+      result.remarks().forEach(remark -> recorder.remark(intent.step(), remark));
+      certain &= result.finished();
+      return result.remarks();
     }
 
     private void record(CallSettlement settlement, Duration took) {

@@ -61,7 +61,7 @@ final class StepRunner {
           };
     } catch (RunWaits.Stopped stopped) {
       end = new StepAttempt.End(StepStatus.CANCELLED, "the run was stopped", List.of(), true);
-    } catch (RunWaits.Abandoned left) {
+    } catch (RunWaits.Abandoned abandoned) {
       end = StepAttempt.unsettled("still running in Proxmox; pivm resume checks the result");
     }
     if (RestartSteps.ends(step) && isUntried(end)) {
@@ -101,16 +101,16 @@ final class StepRunner {
         case StepAttempt.End end -> {
           return end;
         }
-        case StepAttempt.Retry again -> {
+        case StepAttempt.Retry retry -> {
           if (attempts.tries() >= context.limits().tries()) {
-            String why = again.reason() + "; gave up after " + attempts.tries() + " attempts";
+            String why = retry.reason() + "; gave up after " + attempts.tries() + " attempts";
             return RestartSteps.ends(step)
                 ? StepAttempt.skipped(why)
                 : StepAttempt.failed(why, List.of());
           }
-          if (!again.pause().isZero()) {
-            recorder.waiting(step, again.reason() + "; trying again");
-            waits.beforeSending(again.pause());
+          if (!retry.pause().isZero()) {
+            recorder.waiting(step, retry.reason() + "; trying again");
+            waits.beforeSending(retry.pause());
           }
         }
       }

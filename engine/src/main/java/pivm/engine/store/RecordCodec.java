@@ -173,18 +173,18 @@ public record RecordCodec(
 
   private void members(Record value, BiConsumer<String, Json> each) {
     Shape shape = SHAPES.get(value.getClass());
-    for (Component part : shape.parts()) {
-      Json member = json(get(part, value));
-      if (flat.contains(part.plain())) {
+    for (Component component : shape.parts()) {
+      Json member = json(get(component, value));
+      if (flat.contains(component.plain())) {
         member.asObject().members().forEach(each);
       } else {
-        each.accept(name(shape, part), member);
+        each.accept(name(shape, component), member);
       }
     }
   }
 
-  private String name(Shape shape, Component part) {
-    String name = part.name();
+  private String name(Shape shape, Component component) {
+    String name = component.name();
     return names.isEmpty()
         ? name
         : names.getOrDefault(shape.name() + "." + name, names.getOrDefault(name, name));
@@ -238,10 +238,12 @@ public record RecordCodec(
   private Object read(Shape shape, Json.Obj form, @Nullable Record defaults) {
     @Nullable Object[] values = new @Nullable Object[shape.parts().size()];
     for (int i = 0; i < values.length; i++) {
-      Component part = shape.parts().get(i);
-      Json member = flat.contains(part.plain()) ? form : form.get(name(shape, part));
+      Component component = shape.parts().get(i);
+      Json member = flat.contains(component.plain()) ? form : form.get(name(shape, component));
       values[i] =
-          defaults != null && member.isNull() ? get(part, defaults) : value(part.type(), member);
+          defaults != null && member.isNull()
+              ? get(component, defaults)
+              : value(component.type(), member);
     }
     try {
       return shape.constructor().newInstance(values);
@@ -343,11 +345,11 @@ public record RecordCodec(
     return new IllegalArgumentException(text + " is no " + type.getSimpleName());
   }
 
-  private static @Nullable Object get(Component part, Record value) {
+  private static @Nullable Object get(Component component, Record value) {
     try {
-      return part.accessor().invoke(value);
+      return component.accessor().invoke(value);
     } catch (ReflectiveOperationException hidden) {
-      throw new IllegalArgumentException("cannot read " + part.name(), hidden);
+      throw new IllegalArgumentException("cannot read " + component.name(), hidden);
     }
   }
 }

@@ -79,11 +79,11 @@ record CommitDifference(
   }
 
   /** Adds the changes from an earlier commit that haven't been applied yet. */
-  CommitDifference and(AgentState.Remaining left) {
+  CommitDifference and(AgentState.Remaining remaining) {
     var all = new TreeSet<>(guests);
-    all.addAll(left.guests());
+    all.addAll(remaining.guests());
     var more = new TreeSet<>(resources);
-    more.addAll(ResourceKinds.planned(left.resources()));
+    more.addAll(ResourceKinds.planned(remaining.resources()));
     if (!all.isEmpty()) {
       more.add(ResourceKinds.GUESTS);
     }

@@ -107,7 +107,7 @@ record CommitResult(
   /**
    * @param approve the command that answers the questions; null if there are none
    */
-  SyncStatus status(AgentState.Remaining left, @Nullable String approve, Instant at) {
+  SyncStatus status(AgentState.Remaining remaining, @Nullable String approve, Instant at) {
     List<String> failed = failed();
     List<String> held = held();
     if (!failed.isEmpty()) {
@@ -129,11 +129,13 @@ record CommitResult(
           Stream.concat(asked.stream(), held.stream()).toList(),
           at);
     }
-    if (!held.isEmpty() && held.size() == left.guests().size() && left.resources().isEmpty()) {
+    if (!held.isEmpty()
+        && held.size() == remaining.guests().size()
+        && remaining.resources().isEmpty()) {
       return status(SyncStatus.State.WAITS, "is applied" + exceptFor(held) + ".", held, at);
     }
     List<String> declined = declined();
-    if (!declined.isEmpty() && declined.size() == left.guests().size()) {
+    if (!declined.isEmpty() && declined.size() == remaining.guests().size()) {
       return status(
           SyncStatus.State.WAITS,
           "is applied except for "
@@ -142,11 +144,11 @@ record CommitResult(
           declined,
           at);
     }
-    if (!left.isEmpty()) {
+    if (!remaining.isEmpty()) {
       return status(
           SyncStatus.State.WAITS,
           "is applied except for "
-              + CountedNouns.of(left.guests().size() + left.resources().size(), "object")
+              + CountedNouns.of(remaining.guests().size() + remaining.resources().size(), "object")
               + ", which will be retried automatically.",
           obstacles(),
           at);

@@ -134,13 +134,13 @@ record CommitRun(
       CommitResult predicted =
           CommitResult.of(
               commit, false, new ApplyOutcome(prepared, null, null), manager.answers().declines());
-      AgentState.Remaining left = predicted.left(delta);
-      if (left.isEmpty()) {
-        return state.applied(commit.id(), left, predicted.status(left, null, now), now);
+      AgentState.Remaining remaining = predicted.left(delta);
+      if (remaining.isEmpty()) {
+        return state.applied(commit.id(), remaining, predicted.status(remaining, null, now), now);
       }
       manager.approvals().keep(prepared);
       String plan = prepared.planned().plan().id();
-      return state.applied(commit.id(), left, scheduled(commit, predicted, plan, window), now);
+      return state.applied(commit.id(), remaining, scheduled(commit, predicted, plan, window), now);
     } catch (PivmException | ProxmoxException refused) {
       return refused(commit, state, refused);
     }
@@ -189,12 +189,13 @@ record CommitRun(
           manager.apply(request, List.of(), new UnattendedClient(shutdown, events));
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
       CommitResult applied = CommitResult.of(commit, again, outcome, manager.answers().declines());
-      AgentState.Remaining left = applied.left(delta);
+      AgentState.Remaining remaining = applied.left(delta);
       String approve =
           applied.questions().isEmpty()
               ? null
               : settings.command("approve " + asked(manager, request, outcome));
-      return state.applied(commit.id(), left, applied.status(left, approve, time.now()), now);
+      return state.applied(
+          commit.id(), remaining, applied.status(remaining, approve, time.now()), now);
     } catch (PivmException | ProxmoxException refused) {
       return refused(commit, state, refused);
     }

@@ -96,8 +96,8 @@ public record MergePreview(
       throws GitException, InterruptedException {
     CommitTree next = tree(after);
     GuestCountLimit.check(next.folder());
-    Comparison compared = Comparison.of(tree(before), next);
-    CommitDifference delta = compared.delta();
+    Comparison comparison = Comparison.of(tree(before), next);
+    CommitDifference delta = comparison.delta();
     if (delta.isEmpty()) {
       return null;
     }
@@ -106,7 +106,7 @@ public record MergePreview(
           manager
               .plan(Request.Reconcile.unattended(delta.resources(), delta.guests(), settings))
               .planned();
-      next.check(compared.was(), compared.now(), planned.inventory());
+      next.check(comparison.was(), comparison.now(), planned.inventory());
       return planned;
     } catch (CommitRefusal wrong) {
       throw wrong.failure();

@@ -131,9 +131,10 @@ final class GitHub extends PullForge {
 
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
-    ForgeApi.Response answer =
+    ForgeApi.Response response =
         api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
-    return answer.done()
-        && List.of("admin", "write").contains(answer.body().asObject().text("permission", "none"));
+    return response.done()
+        && List.of("admin", "write")
+            .contains(response.body().asObject().text("permission", "none"));
   }
 }

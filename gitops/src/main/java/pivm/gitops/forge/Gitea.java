@@ -50,12 +50,12 @@ final class Gitea extends PullForge {
 
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
-    ForgeApi.Response answer =
+    ForgeApi.Response response =
         api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
-    if (answer.status() != 403) {
-      return answer.done()
+    if (response.status() != 403) {
+      return response.done()
           && List.of("owner", "admin", "write")
-              .contains(answer.body().asObject().text("permission", "none"));
+              .contains(response.body().asObject().text("permission", "none"));
     }
     // Most versions only tell administrators who has write access. PIVM uses the list of possible
     // assignees instead, because they usually have write access.

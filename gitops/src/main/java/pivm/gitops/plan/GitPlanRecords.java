@@ -66,7 +66,7 @@ public record GitPlanRecords(
               "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals."),
           null);
     }
-    Proposals.SentProposal sent = proposals.send(draft);
+    Proposals.SentProposal sentProposal = proposals.send(draft);
     String id = TextDigest.of(JsonText.write(resolved) + "\n" + draft.commit().id(), DIGITS);
     PlanRecord planRecord =
         PlanTopic.keep(
@@ -83,7 +83,7 @@ public record GitPlanRecords(
                 PlanRecord.State.PROPOSED,
                 "",
                 draft.commit().id(),
-                Objects.requireNonNullElse(sent.page(), sent.merging()),
+                Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging()),
                 PlanRecord.Needs.PERSON),
             now);
     return new Proposed(planRecord, draft.lines(), draft.planned());

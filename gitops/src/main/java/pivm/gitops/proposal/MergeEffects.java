@@ -59,10 +59,10 @@ record MergeEffects(
   }
 
   /** Returns null if there is nothing to comment on yet. */
-  @Nullable Summary plan(PullRequest pull) throws GitException, InterruptedException {
+  @Nullable Summary plan(PullRequest request) throws GitException, InterruptedException {
     try {
-      Commit head = first.mirror().fetchOther(pull.ref());
-      if (!head.id().equals(pull.head())) {
+      Commit head = first.mirror().fetchOther(request.ref());
+      if (!head.id().equals(request.head())) {
         // A new commit was pushed a moment ago, and the forge doesn't list it yet.
         return null;
       }
@@ -72,7 +72,7 @@ record MergeEffects(
             "This pull request conflicts with changes that have been merged in the meantime.",
             List.of());
       }
-      Summary answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
+      Summary answer = clusters.size() == 1 ? one(first, request, merged) : all(request, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
           ? answer
           : new Summary(
@@ -97,12 +97,12 @@ record MergeEffects(
   }
 
   /** Plans the merge for one cluster; returns null if the cluster can't be reached now. */
-  private @Nullable Summary one(MergePreview cluster, PullRequest pull, Commit merged)
+  private @Nullable Summary one(MergePreview cluster, PullRequest request, Commit merged)
       throws GitException, InterruptedException {
     try {
       PlanningResult planned =
-          pull.own() ? cluster.plan(base, merged) : cluster.planUntrusted(base, merged);
-      return tries && pull.own() && planned != null
+          request.own() ? cluster.plan(base, merged) : cluster.planUntrusted(base, merged);
+      return tries && request.own() && planned != null
           ? tried(cluster, merged, planned)
           : planned(planned);
     } catch (PivmException wrong) {
@@ -157,7 +157,8 @@ record MergeEffects(
   }
 
   /** Adds a section for each affected cluster. */
-  private Summary all(PullRequest pull, Commit merged) throws GitException, InterruptedException {
+  private Summary all(PullRequest request, Commit merged)
+      throws GitException, InterruptedException {
     List<String> files = first.mirror().touched(base, merged);
     List<String> statuses = new ArrayList<>();
     List<String> more = new ArrayList<>();
@@ -171,7 +172,7 @@ record MergeEffects(
         if (!here.isTouched(files)) {
           continue;
         }
-        answer = one(here, pull, merged);
+        answer = one(here, request, merged);
       } catch (PivmException own) {
         // An error in one cluster's settings must not hide the plans of the others.
         answer = null;

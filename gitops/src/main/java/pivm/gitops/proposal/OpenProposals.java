@@ -56,20 +56,20 @@ final class OpenProposals {
       return open;
     }
     String login = forge.login();
-    for (PullRequest pull : forge.pulls(repository.branch()).stream().limit(MOST).toList()) {
+    for (PullRequest request : forge.pulls(repository.branch()).stream().limit(MOST).toList()) {
       SentBranch own =
           sent.stream()
-              .filter(one -> one.commit().id().equals(pull.head()))
+              .filter(one -> one.commit().id().equals(request.head()))
               .findFirst()
               .orElse(null);
       open.add(
           new OpenProposal(
-              pull.title(),
+              request.title(),
               own == null ? "" : asked.by(own.commit()),
               own == null ? null : own.commit().at(),
-              plan(forge.comments(pull.number()), login),
-              pull.page(),
-              pull.page(),
+              plan(forge.comments(request.number()), login),
+              request.page(),
+              request.page(),
               ""));
     }
     return open;

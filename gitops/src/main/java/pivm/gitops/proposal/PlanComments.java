@@ -179,15 +179,15 @@ public final class PlanComments {
    * its target branch has changed since. The cached result expires, because some forges don't count
    * an edited comment as a change.
    */
-  private boolean isSettled(String place, PullRequest pull, Commit base) {
-    CheckedState known = settled.get(place + pull.number());
+  private boolean isSettled(String place, PullRequest pullRequest, Commit base) {
+    CheckedState known = settled.get(place + pullRequest.number());
     return known != null
-        && known.state().equals(state(pull, base))
+        && known.state().equals(state(pullRequest, base))
         && known.at().plus(AWAY).isAfter(time.now());
   }
 
-  private static String state(PullRequest pull, Commit base) {
-    return pull.changed() + " " + pull.head() + " " + base.id();
+  private static String state(PullRequest pullRequest, Commit base) {
+    return pullRequest.changed() + " " + pullRequest.head() + " " + base.id();
   }
 
   /** One pass over all requests. */
@@ -209,9 +209,9 @@ public final class PlanComments {
     void at(List<PullRequest> pulls) throws GitException, InterruptedException {
       int plans = 0;
       GitException refused = null;
-      for (PullRequest pull : pulls) {
+      for (PullRequest pullRequest : pulls) {
         try {
-          if (plans < MOST_PLANS && at(pull)) {
+          if (plans < MOST_PLANS && at(pullRequest)) {
             plans++;
           }
         } catch (GitException one) {
@@ -225,12 +225,12 @@ public final class PlanComments {
     }
 
     /** Returns true if there was something to comment on. */
-    private boolean at(PullRequest pull) throws GitException, InterruptedException {
-      List<Comment> comments = forge.comments(pull.number());
-      boolean wanted = pull.own() || asked(comments, pull, "plan");
-      boolean tries = pull.own() && asked(comments, pull, "try");
+    private boolean at(PullRequest pullRequest) throws GitException, InterruptedException {
+      List<Comment> comments = forge.comments(pullRequest.number());
+      boolean wanted = pullRequest.own() || asked(comments, pullRequest, "plan");
+      boolean tries = pullRequest.own() && asked(comments, pullRequest, "try");
       String revisionKey =
-          pull.head()
+          pullRequest.head()
               + ":"
               + merges.base().id()
               + (wanted ? "" : ":unasked")
@@ -241,15 +241,16 @@ public final class PlanComments {
               .findFirst()
               .orElse(null);
       if (own != null && isUpToDate(own, revisionKey)) {
-        settle(pull);
+        settle(pullRequest);
         return false;
       }
-      String turn = pull.number() + " " + revisionKey;
+      String turn = pullRequest.number() + " " + revisionKey;
       if (writeCounts.getOrDefault(turn, 0) > MOST_REPAIRS
           || again.getOrDefault(turn, Instant.EPOCH).isAfter(time.now())) {
         return false;
       }
-      Summary answer = wanted ? (tries ? merges.trying() : merges).plan(pull) : unasked(pull);
+      Summary answer =
+          wanted ? (tries ? merges.trying() : merges).plan(pullRequest) : unasked(pullRequest);
       if (answer == null) {
         return false;
       }
@@ -261,29 +262,38 @@ public final class PlanComments {
         again.put(turn, time.now().plus(AWAY));
       }
       writeComment(
-          pull, own, answer, answer.complete() ? revisionKey : revisionKey + ":in-part", turn);
+          pullRequest,
+          own,
+          answer,
+          answer.complete() ? revisionKey : revisionKey + ":in-part",
+          turn);
       if (wanted && answer.complete()) {
         String status = answer.status();
         forge.mark(
-            pull.head(),
+            pullRequest.head(),
             answer.good(),
             status.substring(0, Math.min(LONGEST_STATUS, status.length())));
       }
       return true;
     }
 
-    private void settle(PullRequest pull) {
+    private void settle(PullRequest pullRequest) {
       if (settled.size() > MOST_KNOWN) {
         settled.clear();
       }
-      if (!pull.changed().isEmpty()) {
+      if (!pullRequest.changed().isEmpty()) {
         settled.put(
-            place + pull.number(), new CheckedState(state(pull, merges.base()), time.now()));
+            place + pullRequest.number(),
+            new CheckedState(state(pullRequest, merges.base()), time.now()));
       }
     }
 
     private void writeComment(
-        PullRequest pull, @Nullable Comment own, Summary answer, String revisionKey, String turn)
+        PullRequest pullRequest,
+        @Nullable Comment own,
+        Summary answer,
+        String revisionKey,
+        String turn)
         throws GitException, InterruptedException {
       String text =
           "<!-- pivm "
@@ -294,7 +304,7 @@ public final class PlanComments {
               + answer.text();
       if (own == null || !own.text().replace("\r\n", "\n").strip().equals(text.strip())) {
         writeCounts.merge(turn, 1, Integer::sum);
-        forge.postComment(pull.number(), own == null ? null : own.id(), text);
+        forge.postComment(pullRequest.number(), own == null ? null : own.id(), text);
       }
     }
 
@@ -326,13 +336,13 @@ public final class PlanComments {
      * A comment that asks for a plan has to name the commit, since the pull request's author can
      * replace the commit at any time.
      */
-    private boolean asked(List<Comment> comments, PullRequest pull, String verb)
+    private boolean asked(List<Comment> comments, PullRequest pullRequest, String verb)
         throws GitException, InterruptedException {
       for (Comment comment : comments) {
         Matcher asked = ASKED.matcher(comment.text());
         if (asked.matches()
             && verb.equalsIgnoreCase(asked.group(1))
-            && pull.head().equalsIgnoreCase(asked.group(2))
+            && pullRequest.head().equalsIgnoreCase(asked.group(2))
             && forge.mayWrite(comment.author())) {
           return true;
         }
@@ -340,12 +350,12 @@ public final class PlanComments {
       return false;
     }
 
-    private Summary unasked(PullRequest pull) {
+    private Summary unasked(PullRequest pullRequest) {
       return Summary.failed(
           "",
           "This pull request comes from an outside contributor. To see its plan, someone"
               + " with write access must comment: `pivm plan "
-              + pull.head()
+              + pullRequest.head()
               + "`\n");
     }
   }

@@ -62,24 +62,22 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
 
   private List<String> changed(Reason one) {
     List<String> lines = new ArrayList<>();
-    ManualEdit manual = one.manual();
+    ManualEdit edit = one.manual();
     SetByRun run = one.run();
-    if (manual != null) {
+    if (edit != null) {
       lines.add(
           "Changed manually"
-              + (manual.at() == null ? "" : " " + dates.moment(manual.at()))
-              + (manual.by().isEmpty()
-                  ? ", user not recorded"
-                  : people(" by ", manual.by(), " or ")));
+              + (edit.at() == null ? "" : " " + dates.moment(edit.at()))
+              + (edit.by().isEmpty() ? ", user not recorded" : people(" by ", edit.by(), " or ")));
     }
     if (run != null) {
       String set = run(run, one.field());
       lines.add(
-          manual == null
+          edit == null
               ? set
               : "Before that: " + Character.toLowerCase(set.charAt(0)) + set.substring(1));
     }
-    if (manual == null && run == null) {
+    if (edit == null && run == null) {
       lines.add(
           one.read() && one.value() == null && !one.field().isEmpty()
               ? "Proxmox's default applies"

@@ -63,7 +63,7 @@ sealed interface ApiSession {
     private final TimeSource time;
     private final Function<ApiCall, Json> caller;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable CachedTicket held;
+    private @Nullable CachedTicket cachedTicket;
 
     Ticket(Credentials.Login login, TimeSource time, Function<ApiCall, Json> caller) {
       this.login = login;
@@ -86,12 +86,12 @@ sealed interface ApiSession {
     private CachedTicket current() {
       lock.lock();
       try {
-        CachedTicket known = held;
+        CachedTicket known = cachedTicket;
         Duration age = known == null ? LIFETIME : Duration.between(known.since(), time.now());
         if (known == null || age.compareTo(RENEW_AFTER) >= 0) {
           boolean alive = known != null && age.compareTo(LIFETIME) < 0;
           known = logIn(known != null && alive ? known.ticket() : login.password());
-          held = known;
+          cachedTicket = known;
         }
         return known;
       } finally {
@@ -110,8 +110,8 @@ sealed interface ApiSession {
     public boolean refused() {
       lock.lock();
       try {
-        boolean worthAnother = held != null;
-        held = null;
+        boolean worthAnother = cachedTicket != null;
+        cachedTicket = null;
         return worthAnother;
       } finally {
         lock.unlock();

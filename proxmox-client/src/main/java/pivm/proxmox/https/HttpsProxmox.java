@@ -108,9 +108,9 @@ public final class HttpsProxmox implements Proxmox {
     var tries = new Attempts(call);
     while (true) {
       try {
-        Response answer = exchange(tries.node, call, tries.deadline);
+        Response response = exchange(tries.node, call, tries.deadline);
         answers = true;
-        return answer;
+        return response;
       } catch (CallFailure failed) {
         answers = false;
         tries.next(failed);

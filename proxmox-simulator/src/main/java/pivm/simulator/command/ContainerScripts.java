@@ -71,19 +71,19 @@ final class ContainerScripts {
     }
     List<String> command = words.subList(end + 1, words.size());
     awaitEnd(vmid, command);
-    var inside = new GuestTerminal(terminal);
+    var guestTerminal = new GuestTerminal(terminal);
     int code =
         caller.with(cluster -> {
           Guest guest = Objects.requireNonNull(cluster.findGuest(Integer.parseInt(vmid)));
-          return run(cluster, guest, command, inside);
+          return run(cluster, guest, command, guestTerminal);
         });
     terminal.out(
         JsonOut.write(
                 new Doc()
-                    .put("err-data", inside.errors.toString())
+                    .put("err-data", guestTerminal.errors.toString())
                     .put("exitcode", code)
                     .put("exited", 1)
-                    .put("out-data", inside.output.toString()))
+                    .put("out-data", guestTerminal.output.toString()))
             + "\n");
     return 0;
   }

@@ -119,7 +119,7 @@ public final class Faults {
         case Fault.AnswerAfterEffect after -> late = after;
         case Fault.SlowTask task -> slow.add(task.factor());
         case Fault.FailTask task -> failures.add(task.exitStatus());
-        case Fault.ConcurrentChange change -> simulated.change(change.change());
+        case Fault.ConcurrentChange concurrentChange -> simulated.change(concurrentChange.change());
       }
     }
     if (instead != null) {
@@ -133,7 +133,9 @@ public final class Faults {
   }
 
   private static String name(Fault fault) {
-    return fault instanceof Fault.ConcurrentChange change ? change.what() : fault.toString();
+    return fault instanceof Fault.ConcurrentChange concurrentChange
+        ? concurrentChange.what()
+        : fault.toString();
   }
 
   private List<Fault> due(Cluster cluster, SimRequest request) {

@@ -36,13 +36,13 @@ public final class Mirror implements AutoCloseable {
   static final class File {
     private final byte[] content;
     private final String type;
-    private final MirrorBehaviour behaviour;
+    private final MirrorBehaviour mirrorBehaviour;
     private final String tag;
 
-    File(byte[] content, String type, MirrorBehaviour behaviour, String tag) {
+    File(byte[] content, String type, MirrorBehaviour mirrorBehaviour, String tag) {
       this.content = content;
       this.type = type;
-      this.behaviour = behaviour;
+      this.mirrorBehaviour = mirrorBehaviour;
       this.tag = tag;
     }
 
@@ -55,7 +55,7 @@ public final class Mirror implements AutoCloseable {
     }
 
     MirrorBehaviour behaviour() {
-      return behaviour;
+      return mirrorBehaviour;
     }
 
     String tag() {
@@ -115,13 +115,14 @@ public final class Mirror implements AutoCloseable {
     return put(path, content, new MirrorBehaviour.Honest());
   }
 
-  public Mirror put(String path, byte[] content, MirrorBehaviour behaviour) {
+  public Mirror put(String path, byte[] content, MirrorBehaviour mirrorBehaviour) {
     String type =
         path.endsWith("/") || path.endsWith(".html")
             ? "text/html; charset=utf-8"
             : path.endsWith(".json") ? "application/json" : "application/octet-stream";
     files.put(
-        path, new File(content, type, behaviour, '"' + sha256(content).substring(0, 16) + '"'));
+        path,
+        new File(content, type, mirrorBehaviour, '"' + sha256(content).substring(0, 16) + '"'));
     return this;
   }
 
@@ -130,11 +131,11 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Changes how the mirror responds to requests for a file. */
-  public Mirror behave(String path, MirrorBehaviour behaviour) {
+  public Mirror behave(String path, MirrorBehaviour mirrorBehaviour) {
     failures.remove(path);
-    files.computeIfPresent(path, (_, file) -> file.withBehaviour(behaviour));
+    files.computeIfPresent(path, (_, file) -> file.withBehaviour(mirrorBehaviour));
     if (!files.containsKey(path)) {
-      put(path, new byte[0], behaviour);
+      put(path, new byte[0], mirrorBehaviour);
     }
     return this;
   }

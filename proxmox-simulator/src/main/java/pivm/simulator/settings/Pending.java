@@ -36,12 +36,12 @@ public final class Pending {
     return settings.rows(RUNNING + SDN + "/" + section);
   }
 
-  static Map<String, Doc> view(Table.TableRequest asked, String table) {
-    var set = asked.settings().rows(table);
-    if (asked.wants(SET)) {
-      return together(asked.settings().rows(RUNNING + table), set);
+  static Map<String, Doc> view(Table.TableRequest request, String table) {
+    var set = request.settings().rows(table);
+    if (request.wants(SET)) {
+      return together(request.settings().rows(RUNNING + table), set);
     }
-    return asked.wants("running") ? asked.settings().rows(RUNNING + table) : set;
+    return request.wants("running") ? request.settings().rows(RUNNING + table) : set;
   }
 
   private static Map<String, Doc> together(Map<String, Doc> running, Map<String, Doc> set) {

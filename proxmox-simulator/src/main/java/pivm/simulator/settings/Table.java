@@ -99,10 +99,10 @@ public final class Table {
     }
   }
 
-  private String rows(TableRequest asked) {
+  private String rows(TableRequest request) {
     var own = rules.get("table");
     var list = listPath();
-    return Refusal.fill(own != null ? own : list != null ? list : path, asked.values());
+    return Refusal.fill(own != null ? own : list != null ? list : path, request.values());
   }
 
   /** Adds the table's built-in rows, if there are any. */
@@ -118,13 +118,13 @@ public final class Table {
   }
 
   /** Returns all rows in the list format. */
-  public List<Doc> list(TableRequest asked) {
-    needParent(asked);
-    var rows = Pending.view(asked, rows(asked));
+  public List<Doc> list(TableRequest request) {
+    needParent(request);
+    var rows = Pending.view(request, rows(request));
     // Pending changes have no digest, because they are not in the file.
-    String digest = asked.wants("pending") ? null : digest(rows);
+    String digest = request.wants("pending") ? null : digest(rows);
     List<Doc> found = new ArrayList<>();
-    String type = asked.text("type");
+    String type = request.text("type");
     rows.forEach((id, row) -> {
       if (type.isEmpty() || type.equals(row.text("type"))) {
         found.add(shown("list", id, row, digest));
@@ -134,10 +134,10 @@ public final class Table {
   }
 
   /** Returns a row. */
-  public Doc read(TableRequest asked) {
-    needParent(asked);
-    var rows = Pending.view(asked, rows(asked));
-    String id = id(asked);
+  public Doc read(TableRequest request) {
+    needParent(request);
+    var rows = Pending.view(request, rows(request));
+    String id = id(request);
     var row = rows.get(id);
     if (key == null) {
       var one = row == null ? new Doc() : row;
@@ -147,19 +147,19 @@ public final class Table {
           : new Doc().putAll(one).put("digest", digest(one.isEmpty() ? Map.of() : rows));
     }
     if (row == null) {
-      throw refusal("unread", asked);
+      throw refusal("unread", request);
     }
     return shown("row", id, row, digest(rows));
   }
 
   /** Adds a row, or renames an existing one if the call requests it. */
-  public void create(TableRequest asked) {
-    needParent(asked);
-    var rows = asked.settings().table(rows(asked));
-    String id = id(asked);
-    var renamed = asked.text("rename");
+  public void create(TableRequest request) {
+    needParent(request);
+    var rows = request.settings().table(rows(request));
+    String id = id(request);
+    var renamed = request.text("rename");
     if (rows.containsKey(id) && !id.equals(renamed)) {
-      throw refusal("exists", asked);
+      throw refusal("exists", request);
     }
     var row = new Doc();
     if (!renamed.isEmpty()) {
@@ -168,15 +168,15 @@ public final class Table {
         throw ApiError.parameter(String.valueOf(key), "'" + renamed + "' does not exist");
       }
       row.putAll(old);
-      String table = rows(asked);
-      asked.settings().copy(table + "/" + renamed, table + "/" + id);
+      String table = rows(request);
+      request.settings().copy(table + "/" + renamed, table + "/" + id);
     }
     pairs("set").forEach((name, value) -> row.put(name, number(value)));
-    row.putAll(valuesToStore(asked));
-    insert(asked, rows, id, row);
+    row.putAll(valuesToStore(request));
+    insert(request, rows, id, row);
   }
 
-  private void insert(TableRequest asked, Map<String, Doc> rows, String id, Doc row) {
+  private void insert(TableRequest request, Map<String, Doc> rows, String id, Doc row) {
     boolean first = "first".equals(rules.get("order"));
     Map<String, Doc> ordered = first ? new LinkedHashMap<>() : new TreeMap<>(rows);
     ordered.put(id, row);
@@ -184,21 +184,21 @@ public final class Table {
       ordered.putAll(rows);
       ordered.put(id, row);
     }
-    asked.settings().replace(rows(asked), ordered);
+    request.settings().replace(rows(request), ordered);
   }
 
   /** Changes a row. */
-  public void change(TableRequest asked) {
-    needParent(asked);
-    var rows = asked.settings().table(rows(asked));
-    String id = id(asked);
-    checkDigest(asked, rows);
+  public void change(TableRequest request) {
+    needParent(request);
+    var rows = request.settings().table(rows(request));
+    String id = id(request);
+    checkDigest(request, rows);
     var row = key == null ? rows.computeIfAbsent(id, i -> new Doc()) : rows.get(id);
     if (row == null) {
-      throw refusal("unchanged", asked);
+      throw refusal("unchanged", request);
     }
-    var stored = valuesToStore(asked);
-    for (String name : asked.names("delete")) {
+    var stored = valuesToStore(request);
+    for (String name : request.names("delete")) {
       if (stored.has(name)) {
         throw ApiError.die("cannot set and delete property '" + name + "' at the same time!");
       }
@@ -208,31 +208,31 @@ public final class Table {
       List.copyOf(row.names()).forEach(row::remove);
     }
     row.putAll(stored);
-    String renamed = asked.text("rename");
+    String renamed = request.text("rename");
     if (!renamed.isEmpty() && key != null && !renamed.equals(id)) {
       rows.remove(id);
-      insert(asked, rows, renamed, row.put(keyName(), renamed));
+      insert(request, rows, renamed, row.put(keyName(), renamed));
     }
   }
 
   /** Deletes a row and its children. */
-  public void delete(TableRequest asked) {
-    needParent(asked);
-    String table = rows(asked);
-    var rows = asked.settings().table(table);
-    checkDigest(asked, rows);
-    String id = id(asked);
+  public void delete(TableRequest request) {
+    needParent(request);
+    String table = rows(request);
+    var rows = request.settings().table(table);
+    checkDigest(request, rows);
+    String id = id(request);
     if (!rows.containsKey(id) && rules.containsKey("undeleted")) {
-      throw refusal("undeleted", asked);
+      throw refusal("undeleted", request);
     }
     String below = table + "/" + id;
     if (rules.containsKey("full")
-        && !asked.text("force").equals("1")
-        && asked.settings().hasRows(below)) {
-      throw refusal("full", asked);
+        && !request.text("force").equals("1")
+        && request.settings().hasRows(below)) {
+      throw refusal("full", request);
     }
     rows.remove(id);
-    asked.settings().drop(below);
+    request.settings().drop(below);
   }
 
   /**
@@ -240,20 +240,20 @@ public final class Table {
    *
    * @throws ApiError the same error as when reading that row
    */
-  public void need(TableRequest asked) {
-    if (!asked.settings().rows(rows(asked)).containsKey(id(asked))) {
-      throw refusal("unread", asked);
+  public void need(TableRequest request) {
+    if (!request.settings().rows(rows(request)).containsKey(id(request))) {
+      throw refusal("unread", request);
     }
   }
 
-  private void needParent(TableRequest asked) {
+  private void needParent(TableRequest request) {
     if (parent != null) {
-      parent.need(asked);
+      parent.need(request);
     }
   }
 
-  private String id(TableRequest asked) {
-    return key == null ? "" : asked.text(key);
+  private String id(TableRequest request) {
+    return key == null ? "" : request.text(key);
   }
 
   private String keyName() {
@@ -261,16 +261,16 @@ public final class Table {
     return name != null ? name : String.valueOf(key);
   }
 
-  private ApiError refusal(String rule, TableRequest asked) {
+  private ApiError refusal(String rule, TableRequest request) {
     var text = rules.get(rule);
-    return Refusal.read(text != null ? text : "500 no such entry '" + id(asked) + "'")
-        .with(asked.values());
+    return Refusal.read(text != null ? text : "500 no such entry '" + id(request) + "'")
+        .with(request.values());
   }
 
   /** Returns the parameters to store, omitting path parameters, empty values and secrets. */
-  private Doc valuesToStore(TableRequest asked) {
+  private Doc valuesToStore(TableRequest request) {
     var row = new Doc();
-    asked
+    request
         .values()
         .forEach((name, value) -> {
           boolean keyInRow = name.equals(rules.get("key")) || name.equals(rules.get("within"));
@@ -278,7 +278,7 @@ public final class Table {
               && !name.equals(rules.get("secret"))
               && (keyInRow || !path.contains("{" + name + "}"))
               && !Checker.text(value).isEmpty()) {
-            row.put(name, asked.method().typed(name, value));
+            row.put(name, request.method().typed(name, value));
           }
         });
     var text = rules.get("lines");
@@ -343,8 +343,8 @@ public final class Table {
     return Digests.sha1(rows.isEmpty() ? "" : rows.toString());
   }
 
-  private static void checkDigest(TableRequest asked, Map<String, Doc> rows) {
-    if (asked.has("digest") && !asked.text("digest").equals(digest(rows))) {
+  private static void checkDigest(TableRequest request, Map<String, Doc> rows) {
+    if (request.has("digest") && !request.text("digest").equals(digest(rows))) {
       throw ApiError.die(
           "detected modified configuration - file changed by other user? Try again.");
     }

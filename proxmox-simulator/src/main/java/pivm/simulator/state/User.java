@@ -15,7 +15,7 @@ public final class User {
   private boolean enabled = true;
   private long expire;
   private @Nullable String password;
-  private final SecondFactors factors = new SecondFactors();
+  private final SecondFactors secondFactors = new SecondFactors();
 
   User(String id) {
     this.id = id;
@@ -73,7 +73,7 @@ public final class User {
   }
 
   public SecondFactors factors() {
-    return factors;
+    return secondFactors;
   }
 
   /**

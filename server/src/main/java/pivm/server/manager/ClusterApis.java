@@ -64,12 +64,12 @@ public final class ClusterApis implements AutoCloseable {
     left.forEach(ClusterApi::close);
   }
 
-  private ClusterApi begin(String name, Components place) {
-    var around = new OtherClusters(name, place.realms(), this::api);
-    var api = new ClusterApi(place.managers(), place.nodes(), version, time, around);
-    api.onPush(place.look());
-    if (place.proposals() != null) {
-      api.proposeBy(place.proposals());
+  private ClusterApi begin(String name, Components components) {
+    var around = new OtherClusters(name, components.realms(), this::api);
+    var api = new ClusterApi(components.managers(), components.nodes(), version, time, around);
+    api.onPush(components.look());
+    if (components.proposals() != null) {
+      api.proposeBy(components.proposals());
     }
     api.begin();
     return api;

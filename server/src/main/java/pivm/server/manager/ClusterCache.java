@@ -178,17 +178,17 @@ final class ClusterCache {
   @Nullable PastMoment asOf() {
     CachedReading<View> cached = all();
     View seen = cached.value();
-    ClusterProbe.ClusterOutage away = pulse.away();
+    ClusterProbe.ClusterOutage outage = pulse.away();
     if (seen == null) {
       return null;
     }
-    if (away == null && isCurrent(cached, seen, USABLE)) {
+    if (outage == null && isCurrent(cached, seen, USABLE)) {
       return null;
     }
     Instant at = seen.dates().now();
-    return away == null
+    return outage == null
         ? new PastMoment(at, null, "")
-        : new PastMoment(at, away.since(), away.why());
+        : new PastMoment(at, outage.since(), outage.why());
   }
 
   /** Returns an observation that may be some minutes old, for clients that poll. */
@@ -208,9 +208,9 @@ final class ClusterCache {
    */
   <T> T get(Object key, Duration fresh, Reading<T> reading) {
     pulse.feel();
-    ClusterProbe.ClusterOutage away = pulse.away();
-    if (away != null && !get(key).isFresh(fresh)) {
-      throw away.unavailable();
+    ClusterProbe.ClusterOutage outage = pulse.away();
+    if (outage != null && !get(key).isFresh(fresh)) {
+      throw outage.unavailable();
     }
     return keep(key, fresh, () -> read(reading));
   }

@@ -71,7 +71,7 @@ final class FieldReasons {
       String name, Reason reason, CommitIndex commits, PlanFilter filter) {
     Declared declared = reason.declared();
     SetByRun run = reason.run();
-    ManualEdit manual = reason.manual();
+    ManualEdit edit = reason.manual();
     return new ReasonsView.FieldReason(
         name,
         declared == null
@@ -84,7 +84,7 @@ final class FieldReasons {
             ? null
             : new ReasonsView.SettingRun(
                 run.run(), Run.shortId(run.run()), run.at(), run.by(), run.approvedBy()),
-        manual == null ? null : new ReasonsView.ManualChange(manual.at(), manual.by()));
+        edit == null ? null : new ReasonsView.ManualChange(edit.at(), edit.by()));
   }
 
   private FieldReasons() {}

@@ -61,15 +61,15 @@ final class HistoryApi {
     runs.forEach(run -> people.addAll(run.people()));
     manual.forEach(one -> people.add(one.by()));
     Instant since = search.days() == 0 ? Instant.MIN : now.minus(Duration.ofDays(search.days()));
-    var test = new SearchFilter(search, since, fleet.view().dates());
+    var filter = new SearchFilter(search, since, fleet.view().dates());
     return new HistoryView(
         search,
         List.copyOf(people),
         runs.stream()
-            .filter(run -> test.fits(run.at(), run.people(), run.what() + " " + run.id()))
+            .filter(run -> filter.fits(run.at(), run.people(), run.what() + " " + run.id()))
             .toList(),
         manual.stream()
-            .filter(one -> test.fits(one.at(), List.of(one.by()), one.what()))
+            .filter(one -> filter.fits(one.at(), List.of(one.by()), one.what()))
             .limit(MOST_MANUAL)
             .toList(),
         activity == null,

@@ -92,11 +92,11 @@ final class ImageApi implements ManagedKinds.Source {
 
   ImagesView images(AccessRights rights) {
     var inventory = cache.view().planned().inventory();
-    CachedStates seen = cache.get("images", FRESH, manager -> seen(manager, inventory));
+    CachedStates cachedStates = cache.get("images", FRESH, manager -> seen(manager, inventory));
     var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();
-    for (ImageState one : seen.states()) {
+    for (ImageState one : cachedStates.states()) {
       if (!sees(rights, one)) {
         continue;
       }
@@ -111,7 +111,7 @@ final class ImageApi implements ManagedKinds.Source {
         List.copyOf(places),
         joined(declared),
         joined(obsolete),
-        Duration.between(seen.at(), time.now()).toSeconds());
+        Duration.between(cachedStates.at(), time.now()).toSeconds());
   }
 
   /** Combines the locations of each file into one line. */

@@ -40,10 +40,11 @@ final class NewGuests {
 
   NewGuestView form(GuestOverview fleet, AccessRights rights, boolean followed) {
     Inventory known = fleet.view().planned().inventory();
-    CachedInventory seen = cache.get("new guests", FRESH, manager -> seen(manager, known));
+    CachedInventory cachedInventory =
+        cache.get("new guests", FRESH, manager -> seen(manager, known));
     var templates = new TreeSet<String>();
     var images = new TreeSet<String>();
-    for (Storage storage : seen.inventory().storages().values()) {
+    for (Storage storage : cachedInventory.inventory().storages().values()) {
       if (rights.has("/storage/" + storage.id(), "Datastore.Audit")) {
         storage.volumes().values().stream()
             .flatMap(volumes -> volumes.values().stream())
@@ -54,12 +55,12 @@ final class NewGuests {
     }
     return new NewGuestView(
         followed,
-        seen.vmid(),
+        cachedInventory.vmid(),
         List.copyOf(templates),
         List.copyOf(images),
-        storages(seen.inventory(), rights),
+        storages(cachedInventory.inventory(), rights),
         nodes(known, rights, fleet.view().planned().request().policy().ramBasis()),
-        bridges(seen.inventory()));
+        bridges(cachedInventory.inventory()));
   }
 
   private static CachedInventory seen(ClusterManager manager, Inventory known) {

@@ -164,17 +164,17 @@ final class ProposalApi implements ProposalService {
     GuestOverview fleet = index.guests();
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
-      Proposals.SentProposal sent = service().send(draft);
+      Proposals.SentProposal proposal = service().send(draft);
       if (plans.size() >= MOST_PLANS) {
         plans.clear();
       }
       PlanningResult planned = draft.planned();
       plans.put(
-          sent.branch(),
+          proposal.branch(),
           planned == null
               ? "Merging this proposal won't change any guests."
               : PlanComment.answer(report(planned), fleet.view().dates()));
-      return new RequestResult(true, sent.page() == null ? sent.branch() : sent.page());
+      return new RequestResult(true, proposal.page() == null ? proposal.branch() : proposal.page());
     } catch (PivmException failure) {
       return new RequestResult(false, String.join(" ", failure.lines()));
     } catch (InterruptedException interrupted) {

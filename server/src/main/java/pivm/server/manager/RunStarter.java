@@ -61,12 +61,12 @@ final class RunStarter {
   /**
    * @param chosen the selected part of the plan
    */
-  RequestResult start(RunOrder order, PlanReport chosen, DateText dates) {
+  RequestResult start(RunOrder runOrder, PlanReport chosen, DateText dates) {
     boolean started =
         start(
-            order.visitor().user(),
+            runOrder.visitor().user(),
             () -> board.announce(chosen, dates),
-            manager -> run(order, manager));
+            manager -> run(runOrder, manager));
     return new RequestResult(
         started,
         started ? "The run has started." : "Another run is in progress. Nothing was done.");
@@ -100,13 +100,13 @@ final class RunStarter {
     return by.equals(visitor.user());
   }
 
-  private void run(RunOrder order, ClusterManager manager) throws InterruptedException {
-    var person = new Actor.Human(order.visitor().user());
-    Hold hold = order.hold();
+  private void run(RunOrder runOrder, ClusterManager manager) throws InterruptedException {
+    var person = new Actor.Human(runOrder.visitor().user());
+    Hold hold = runOrder.hold();
     Runnable afterwards = hold == null ? () -> {} : () -> manager.answers().hold(hold);
-    var client = new PageApplyClient(order.choice(), board, order.against(), afterwards);
-    ApplyOutcome outcome = manager.apply(order.request(), List.of(), client);
-    if (order.request() instanceof Request.Undo && proposals.followed()) {
+    var client = new PageApplyClient(runOrder.choice(), board, runOrder.against(), afterwards);
+    ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
+    if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);
     }
   }

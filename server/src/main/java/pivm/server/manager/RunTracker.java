@@ -243,16 +243,16 @@ final class RunTracker implements RunEventListener {
   }
 
   private void ended(StepResult result) {
-    TrackedStep step = step(result.step());
-    step.end = latest;
-    step.status = result.status();
-    step.omission = result.omission();
+    TrackedStep trackedStep = step(result.step());
+    trackedStep.end = latest;
+    trackedStep.status = result.status();
+    trackedStep.omission = result.omission();
     if (result.done()
         && operations.get(result.step()) instanceof RehearsalOperation.Rehearse rehearsal) {
       remarks.add(
           new RunView.Note(rehearsal.members().getLast().vmid(), "", result.message() + "."));
     }
-    step.detail =
+    trackedStep.detail =
         result.done()
             ? String.format(Locale.ROOT, "%.1f s", result.took().toMillis() / 1000.0)
             : result.message();

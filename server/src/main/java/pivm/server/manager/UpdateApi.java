@@ -49,15 +49,17 @@ final class UpdateApi implements ManagedKinds.Source {
 
   UpdatesView updates(AccessRights rights) {
     Inventory inventory = cache.view().planned().inventory();
-    CachedUpdates seen = cache.get("updates", FRESH, manager -> seen(manager, inventory));
+    CachedUpdates updates = cache.get("updates", FRESH, manager -> seen(manager, inventory));
     return new UpdatesView(
-        seen.nodesNext(),
-        seen.nodes().stream()
+        updates.nodesNext(),
+        updates.nodes().stream()
             .filter(node -> rights.has("/nodes/" + node.name(), "Sys.Audit"))
             .toList(),
-        seen.containersNext(),
-        seen.containers().stream().filter(one -> GuestOverview.sees(rights, one.vmid())).toList(),
-        seen.held(),
+        updates.containersNext(),
+        updates.containers().stream()
+            .filter(one -> GuestOverview.sees(rights, one.vmid()))
+            .toList(),
+        updates.held(),
         PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_NODES, "", ""), rights),
         PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_CONTAINERS, "", ""), rights));
   }

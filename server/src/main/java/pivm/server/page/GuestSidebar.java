@@ -42,8 +42,8 @@ final class GuestSidebar {
   }
 
   private Html power() {
-    HoldView held = seen.hold();
-    if (!forms.may(Verb.START) || (held != null && !held.switches())) {
+    HoldView view = seen.hold();
+    if (!forms.may(Verb.START) || (view != null && !view.switches())) {
       return Html.NONE;
     }
     boolean differsFromGit = !seen.power().equals(guest.running() ? "running" : "stopped");
@@ -90,18 +90,18 @@ final class GuestSidebar {
   }
 
   private Html hold() {
-    HoldView held = seen.hold();
+    HoldView view = seen.hold();
     if (guest.state() == GuestState.FOREIGN || !forms.may(Verb.START)) {
       return Html.NONE;
     }
-    if (held != null) {
+    if (view != null) {
       return Html.of(
           """
           <section><h2 id="hold">Held</h2><p>{}{}. PIVM doesn’t change the guest while it is held.</p>
           <form class="with-note slim after" method="post" action="/release">{}<input type="hidden" name="of" value="{}"><button>Release</button><small>{}</small></form></section>
           """,
-          held.reason(),
-          held.until() == null ? "" : ", until " + MomentText.next(held.until()),
+          view.reason(),
+          view.until() == null ? "" : ", until " + MomentText.next(view.until()),
           forms.frame().field(),
           guest.vmid(),
           seen.power().equals("running") && !guest.running()

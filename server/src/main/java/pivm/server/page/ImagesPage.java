@@ -98,16 +98,16 @@ public final class ImagesPage {
 
   private static Html cell(Image image, ImagePlace place) {
     Html mark = new Html("<span class=\"hide\">not declared there</span>");
-    for (Location spot : image.spots()) {
-      if (place.equals(spot.place())) {
+    for (Location location : image.spots()) {
+      if (place.equals(location.place())) {
         Html sign =
-            switch (spot.state()) {
+            switch (location.state()) {
               case PRESENT -> Icons.icon("ok", "calm");
               case MISSING, OUTDATED -> Icons.icon("add", "stir");
               case IMPOSSIBLE -> Icons.icon("no", "loss");
               case OBSOLETE, UNKNOWN -> Icons.icon("wait", "");
             };
-        mark = Html.of("{}<span class=\"hide\">{}</span>", sign, spot.state().word());
+        mark = Html.of("{}<span class=\"hide\">{}</span>", sign, location.state().word());
       }
     }
     return Html.of("<td class=\"at\">{}</td>", mark);

@@ -320,16 +320,16 @@ public final class MapPage {
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */
   private static Html hold(Overview seen, PageFrame frame) {
-    HoldView held = seen.held();
+    HoldView view = seen.held();
     if (!seen.holds()) {
-      return held == null
+      return view == null
           ? Html.NONE
           : Html.of(
               "<section><h2>Hold</h2><p>All changes are {}{}.</p></section>",
-              held.reason(),
-              held.until() == null ? "" : ", until " + MomentText.next(held.until()));
+              view.reason(),
+              view.until() == null ? "" : ", until " + MomentText.next(view.until()));
     }
-    return held == null
+    return view == null
         ? Html.of(
             """
             <section><h2>Hold</h2><details><summary>Hold all changes for a while</summary><form method="post" action="/hold-all">{}{}<p class="row slim after"><button>Hold all changes</button></p></form></details></section>
@@ -340,8 +340,8 @@ public final class MapPage {
             """
             <section><h2>Hold</h2><p>All changes are {}{}.</p><form class="row slim after" method="post" action="/hold-all">{}<button name="with" value="release">Release</button></form></section>
             """,
-            held.reason(),
-            held.until() == null ? "" : ", until " + MomentText.next(held.until()),
+            view.reason(),
+            view.until() == null ? "" : ", until " + MomentText.next(view.until()),
             frame.field());
   }
 

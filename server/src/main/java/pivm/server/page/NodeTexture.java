@@ -54,10 +54,10 @@ final class NodeTexture {
   private static Html of(NodeView node, double row, double tallest, Html caption, String address) {
     List<Double> sizes = new ArrayList<>();
     List<String> styles = new ArrayList<>();
-    for (GuestGroup pile : node.piles()) {
-      for (int i = 0; i < pile.number() && pile.memory() > 0; i++) {
-        sizes.add(MemoryText.gib(pile.memory()));
-        styles.add(style(pile));
+    for (GuestGroup group : node.piles()) {
+      for (int i = 0; i < group.number() && group.memory() > 0; i++) {
+        sizes.add(MemoryText.gib(group.memory()));
+        styles.add(style(group));
       }
     }
     List<Place> places = GuestPacking.of(sizes, row);
@@ -113,9 +113,9 @@ final class NodeTexture {
     return joined;
   }
 
-  private static String style(GuestGroup pile) {
-    GuestState state = pile.state();
-    return state != null ? style(state) : pile.found() ? "hit" : "dim";
+  private static String style(GuestGroup group) {
+    GuestState state = group.state();
+    return state != null ? style(state) : group.found() ? "hit" : "dim";
   }
 
   private static String style(GuestState state) {

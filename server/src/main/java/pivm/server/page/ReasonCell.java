@@ -24,7 +24,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable FieldReason why) {
     if (why == null) {
       return Html.NONE;
     }
-    ManualChange editor = editor();
+    ManualChange change = editor();
     CommitLine commit = why.commit();
     SettingRun run = why.run();
     Html declared =
@@ -36,14 +36,14 @@ record ReasonCell(GuestView seen, Field field, @Nullable FieldReason why) {
                 CommitText.id(commit))
             : Html.of("{}", why.place());
     Html people = commit == null ? Html.NONE : Html.of(" by {}", CommitText.people(commit));
-    if (editor != null || field.differs()) {
+    if (change != null || field.differs()) {
       return Html.of(
           "{}{}{}",
-          editor != null
-              ? manual(editor)
+          change != null
+              ? manual(change)
               : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a PIVM run"),
           Html.when(!why.place().isEmpty(), Html.of("<small>git: {}{}</small>", declared, people)),
-          editor != null && run != null
+          change != null && run != null
               ? Html.of("<small>before: {}</small>", run(run))
               : Html.NONE);
     }
@@ -62,12 +62,12 @@ record ReasonCell(GuestView seen, Field field, @Nullable FieldReason why) {
 
   /** Returns when the field got its current value; empty if it isn't known. */
   String since() {
-    ManualChange editor = editor();
+    ManualChange change = editor();
     Instant at =
         why == null
             ? null
-            : editor != null
-                ? editor.at()
+            : change != null
+                ? change.at()
                 : why.run() != null
                     ? why.run().at()
                     : why.commit() != null && !field.differs() ? why.commit().at() : null;
@@ -91,11 +91,11 @@ record ReasonCell(GuestView seen, Field field, @Nullable FieldReason why) {
     return applied && field.differs() ? new ManualChange(null, List.of()) : null;
   }
 
-  private static Html manual(ManualChange editor) {
+  private static Html manual(ManualChange change) {
     return Html.of(
         "{} changed manually{}",
         Icons.icon("ne", "stir"),
-        editor.by().isEmpty() ? ", user not recorded" : " by " + String.join(" or ", editor.by()));
+        change.by().isEmpty() ? ", user not recorded" : " by " + String.join(" or ", change.by()));
   }
 
   private static Html run(SettingRun run) {

@@ -11,7 +11,7 @@ import pivm.server.service.Overview.SetupProgress;
  */
 final class WelcomePage {
 
-  static Html of(Overview seen, SetupProgress first, PageFrame frame) {
+  static Html of(Overview seen, SetupProgress progress, PageFrame frame) {
     List<Html> asked = MapPage.asked(seen);
     return Html.of(
         """
@@ -19,8 +19,8 @@ final class WelcomePage {
         {}{}{}
         <ol class="steps"><li>{}</li><li>{}</li><li>{}</li></ol>
         """,
-        title(first.guests()),
-        first.guests() == 0
+        title(progress.guests()),
+        progress.guests() == 0
             ? "Declare your first guest, and PIVM will create it."
             : "Import your guests to manage them from git. None of these steps changes anything on"
                 + " Proxmox.",
@@ -29,9 +29,9 @@ final class WelcomePage {
             : Html.of("<section><ul class=\"list\">{}</ul></section>", Html.all(asked)),
         GuestBalance.of(seen.states(), "", null),
         NodeMap.of(seen.nodes(), seen.guests()),
-        connect(first),
-        first.guests() == 0 ? declare() : adopt(first, frame),
-        merge(first));
+        connect(progress),
+        progress.guests() == 0 ? declare() : adopt(progress, frame),
+        merge(progress));
   }
 
   private static String title(int guests) {
@@ -42,37 +42,37 @@ final class WelcomePage {
             : "PIVM found " + NumberText.of(guests) + " guests and doesn’t manage them yet";
   }
 
-  private static boolean follows(SetupProgress first) {
-    return !first.repository().isEmpty();
+  private static boolean follows(SetupProgress progress) {
+    return !progress.repository().isEmpty();
   }
 
-  private static Html connect(SetupProgress first) {
-    return follows(first)
+  private static Html connect(SetupProgress progress) {
+    return follows(progress)
         ? Html.of(
             "<h2>Connect the repository</h2><p>{} This cluster follows <strong>{}</strong>, branch"
                 + " <code>{}</code>.</p><p class=\"soft\">If PIVM can’t open proposals in this repository yet, run"
                 + " <code class=\"nowrap\">pivm gitops connect</code></p>",
             Icons.icon("ok", "calm"),
-            first.repository(),
-            first.branch())
+            progress.repository(),
+            progress.branch())
         : new Html(
             """
             <h2>Connect the repository</h2><p>Run this command on the machine where PIVM is installed. It shows the key to add to your git server, and the first plan for you to approve.</p><pre class="fold">pivm gitops enable git@HOST:OWNER/NAME.git</pre><p class="soft">Without git, <code>pivm import</code> writes the manifests into PIVM’s own folder.</p>
             """);
   }
 
-  private static Html adopt(SetupProgress first, PageFrame frame) {
+  private static Html adopt(SetupProgress progress, PageFrame frame) {
     return Html.of(
         "<h2>Import the guests</h2><p>PIVM writes the guests’ current configuration to a manifest and opens a"
             + " proposal.</p>{}",
-        follows(first)
+        follows(progress)
             ? Html.of(
                 "<form class=\"row\" method=\"post\" action=\"/propose\">{}<button{} name=\"what\""
                     + " value=\"import\">Import {}</button><a class=\"button\""
                     + " href=\"/guests?state=foreign\">Choose guests</a></form>",
                 frame.field(),
-                Html.when(first.proposals() == 0, new Html(" class=\"main\"")),
-                first.guests() == 1 ? "it" : "all " + NumberText.of(first.guests()))
+                Html.when(progress.proposals() == 0, new Html(" class=\"main\"")),
+                progress.guests() == 1 ? "it" : "all " + NumberText.of(progress.guests()))
             : new Html(
                 "<p class=\"soft\">The import button appears once a repository is connected.</p>"));
   }
@@ -83,16 +83,16 @@ final class WelcomePage {
             + " class=\"button\" href=\"/new\">New guest</a></p>");
   }
 
-  private static Html merge(SetupProgress first) {
+  private static Html merge(SetupProgress progress) {
     return Html.of(
         "<h2>Merge the proposal</h2><p>From then on, PIVM keeps the guests in sync with git."
             + " {}</p>{}",
-        first.guests() == 0 ? "" : "The first plan shows no differences.",
-        first.proposals() == 0
+        progress.guests() == 0 ? "" : "The first plan shows no differences.",
+        progress.proposals() == 0
             ? Html.NONE
             : Html.of(
                 "<p><a class=\"button main\" href=\"/proposals\">Review {}</a></p>",
-                CountedNouns.of(first.proposals(), "proposal")));
+                CountedNouns.of(progress.proposals(), "proposal")));
   }
 
   private WelcomePage() {}

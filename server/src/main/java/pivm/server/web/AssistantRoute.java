@@ -82,7 +82,7 @@ final class AssistantRoute {
         return;
       }
       HttpURI uri = request.getHttpURI();
-      var sent =
+      var clientRequest =
           new McpEndpoint.ClientRequest(
               token,
               headers,
@@ -91,7 +91,7 @@ final class AssistantRoute {
               FormData.of(uri.getQuery()).text(STRUCTURED).equals("1"));
       var events = new EventReply(response);
       boolean hears = headers.getOrDefault("accept", "").contains("text/event-stream");
-      McpEndpoint.Reply reply = endpoint.answer(manager, sent, hears ? events : null);
+      McpEndpoint.Reply reply = endpoint.answer(manager, clientRequest, hears ? events : null);
       if (events.end(reply.json())) {
         callback.succeeded();
       } else {

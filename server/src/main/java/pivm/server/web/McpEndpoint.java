@@ -36,5 +36,5 @@ public interface McpEndpoint {
    *     them
    * @throws pivm.server.service.AccessRefused if the token has expired in the meantime
    */
-  Reply answer(AssistantService service, ClientRequest sent, @Nullable Consumer<String> notices);
+  Reply answer(AssistantService service, ClientRequest request, @Nullable Consumer<String> notices);
 }

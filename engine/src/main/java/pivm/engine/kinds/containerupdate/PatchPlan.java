@@ -148,8 +148,8 @@ final class PatchPlan {
     if (before != null) {
       return before;
     }
-    return found.get(vmid) instanceof ProbeResult.Running runs && runs.newer() > 0
-        ? SECONDS_AT_LEAST + SECONDS_A_PACKAGE * runs.newer()
+    return found.get(vmid) instanceof ProbeResult.Running running && running.newer() > 0
+        ? SECONDS_AT_LEAST + SECONDS_A_PACKAGE * running.newer()
         : Integer.MAX_VALUE;
   }
 
@@ -180,8 +180,8 @@ final class PatchPlan {
           vmid,
           "it wasn't patched before the nodes were updated; to patch it now: " + again(guest));
     } else if (scope.spare()
-        && found.get(vmid) instanceof ProbeResult.Running runs
-        && runs.recentUpgrade() != null) {
+        && found.get(vmid) instanceof ProbeResult.Running running
+        && running.recentUpgrade() != null) {
       patchedAlready(guest, RECENTLY_PATCHED);
     } else {
       upgrade(guest);
@@ -195,7 +195,8 @@ final class PatchPlan {
   private void upgrade(ObservedGuest guest) {
     int vmid = guest.vmid();
     boolean starts = guest.power() == PowerState.STOPPED;
-    ProbeResult.Running runs = found.get(vmid) instanceof ProbeResult.Running known ? known : null;
+    ProbeResult.Running running =
+        found.get(vmid) instanceof ProbeResult.Running known ? known : null;
     PatchOperation.Terms terms = terms(manifest.rollback());
     ChangeEffect effect = starts ? ChangeEffect.NONE : ChangeEffect.LIVE;
     add(
@@ -203,7 +204,7 @@ final class PatchPlan {
             vmid + "/upgrade",
             turn(guest),
             PatchOperation.upgrade(
-                guest.type(), vmid, runs == null ? "" : runs.manager(), starts, terms),
+                guest.type(), vmid, running == null ? "" : running.manager(), starts, terms),
             guest.node(),
             effect,
             starts ? guest.maxMemory() : 0,
@@ -221,9 +222,9 @@ final class PatchPlan {
               + " skipped");
     }
     String system =
-        runs == null
+        running == null
             ? "its operating system will be detected once it has started"
-            : runs.name() + ", by " + runs.manager();
+            : running.name() + ", by " + running.manager();
     change(guest, new FieldChange("packages", "as installed", "upgraded", effect, system), notes);
   }
 
@@ -282,7 +283,7 @@ final class PatchPlan {
    */
   private void patchedAlready(ObservedGuest guest, @Nullable String reason) {
     String due =
-        found.get(guest.vmid()) instanceof ProbeResult.Running runs ? runs.restart() : null;
+        found.get(guest.vmid()) instanceof ProbeResult.Running running ? running.restart() : null;
     if (due != null && !due.isEmpty() && manifest.reboot()) {
       // This run has not taken a snapshot to roll back to.
       restart(guest, terms(false), turn(guest));
@@ -387,10 +388,10 @@ final class PatchPlan {
     return guest.ha() == null ? null : "it is stopped, and HA controls its power";
   }
 
-  private static @Nullable String unsupported(@Nullable ProbeResult found) {
-    return switch (found) {
-      case ProbeResult.Running runs ->
-          runs.manager().equals("none") ? "unsupported system: " + runs.name() : null;
+  private static @Nullable String unsupported(@Nullable ProbeResult result) {
+    return switch (result) {
+      case ProbeResult.Running running ->
+          running.manager().equals("none") ? "unsupported system: " + running.name() : null;
       case ProbeResult.Windows _ -> WINDOWS;
       case ProbeResult.Unknown(String reason) -> "it can't be queried: " + reason;
       // If PIVM has no access to the guest, the permissions rail explains how to grant it.

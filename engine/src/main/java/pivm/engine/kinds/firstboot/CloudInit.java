@@ -110,15 +110,15 @@ final class CloudInit {
         context.pause(PAUSE);
       }
     }
-    Result end =
+    Result result =
         agent ? end(inside(vmid, node, context), given.id(), context) : new Result(null, false, "");
     if (later) {
       snippets.takeBack(given, vmid, node, context);
     }
-    if (end.answer() != null) {
+    if (result.answer() != null) {
       renewDrive(vmid, node, context);
     }
-    return end;
+    return result;
   }
 
   private static Result end(GuestSession vm, String id, WorkContext context)

@@ -133,9 +133,11 @@ public final class SetupWorker implements OperationWorker {
       if (given != null) {
         context.mark(FIRST + given.volume());
         due.begun(setup.vmid());
-        CloudInit.Result end = cloudInit.follow(setup.vmid(), given, node, context);
-        String failure = SetupEnd.failure(end, given.id(), setup);
-        return failure == null ? WorkEnd.done(SetupEnd.done(end, setup)) : WorkEnd.failed(failure);
+        CloudInit.Result result = cloudInit.follow(setup.vmid(), given, node, context);
+        String failure = SetupEnd.failure(result, given.id(), setup);
+        return failure == null
+            ? WorkEnd.done(SetupEnd.done(result, setup))
+            : WorkEnd.failed(failure);
       }
       if (!cloudInit.answers(setup.vmid(), node, context)) {
         due.begun(setup.vmid());
@@ -224,10 +226,10 @@ public final class SetupWorker implements OperationWorker {
               : null;
       if (given != null) {
         due.begun(setup.vmid());
-        CloudInit.Result end = cloudInit.follow(setup.vmid(), given, cutOff.node(), context);
-        String failure = SetupEnd.failure(end, given.id(), setup);
+        CloudInit.Result result = cloudInit.follow(setup.vmid(), given, cutOff.node(), context);
+        String failure = SetupEnd.failure(result, given.id(), setup);
         return failure == null
-            ? new CallSettlement.Done(SetupEnd.done(end, setup), context.logged())
+            ? new CallSettlement.Done(SetupEnd.done(result, setup), context.logged())
             : new CallSettlement.Failed(failure, failure, context.logged());
       }
     }

@@ -326,17 +326,17 @@ final class ImageDraft {
    * deleted.
    */
   private void obsolete(ImagePlace place, PlaceFiles held) {
-    for (PlaceFiles.ObsoleteFile old : held.old()) {
+    for (PlaceFiles.ObsoleteFile obsoleteFile : held.old()) {
       placesAtRisk.add(place);
-      List<String> users = uses.of(place, old.volume());
+      List<String> users = uses.of(place, obsoleteFile.volume());
       String why = users.isEmpty() ? uses.unread() : "used by " + String.join(", ", users);
-      Storage.Volume existing = held.find(old.volume());
-      ImageRecord record = observation.find(place, old.volume());
-      String note = old.since() + (why == null ? "" : "; " + why);
+      Storage.Volume existing = held.find(obsoleteFile.volume());
+      ImageRecord record = observation.find(place, obsoleteFile.volume());
+      String note = obsoleteFile.since() + (why == null ? "" : "; " + why);
       states.add(
           new ImageState(
               record == null ? "" : record.os(),
-              old.volume(),
+              obsoleteFile.volume(),
               place,
               record == null ? "" : record.version(),
               "",
@@ -348,37 +348,40 @@ final class ImageDraft {
         continue;
       }
       if (declared.deletesObsolete()) {
-        delete(place, old);
+        delete(place, obsoleteFile);
       } else {
         changes.add(
-            pendingRemoval(place, old.volume(), note + "; \"obsolete\": \"delete\" deletes it"));
+            pendingRemoval(
+                place, obsoleteFile.volume(), note + "; \"obsolete\": \"delete\" deletes it"));
       }
     }
   }
 
-  private void delete(ImagePlace place, PlaceFiles.ObsoleteFile old) {
+  private void delete(ImagePlace place, PlaceFiles.ObsoleteFile obsoleteFile) {
     Set<String> after =
-        old.entry() == null ? Set.of() : fetches.getOrDefault(key(place, old.entry()), Set.of());
+        obsoleteFile.entry() == null
+            ? Set.of()
+            : fetches.getOrDefault(key(place, obsoleteFile.entry()), Set.of());
     steps.add(
         new Step(
-            "images/" + place.node() + "/" + old.volume() + "/delete",
+            "images/" + place.node() + "/" + obsoleteFile.volume() + "/delete",
             new TreeSet<>(after),
-            new ImageOperation.Delete(place.storage(), old.volume(), true),
+            new ImageOperation.Delete(place.storage(), obsoleteFile.volume(), true),
             place.node(),
             ChangeEffect.NONE,
             0,
-            new TreeSet<>(Set.of("image " + old.volume()))));
+            new TreeSet<>(Set.of("image " + obsoleteFile.volume()))));
     changes.add(
         new Change(
             ImageOperation.KIND,
-            "image " + old.volume(),
+            "image " + obsoleteFile.volume(),
             null,
             place.shared() ? null : place.node(),
             ChangeAction.DESTROY,
             "obsolete",
             List.of(),
-            List.of(old.since())));
-    rested.add("obsolete " + old.volume());
+            List.of(obsoleteFile.since())));
+    rested.add("obsolete " + obsoleteFile.volume());
   }
 
   private static Change pendingRemoval(ImagePlace place, String volume, String note) {

@@ -25,8 +25,8 @@ public record NodeNetwork(
   }
 
   /** Parses the response to {@code GET /nodes/N/network}. */
-  public static NodeNetwork of(Proxmox.Response answer) {
-    return of(answer.data(), answer.whole().text("changes"));
+  public static NodeNetwork of(Proxmox.Response response) {
+    return of(response.data(), response.whole().text("changes"));
   }
 
   /**

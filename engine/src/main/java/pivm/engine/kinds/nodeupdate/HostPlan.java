@@ -35,16 +35,16 @@ final class HostPlan {
 
   private final HostUpdates manifest;
   private final List<String> nodes;
-  private final Observation seen;
+  private final Observation observation;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private @Nullable String before;
 
-  private HostPlan(HostUpdates manifest, List<String> nodes, Observation seen) {
+  private HostPlan(HostUpdates manifest, List<String> nodes, Observation observation) {
     this.manifest = manifest;
     this.nodes = nodes;
-    this.seen = seen;
+    this.observation = observation;
   }
 
   /**
@@ -70,10 +70,10 @@ final class HostPlan {
    *
    * @param nodes the nodes, in the order of their updates
    */
-  static Plan of(HostUpdates manifest, List<String> nodes, Observation seen) {
-    var plan = new HostPlan(manifest, nodes, seen);
-    WindowState window = seen.window();
-    if (manifest.window() && !window.open() && !seen.restarted().containsAll(nodes)) {
+  static Plan of(HostUpdates manifest, List<String> nodes, Observation observation) {
+    var plan = new HostPlan(manifest, nodes, observation);
+    WindowState window = observation.window();
+    if (manifest.window() && !window.open() && !observation.restarted().containsAll(nodes)) {
       plan.obstacles.add(
           new Obstacle(
               null,
@@ -88,22 +88,22 @@ final class HostPlan {
         plan.changes,
         plan.steps,
         plan.obstacles,
-        seen.inventory().unknown(),
+        observation.inventory().unknown(),
         new TreeMap<>(),
         List.of("update hosts " + nodes + " " + manifest));
   }
 
   private void node(String node) {
-    if (seen.inventory().node(node) == null) {
+    if (observation.inventory().node(node) == null) {
       obstacle(node, "there is no node with that name");
       return;
     }
-    if (seen.restarted().contains(node)) {
+    if (observation.restarted().contains(node)) {
       returnGuests(node);
       return;
     }
     int known = obstacles.size();
-    HostReader.Report report = seen.told().get(node);
+    HostReader.Report report = observation.told().get(node);
     HostFacts facts = report == null ? null : report.facts();
     if (report == null || facts == null) {
       // If PIVM has no shell access to the node, the permissions rail reports this and explains how
@@ -152,7 +152,7 @@ final class HostPlan {
   }
 
   private List<ObservedGuest> guests(String node, Predicate<Evacuation.GuestMove> which) {
-    Evacuation evacuation = seen.evacuations().get(node);
+    Evacuation evacuation = observation.evacuations().get(node);
     return evacuation == null
         ? List.of()
         : evacuation.fates().stream().filter(which).map(Evacuation.GuestMove::guest).toList();
@@ -209,7 +209,7 @@ final class HostPlan {
           "it has pending network changes that a restart would activate; apply or revert them"
               + " first");
     }
-    HostPreflight preflight = seen.preflights().get(node);
+    HostPreflight preflight = observation.preflights().get(node);
     if (preflight != null && !preflight.keepsQuorum()) {
       obstacle(
           node,
@@ -225,7 +225,7 @@ final class HostPlan {
     return new StoppedGuests(
         moves(manifest)
             ? guests(node, move -> move.restarts() || move.way() == Evacuation.MoveMethod.SHUT_DOWN)
-            : EvacuationPlanner.active(node, seen.inventory()));
+            : EvacuationPlanner.active(node, observation.inventory()));
   }
 
   private void space(String node, String part, @Nullable Long free, int least) {
@@ -243,14 +243,14 @@ final class HostPlan {
   }
 
   private void stranded(String node) {
-    Evacuation evacuation = seen.evacuations().get(node);
+    Evacuation evacuation = observation.evacuations().get(node);
     if (evacuation != null) {
       evacuation.obstacles().forEach(reason -> obstacle(node, reason + ALTERNATIVES));
     }
   }
 
   private @Nullable String rebootPermission(String node) {
-    HostPreflight preflight = seen.preflights().get(node);
+    HostPreflight preflight = observation.preflights().get(node);
     return manifest.rebootSaid() && preflight != null && preflight.complete()
         ? ManifestPermission.rebootNode(manifest.reboot().word())
         : null;
@@ -316,15 +316,17 @@ final class HostPlan {
 
   private List<String> warnings(String node) {
     List<String> warnings = new ArrayList<>();
-    Evacuation evacuation = seen.evacuations().get(node);
+    Evacuation evacuation = observation.evacuations().get(node);
     if (evacuation != null) {
-      warnings.addAll(StoppedGuests.missed(evacuation, seen.inventory(), seen.declared().order()));
+      warnings.addAll(
+          StoppedGuests.missed(
+              evacuation, observation.inventory(), observation.declared().order()));
     }
     if (!manifest.window()) {
       note(
           warnings,
           "warning: without window: true, the update doesn't wait for the window that these entries ask for",
-          stopped(node).windowed(seen.declared().entries()));
+          stopped(node).windowed(observation.declared().entries()));
     }
     return warnings;
   }
@@ -332,7 +334,7 @@ final class HostPlan {
   private void change(String node, HostReader.@Nullable Report report) {
     HostFacts facts = report == null ? null : report.facts();
     List<String> notes = new ArrayList<>();
-    HostPreflight preflight = seen.preflights().get(node);
+    HostPreflight preflight = observation.preflights().get(node);
     if (preflight != null) {
       notes.addAll(preflight.lines());
     }
@@ -373,7 +375,7 @@ final class HostPlan {
               ChangeEffect.RESTART,
               "reboot: " + manifest.reboot().word() + ", drain: " + manifest.drain().word()));
     }
-    Evacuation moves = restarts(node) ? seen.evacuations().get(node) : null;
+    Evacuation moves = restarts(node) ? observation.evacuations().get(node) : null;
     changes.add(
         new Change(
                 HostOperation.KIND,
@@ -385,6 +387,6 @@ final class HostPlan {
                 fields,
                 notes,
                 preflight == null ? List.of() : preflight.notes())
-            .withMomentary(moves == null ? null : moves.snapshotWarning(seen.inventory())));
+            .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory())));
   }
 }

@@ -161,7 +161,7 @@ public final class HostUpdate {
         restarted.add(node);
       }
     }
-    var seen =
+    var observation =
         new HostPlan.Observation(
             inventory,
             reports,
@@ -170,7 +170,7 @@ public final class HostUpdate {
             window,
             evacuations(inventory, manifest, nodes, policy),
             declared.get());
-    Plan plan = HostPlan.of(manifest, nodes, seen);
+    Plan plan = HostPlan.of(manifest, nodes, observation);
     return new Prepared(manifest, nodes, preflights, plan, packages(reports));
   }
 

@@ -143,21 +143,21 @@ final class MigrationQueue {
     if (guest != null && guest.lock() != null) {
       return guest.subject() + " is locked (" + guest.lock() + ")";
     }
-    FreeMemory.Placement found = guest == null ? null : route.find(guest, last);
-    ObservedGuest seen = found == null ? null : found.guest();
-    if (guest == null || found == null || seen == null) {
+    FreeMemory.Placement placement = guest == null ? null : route.find(guest, last);
+    ObservedGuest seen = placement == null ? null : placement.guest();
+    if (guest == null || placement == null || seen == null) {
       ended++;
       return null;
     }
-    String target = found.node();
+    String target = placement.node();
     if (target == null && !last) {
       deferred.add(guest);
       return null;
     }
     if (target == null) {
-      return guest.subject() + " stays on " + guest.node() + ": " + found.reason();
+      return guest.subject() + " stays on " + guest.node() + ": " + placement.reason();
     }
-    String problem = moves.prepare(guest, GuestMovability.of(seen, found.seen()));
+    String problem = moves.prepare(guest, GuestMovability.of(seen, placement.seen()));
     if (problem != null) {
       settings.room().release(guest.vmid());
       return problem;

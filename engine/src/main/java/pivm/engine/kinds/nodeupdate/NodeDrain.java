@@ -62,24 +62,24 @@ final class NodeDrain {
   }
 
   /** Empties the node; returns the problems. */
-  List<String> drain(Parameters terms) throws InterruptedException {
+  List<String> drain(Parameters parameters) throws InterruptedException {
     recordMemory();
-    Set<Integer> early = shutDownEarly(terms);
-    List<String> problems = shutDown(guest -> early.contains(guest.vmid()), terms);
-    if (problems.isEmpty() && terms.ha()) {
-      problems.addAll(leaveToHa(terms));
+    Set<Integer> early = shutDownEarly(parameters);
+    List<String> problems = shutDown(guest -> early.contains(guest.vmid()), parameters);
+    if (problems.isEmpty() && parameters.ha()) {
+      problems.addAll(leaveToHa(parameters));
     }
-    if (problems.isEmpty() || terms.persists()) {
-      problems.addAll(migrate(terms));
+    if (problems.isEmpty() || parameters.persists()) {
+      problems.addAll(migrate(parameters));
     }
     if (problems.isEmpty()) {
-      problems.addAll(shutDown(guest -> terms.shutDown().test(guest.vmid()), terms));
+      problems.addAll(shutDown(guest -> parameters.shutDown().test(guest.vmid()), parameters));
     }
     if (problems.isEmpty()) {
       node.present().stream().filter(Guest::migrates).forEach(moves::unlocked);
       List<String> left =
           node.present().stream()
-              .filter(guest -> guest.active() && !terms.stay().contains(guest.vmid()))
+              .filter(guest -> guest.active() && !parameters.stay().contains(guest.vmid()))
               .map(Guest::subject)
               .toList();
       if (!left.isEmpty()) {
@@ -95,20 +95,20 @@ final class NodeDrain {
    * to move, and those that depend on a guest that will be stopped during the migrations. All other
    * guests are shut down later, to keep their downtime short.
    */
-  private Set<Integer> shutDownEarly(Parameters terms) {
+  private Set<Integer> shutDownEarly(Parameters parameters) {
     var early = new TreeSet<Integer>();
     var needsInterrupted = new TreeSet<Integer>();
     for (Guest guest : node.running()) {
       int vmid = guest.vmid();
-      boolean off = terms.shutDown().test(vmid);
+      boolean off = parameters.shutDown().test(vmid);
       if (off && guest.ha()) {
         early.add(vmid);
       }
-      if (off ? guest.ha() : !guest.vm() && terms.moves().test(guest)) {
+      if (off ? guest.ha() : !guest.vm() && parameters.moves().test(guest)) {
         needsInterrupted.addAll(order.neededBy(vmid));
       }
     }
-    needsInterrupted.stream().filter(terms.shutDown()).forEach(early::add);
+    needsInterrupted.stream().filter(parameters.shutDown()).forEach(early::add);
     return early;
   }
 
@@ -120,10 +120,10 @@ final class NodeDrain {
     }
   }
 
-  private List<String> leaveToHa(Parameters terms) throws InterruptedException {
+  private List<String> leaveToHa(Parameters parameters) throws InterruptedException {
     var ha = new HaMaintenance(node, drainLog);
     try {
-      String problem = ha.inUse() ? ha.enable(terms.stay(), deadline) : null;
+      String problem = ha.inUse() ? ha.enable(parameters.stay(), deadline) : null;
       moves.awaitListed(drainLog.read().movedByHa());
       return problem == null ? List.of() : List.of(problem);
     } catch (IOException failed) {
@@ -132,11 +132,12 @@ final class NodeDrain {
   }
 
   /** Large guests move first, but a container only moves after the containers it depends on. */
-  private List<String> migrate(Parameters terms) throws InterruptedException {
+  private List<String> migrate(Parameters parameters) throws InterruptedException {
     List<Guest> guests =
         node.present().stream()
-            .filter(guest -> terms.moves().test(guest) && !terms.shutDown().test(guest.vmid()))
-            .filter(guest -> !(terms.ha() && guest.ha() && guest.active()))
+            .filter(guest ->
+                parameters.moves().test(guest) && !parameters.shutDown().test(guest.vmid()))
+            .filter(guest -> !(parameters.ha() && guest.ha() && guest.active()))
             .sorted(Comparator.comparingLong(guest -> -guest.memory()))
             .toList();
     if (guests.isEmpty()) {
@@ -147,7 +148,7 @@ final class NodeDrain {
     Map<Integer, String> assigned =
         room.assign(
             guests.stream().map(Guest::vmid).toList(),
-            terms.targets(),
+            parameters.targets(),
             settings.declared(),
             context);
     GuestGroups groups = settings.groups(context);
@@ -178,8 +179,8 @@ final class NodeDrain {
     var later =
         new TreeSet<>(guests.stream().filter(guest -> !guest.vm()).map(Guest::vmid).toList());
     for (StartWave wave : StartWave.of(guests, List.of(), order)) {
-      if (problems.isEmpty() || terms.persists()) {
-        problems.addAll(queue.migrate(wave.moving(), terms.persists()));
+      if (problems.isEmpty() || parameters.persists()) {
+        problems.addAll(queue.migrate(wave.moving(), parameters.persists()));
         later.removeAll(wave.restarted());
         moves.awaitNeeded(wave.restarted(), later, settings.declared());
       }
@@ -187,7 +188,7 @@ final class NodeDrain {
     return problems;
   }
 
-  private List<String> shutDown(Predicate<Guest> which, Parameters terms) {
+  private List<String> shutDown(Predicate<Guest> which, Parameters parameters) {
     List<String> problems = new ArrayList<>();
     var guests = new TreeMap<Integer, Guest>();
     node.running().stream().filter(which).forEach(guest -> guests.put(guest.vmid(), guest));
@@ -204,7 +205,7 @@ final class NodeDrain {
           moves.shutDown(guest, () -> drainLog.add(GuestList.STOPPED, List.of(guest.vmid())));
       if (problem != null) {
         problems.add(problem);
-        if (!terms.persists()) {
+        if (!parameters.persists()) {
           break;
         }
       }

@@ -97,9 +97,9 @@ public record NodeMaintenance(
    *
    * @param stopped true to move its stopped guests too
    */
-  public MaintenanceForecast emptying(Parameters terms, String reason, boolean stopped)
+  public MaintenanceForecast emptying(Parameters parameters, String reason, boolean stopped)
       throws InterruptedException {
-    String node = terms.node();
+    String node = parameters.node();
     MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : known.outOfService(node);
     // The cluster's resource list can be a few seconds out of date, so only the node itself can
@@ -125,17 +125,17 @@ public record NodeMaintenance(
         new EvacuationPlanner(
             inventory,
             policy,
-            terms.declared(),
-            choices(terms.chosen(), known),
+            parameters.declared(),
+            choices(parameters.chosen(), known),
             ha,
-            bound(terms, inventory));
+            bound(parameters, inventory));
     var unmoved = new ArrayList<String>();
     Evacuation guests = stopped ? planner.planWithStopped(node, unmoved::add) : planner.plan(node);
     var plan = new MaintenancePlan(inventory, guests);
     unmoved.forEach(plan::note);
-    checkNamed(terms, plan, inventory, out);
-    plan.held(terms.held());
-    StoppedGuests.missed(guests, inventory, terms.declared().order()).forEach(plan::note);
+    checkNamed(parameters, plan, inventory, out);
+    plan.held(parameters.held());
+    StoppedGuests.missed(guests, inventory, parameters.declared().order()).forEach(plan::note);
     boolean done =
         out != null
             && out.emptied()
@@ -144,21 +144,22 @@ public record NodeMaintenance(
       plan.note(
           "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
     }
-    checkWindow(terms, plan);
+    checkWindow(parameters, plan);
     Plan result =
         done
             ? plan.withoutStep()
-            : plan.empty(reason, ha, hasOsds(node, inventory, plan), parallel, terms.windowed());
+            : plan.empty(
+                reason, ha, hasOsds(node, inventory, plan), parallel, parameters.windowed());
     return new MaintenanceForecast(
         inventory,
         out,
         false,
         guests,
         DrainEstimate.of(
-            proxmox, guests, terms.declared().groupsIn(inventory), "shutdown", parallel),
-        risks(guests, inventory, terms.now()),
+            proxmox, guests, parameters.declared().groupsIn(inventory), "shutdown", parallel),
+        risks(guests, inventory, parameters.now()),
         plan.remarks(),
-        new LoadAfterMoves(guests, inventory).sentences(terms.declared().groupsIn(inventory)),
+        new LoadAfterMoves(guests, inventory).sentences(parameters.declared().groupsIn(inventory)),
         result);
   }
 
@@ -187,16 +188,16 @@ public record NodeMaintenance(
   /**
    * Returns the guests that must not be restarted or shut down at the moment, each with the reason.
    */
-  private Map<Integer, String> bound(Parameters terms, Inventory inventory) {
+  private Map<Integer, String> bound(Parameters parameters, Inventory inventory) {
     var bound = new TreeMap<Integer, String>();
     for (ObservedGuest guest : inventory.guests().values()) {
-      DesiredGuest entry = terms.declared().entries().guest(guest.vmid());
+      DesiredGuest entry = parameters.declared().entries().guest(guest.vmid());
       if (guest.config() != null && own.test(guest)) {
         bound.put(guest.vmid(), "PIVM is running in it; run this command from another machine");
       } else if (entry != null
           && entry.restart() == DesiredGuest.Restart.WINDOW
-          && !terms.windowed()
-          && !terms.window().open()) {
+          && !parameters.windowed()
+          && !parameters.window().open()) {
         bound.put(
             guest.vmid(), "its entry says restart: window; wait for the window with --window");
       }
@@ -206,20 +207,25 @@ public record NodeMaintenance(
 
   /** Reports an error if the user has chosen an action for a guest that isn't on this node. */
   private static void checkNamed(
-      Parameters terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
-    var named = new TreeSet<>(terms.chosen().shutDown());
-    named.addAll(terms.chosen().running());
+      Parameters parameters,
+      MaintenancePlan plan,
+      Inventory inventory,
+      @Nullable OutOfService out) {
+    var named = new TreeSet<>(parameters.chosen().shutDown());
+    named.addAll(parameters.chosen().running());
     for (int vmid : named) {
       ObservedGuest guest = inventory.guest(vmid);
-      boolean here = guest != null && guest.node().equals(terms.node());
+      boolean here = guest != null && guest.node().equals(parameters.node());
       if (!here && (out == null || !out.away().contains(vmid))) {
         plan.obstacle("guest " + vmid + " is not on this node");
       }
     }
   }
 
-  private static void checkWindow(Parameters terms, MaintenancePlan plan) {
-    if (terms.windowed() && !terms.window().open() && terms.window().opens() == null) {
+  private static void checkWindow(Parameters parameters, MaintenancePlan plan) {
+    if (parameters.windowed()
+        && !parameters.window().open()
+        && parameters.window().opens() == null) {
       plan.obstacle("there is no maintenance window to wait for; set rails.maintenanceWindow");
     }
   }
@@ -281,10 +287,11 @@ public record NodeMaintenance(
   /**
    * Plans how to return a node to service.
    *
-   * @param terms the request, including the guests that the user has chosen to leave where they are
+   * @param parameters the request, including the guests that the user has chosen to leave where
+   *     they are
    */
-  public MaintenanceForecast returning(Parameters terms) {
-    String node = terms.node();
+  public MaintenanceForecast returning(Parameters parameters) {
+    String node = parameters.node();
     MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : known.outOfService(node);
     Inventory inventory =
@@ -297,46 +304,48 @@ public record NodeMaintenance(
     var guests =
         new Evacuation(
             node,
-            known != null && exists ? guestMoves(terms, known.drain(), inventory) : List.of());
+            known != null && exists ? guestMoves(parameters, known.drain(), inventory) : List.of());
     var plan = new MaintenancePlan(inventory, guests);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
     }
     Plan result = plan.withoutStep();
     if (known != null && out != null && result.isEmpty()) {
-      checkNamed(terms, plan, inventory, out);
-      checkWindow(terms, plan);
+      checkNamed(parameters, plan, inventory, out);
+      checkWindow(parameters, plan);
       result =
           plan.bringBack(
               exists && known.drain().maintenance(),
               known.drain().noout(),
               parallel,
-              terms.windowed());
+              parameters.windowed());
     }
     return new MaintenanceForecast(
         inventory,
         out,
         true,
         guests,
-        DrainEstimate.of(proxmox, guests, terms.declared().groupsIn(inventory), "start", parallel),
+        DrainEstimate.of(
+            proxmox, guests, parameters.declared().groupsIn(inventory), "start", parallel),
         List.of(),
         plan.remarks(),
         List.of(),
         result);
   }
 
-  private List<GuestMove> guestMoves(Parameters terms, DrainRecord drain, Inventory inventory) {
+  private List<GuestMove> guestMoves(
+      Parameters parameters, DrainRecord drain, Inventory inventory) {
     List<GuestMove> moves = new ArrayList<>();
-    Map<Integer, String> bound = bound(terms, inventory);
+    Map<Integer, String> bound = bound(parameters, inventory);
     SortedSet<Integer> away = drain.away();
     for (ObservedGuest guest : inventory.guests().values()) {
       int vmid = guest.vmid();
       if (away.contains(vmid)
-          && (!guest.node().equals(terms.node()) || "migrate".equals(guest.lock()))) {
+          && (!guest.node().equals(parameters.node()) || "migrate".equals(guest.lock()))) {
         moves.add(
             back(
                 guest,
-                terms,
+                parameters,
                 drain.movedByHa().contains(vmid) && guest.byHa(),
                 bound.get(vmid),
                 inventory));
@@ -349,11 +358,11 @@ public record NodeMaintenance(
 
   private static GuestMove back(
       ObservedGuest guest,
-      Parameters terms,
+      Parameters parameters,
       boolean byHa,
       @Nullable String bound,
       Inventory inventory) {
-    if (terms.chosen().has(guest.vmid())) {
+    if (parameters.chosen().has(guest.vmid())) {
       return byHa
           ? new GuestMove(
               guest,
@@ -368,7 +377,7 @@ public record NodeMaintenance(
     if (!inventory.online(guest.node())) {
       found.add("its node " + guest.node() + " is offline");
     } else if (config != null) {
-      MigrationObstacles.obstacles(guest, config, guest.running(), terms.node(), inventory)
+      MigrationObstacles.obstacles(guest, config, guest.running(), parameters.node(), inventory)
           .forEach(one -> found.add(one.sentence()));
     }
     if (bound != null && guest.type() == GuestType.LXC && guest.running()) {
@@ -376,7 +385,7 @@ public record NodeMaintenance(
     }
     if (found.isEmpty()) {
       return Evacuation.move(
-          guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, terms.node(), inventory);
+          guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, parameters.node(), inventory);
     }
     return new GuestMove(
         guest,

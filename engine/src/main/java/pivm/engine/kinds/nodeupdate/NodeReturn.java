@@ -169,12 +169,12 @@ final class NodeReturn {
     }
     // HA may not yet have carried out the request to shut the guest down.
     if (guest != null && (guest.ha() || !node.runs(guest))) {
-      FreeMemory.Placement found =
+      FreeMemory.Placement placement =
           room.home(
               vmid, guest.node(), checked || !guest.node().equals(node.name()), node.context());
       problem =
-          found.node() == null
-              ? guest.subject() + " was not started again: " + found.reason()
+          placement.node() == null
+              ? guest.subject() + " was not started again: " + placement.reason()
               : moves.start(guest);
       if (problem == null) {
         room.done(vmid, node.context().now());

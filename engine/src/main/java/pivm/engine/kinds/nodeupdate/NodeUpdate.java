@@ -79,11 +79,11 @@ final class NodeUpdate {
     String ask() throws IOException, InterruptedException;
   }
 
-  private String repeated(Query asking) throws IOException, InterruptedException {
+  private String repeated(Query query) throws IOException, InterruptedException {
     Instant until = context.now().plus(SILENCE);
     while (true) {
       try {
-        return asking.ask();
+        return query.ask();
       } catch (IOException failed) {
         if (!context.now().isBefore(until)) {
           throw failed;

@@ -62,14 +62,14 @@ final class ReadOnlyToken implements Proxmox {
    * may not see, so a guest that only the other token can see would seem to be missing.
    */
   private Response permissions(ApiCall call) {
-    Response answer;
+    Response response;
     try {
-      answer = readOnlyApi.answer(call.with(WHOSE, changer));
+      response = readOnlyApi.answer(call.with(WHOSE, changer));
     } catch (ProxmoxException.Forbidden notItsBusiness) {
-      answer = changing().answer(call);
+      response = changing().answer(call);
     }
     Json.Obj own = readOnlyApi.answer(call).data().asObject();
-    for (Map.Entry<String, Json> path : answer.data().asObject().members().entrySet()) {
+    for (Map.Entry<String, Json> path : response.data().asObject().members().entrySet()) {
       Json.Obj seen = own.get(path.getKey()).asObject();
       for (String privilege : AUDIT_PRIVILEGES) {
         if (path.getValue().asObject().has(privilege) && !seen.has(privilege)) {
@@ -86,7 +86,7 @@ final class ReadOnlyToken implements Proxmox {
         }
       }
     }
-    return answer;
+    return response;
   }
 
   @Override

@@ -67,9 +67,9 @@ public record StartNeeds(List<Item> items, int cpus) {
   }
 
   /** Returns the names of all resources of one type. */
-  public Set<String> names(Kind sort) {
+  public Set<String> names(Kind kind) {
     var names = new TreeSet<String>();
-    items.stream().filter(item -> item.sort() == sort).forEach(item -> names.add(item.name()));
+    items.stream().filter(item -> item.sort() == kind).forEach(item -> names.add(item.name()));
     return names;
   }
 
@@ -133,8 +133,8 @@ public record StartNeeds(List<Item> items, int cpus) {
     };
   }
 
-  private static @Nullable Item item(Kind sort, String key, String prefix, @Nullable String name) {
-    return name == null ? null : new Item(sort, key, prefix + name);
+  private static @Nullable Item item(Kind kind, String key, String prefix, @Nullable String name) {
+    return name == null ? null : new Item(kind, key, prefix + name);
   }
 
   private static @Nullable String part(GuestType type, String name, String value, String part) {

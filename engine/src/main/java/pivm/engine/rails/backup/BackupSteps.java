@@ -67,32 +67,32 @@ final class BackupSteps {
                 + removalNote(recent.older()),
             new Protection(Substitute.RECENT_BACKUP, ""));
       }
-      case FallbackBackup.Create make -> {
+      case FallbackBackup.Create create -> {
         SortedSet<String> room =
-            make.atProtectedLimit() ? releaseOlder(make, first) : first.after();
-        Step backup = safeguards.step("backup", make.operation(), first, room);
+            create.atProtectedLimit() ? releaseOlder(create, first) : first.after();
+        Step backup = safeguards.step("backup", create.operation(), first, room);
         safeguards.insert(backup, first, serves());
         changes.forEach(step -> safeguards.rewire(step, backup));
         var done = new TreeSet<>(serves());
         done.add(backup.id());
-        removeOlder(make.older(), done, first);
+        removeOlder(create.older(), done, first);
         String how =
             " is backed up to "
-                + make.operation().storage()
+                + create.operation().storage()
                 + " first ("
-                + make.operation().mode()
+                + create.operation().mode()
                 + " mode: "
-                + make.disturbance()
+                + create.disturbance()
                 + "; at most "
-                + SpelledNumbers.size(make.bytes())
+                + SpelledNumbers.size(create.bytes())
                 + " of "
-                + SpelledNumbers.size(make.available())
+                + SpelledNumbers.size(create.available())
                 + " free"
                 + lastDuration()
                 + ")";
         safeguards.allowed(
             first,
-            why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),
+            why + "; " + vmid + how + removalNote(create.older()) + edit.hint(),
             // The guest's line in the plan already shows the guest's name, and the steps show which
             // older backup
             // is removed.
@@ -111,11 +111,11 @@ final class BackupSteps {
    * Removes the protection of an older backup if Proxmox's limit of protected backups is reached.
    * The older backup is only deleted after the new one is complete.
    */
-  private SortedSet<String> releaseOlder(FallbackBackup.Create make, Step first) {
-    String storage = make.operation().storage() + ":";
+  private SortedSet<String> releaseOlder(FallbackBackup.Create create, Step first) {
+    String storage = create.operation().storage() + ":";
     String older =
-        make.older().stream().filter(one -> one.startsWith(storage)).findFirst().orElseThrow();
-    var release = new Operation.RemoveBackup(make.operation().type(), vmid, older, true);
+        create.older().stream().filter(one -> one.startsWith(storage)).findFirst().orElseThrow();
+    var release = new Operation.RemoveBackup(create.operation().type(), vmid, older, true);
     Step step = safeguards.step("backup-make-room", release, first, first.after());
     safeguards.insert(step, first, serves());
     return one(step.id());

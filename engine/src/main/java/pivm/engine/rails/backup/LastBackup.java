@@ -55,10 +55,10 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
       return new LastBackup(null, "", "its configuration could not be read");
     }
     return switch (FallbackBackup.make(guest, notes, served, storage)) {
-      case FallbackBackup.Create make ->
+      case FallbackBackup.Create create ->
           new LastBackup(
-              make.operation(),
-              "at most " + SpelledNumbers.size(make.bytes()) + "; " + make.disturbance(),
+              create.operation(),
+              "at most " + SpelledNumbers.size(create.bytes()) + "; " + create.disturbance(),
               "");
       case FallbackBackup.None none -> new LastBackup(null, "", none.reason());
       case FallbackBackup.Recent _ -> throw new IllegalStateException("one is always made");

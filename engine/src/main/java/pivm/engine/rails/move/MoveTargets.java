@@ -113,10 +113,11 @@ public final class MoveTargets {
 
   /** A stopped guest needs no memory. */
   private static NodePlacement.Requirements need(ObservedGuest guest) {
-    NodePlacement.Requirements need = GuestMovability.need(guest);
+    NodePlacement.Requirements requirements = GuestMovability.need(guest);
     return guest.power() == PowerState.STOPPED
-        ? new NodePlacement.Requirements(0, need.storages(), need.bridges(), need.volumes())
-        : need;
+        ? new NodePlacement.Requirements(
+            0, requirements.storages(), requirements.bridges(), requirements.volumes())
+        : requirements;
   }
 
   /** Records a guest's resource usage on its new node. */

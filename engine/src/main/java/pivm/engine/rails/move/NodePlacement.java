@@ -85,17 +85,20 @@ public final class NodePlacement {
    * avoided.
    */
   public static Choice choose(
-      Requirements need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
-    return choose(need, inventory, policy, new Allocations(promised, Map.of()));
+      Requirements requirements,
+      Inventory inventory,
+      RailPolicy policy,
+      Map<String, Long> promised) {
+    return choose(requirements, inventory, policy, new Allocations(promised, Map.of()));
   }
 
   /** Chooses among the nodes to which the plan has assigned the fewest guests. */
   public static Choice choose(
-      Requirements need, Inventory inventory, RailPolicy policy, Allocations planned) {
+      Requirements requirements, Inventory inventory, RailPolicy policy, Allocations allocations) {
     List<Candidate> candidates = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
     for (Node node : inventory.nodes().values()) {
-      String unmet = unmetRequirement(need, node, inventory);
+      String unmet = unmetRequirement(requirements, node, inventory);
       if (unmet != null) {
         reasons.add(node.name() + " " + unmet);
         continue;
@@ -106,13 +109,13 @@ public final class NodePlacement {
         case NodeMemory.Known memory -> {
           long after =
               memory.promised(policy.ramBasis())
-                  + planned.promised().getOrDefault(node.name(), 0L)
-                  + need.memory();
-          if (need.memory() == 0 || memory.holds(after, policy)) {
+                  + allocations.promised().getOrDefault(node.name(), 0L)
+                  + requirements.memory();
+          if (requirements.memory() == 0 || memory.holds(after, policy)) {
             candidates.add(
                 new Candidate(
                     node.name(),
-                    planned.newGuests().getOrDefault(node.name(), 0),
+                    allocations.newGuests().getOrDefault(node.name(), 0),
                     node.shortage() != null,
                     memory.total() - after,
                     memory.total()));
@@ -168,26 +171,26 @@ public final class NodePlacement {
 
   /** Returns a requirement that the node doesn't meet; null if it meets them all. */
   private static @Nullable String unmetRequirement(
-      Requirements need, Node node, Inventory inventory) {
+      Requirements requirements, Node node, Inventory inventory) {
     if (!node.online()) {
       return "is offline";
     }
     if (inventory.cluster().isOutOfService(node.name())) {
       return "is out of service";
     }
-    for (String id : need.storages()) {
+    for (String id : requirements.storages()) {
       Storage storage = inventory.storage(id);
       if (storage == null || !usable(storage, node.name())) {
         return "has no storage " + id;
       }
     }
     SortedSet<String> bridges = node.bridges();
-    for (String bridge : need.bridges()) {
+    for (String bridge : requirements.bridges()) {
       if (bridges != null && !bridges.contains(bridge)) {
         return "has no bridge " + bridge;
       }
     }
-    for (String volume : need.volumes()) {
+    for (String volume : requirements.volumes()) {
       if (!has(inventory, node.name(), volume)) {
         return "has no " + volume;
       }

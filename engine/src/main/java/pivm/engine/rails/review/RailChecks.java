@@ -357,10 +357,11 @@ public final class RailChecks {
   }
 
   /** Counts the allowed changes that use the given alternative to a snapshot. */
-  private long allowed(Substitute means) {
+  private long allowed(Substitute substitute) {
     return of(Rail.SNAPSHOT, Verdict.Result.ALLOWED).stream()
         .filter(one ->
-            one.detail() instanceof VerdictDetail.Protection instead && instead.means() == means)
+            one.detail() instanceof VerdictDetail.Protection instead
+                && instead.means() == substitute)
         .count();
   }
 

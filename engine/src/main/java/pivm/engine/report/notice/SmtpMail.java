@@ -55,25 +55,25 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       socket.connect(new InetSocketAddress(server.getHost(), port), MILLIS);
       socket.setSoTimeout(MILLIS);
       if (secure) {
-        try (var talk = new SmtpSession(encrypted(socket))) {
-          talk.expect("2");
-          talk.greet();
-          deliver(talk, notice, cluster);
+        try (var session = new SmtpSession(encrypted(socket))) {
+          session.expect("2");
+          session.greet();
+          deliver(session, notice, cluster);
         }
         return;
       }
-      var talk = new SmtpSession(socket);
-      talk.expect("2");
-      String offers = talk.greet();
+      var session = new SmtpSession(socket);
+      session.expect("2");
+      String offers = session.greet();
       if (password == null) {
-        deliver(talk, notice, cluster);
+        deliver(session, notice, cluster);
         return;
       }
       if (!offers.contains("STARTTLS")) {
         throw new IOException(
             server.getHost() + " doesn't offer encryption, so the password was not sent");
       }
-      talk.ask("STARTTLS", "2");
+      session.ask("STARTTLS", "2");
       try (var hidden = new SmtpSession(encrypted(socket))) {
         hidden.greet();
         deliver(hidden, notice, cluster);
@@ -91,26 +91,26 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     return socket;
   }
 
-  private void deliver(SmtpSession talk, Notice notice, String cluster) throws IOException {
+  private void deliver(SmtpSession session, Notice notice, String cluster) throws IOException {
     try {
-      sendMessage(talk, notice, cluster);
+      sendMessage(session, notice, cluster);
     } catch (UnexpectedReply other) {
       throw other.isPermanent() ? new NoticeRefused(String.valueOf(other.getMessage())) : other;
     }
   }
 
-  private void sendMessage(SmtpSession talk, Notice notice, String cluster) throws IOException {
+  private void sendMessage(SmtpSession session, Notice notice, String cluster) throws IOException {
     if (password != null) {
       String user = Objects.requireNonNullElse(server.getUserInfo(), from);
       byte[] login = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
-      talk.ask("AUTH PLAIN " + Base64.getEncoder().encodeToString(login), "2");
+      session.ask("AUTH PLAIN " + Base64.getEncoder().encodeToString(login), "2");
     }
-    talk.ask("MAIL FROM:<" + from + ">", "2");
+    session.ask("MAIL FROM:<" + from + ">", "2");
     IOException refused = null;
     int taken = 0;
     for (String one : to) {
       try {
-        talk.ask("RCPT TO:<" + one + ">", "2");
+        session.ask("RCPT TO:<" + one + ">", "2");
         taken++;
       } catch (UnexpectedReply other) {
         refused =
@@ -120,11 +120,11 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     if (refused != null && taken == 0) {
       throw refused;
     }
-    talk.ask("DATA", "3");
+    session.ask("DATA", "3");
     String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC));
     String host = from.substring(from.indexOf('@') + 1);
     // No line starts with a dot, so none has to be escaped.
-    talk.ask(
+    session.ask(
         "From: PIVM <"
             + from
             + ">"
@@ -141,7 +141,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
             + NoticeMail.of(notice, cluster, to, END)
             + ".",
         "2");
-    talk.writeLine("QUIT");
+    session.writeLine("QUIT");
     if (refused != null) {
       throw new NoticeRefused(String.valueOf(refused.getMessage()), true);
     }

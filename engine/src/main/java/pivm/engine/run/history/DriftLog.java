@@ -256,8 +256,8 @@ public final class DriftLog {
    * True if the field was reset within the last day, which means that something keeps changing it.
    */
   public boolean wasCorrected(Field field, Instant now) {
-    FieldHistory known = read(store.read(DOCUMENT)).get(field);
-    Instant corrected = known == null ? null : known.corrected();
+    FieldHistory history = read(store.read(DOCUMENT)).get(field);
+    Instant corrected = history == null ? null : history.corrected();
     return corrected != null && corrected.plus(A_DAY).isAfter(now);
   }
 

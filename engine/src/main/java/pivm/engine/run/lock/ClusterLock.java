@@ -60,15 +60,15 @@ public interface ClusterLock {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached
    * @throws InterruptedException if the thread is interrupted
    */
-  Held take(Duration wait, WaitListener waiting) throws InterruptedException;
+  Held take(Duration wait, WaitListener listener) throws InterruptedException;
 
   /**
    * Acquires the lock, waiting long enough for a crashed manager's lock to expire.
    *
    * @throws Busy as {@link #take}
    */
-  default Held takeToChange(WaitListener waiting) throws InterruptedException {
-    return take(OTHER_MANAGER, waiting);
+  default Held takeToChange(WaitListener listener) throws InterruptedException {
+    return take(OTHER_MANAGER, listener);
   }
 
   /**

@@ -72,7 +72,7 @@ public final class PoolLock implements ClusterLock {
   private final String holder;
   private final OwnLocks own;
   private final RandomGenerator random;
-  private final Renewer keeper;
+  private final Renewer renewer;
 
   PoolLock(
       LockPools pools,
@@ -80,13 +80,13 @@ public final class PoolLock implements ClusterLock {
       String holder,
       OwnLocks own,
       RandomGenerator random,
-      Renewer keeper) {
+      Renewer renewer) {
     this.pools = pools;
     this.time = time;
     this.holder = holder;
     this.own = own;
     this.random = random;
-    this.keeper = keeper;
+    this.renewer = renewer;
   }
 
   /**
@@ -137,7 +137,7 @@ public final class PoolLock implements ClusterLock {
   }
 
   @Override
-  public Held take(Duration wait, WaitListener waiting) throws InterruptedException {
+  public Held take(Duration wait, WaitListener listener) throws InterruptedException {
     Instant until = time.now().plus(wait);
     LockPools.View before = null;
     Duration pause = Duration.ZERO;
@@ -154,7 +154,7 @@ public final class PoolLock implements ClusterLock {
       // On a slow cluster, it can take longer than the time limit to recognise that a holder has
       // crashed, so keep waiting while the holder isn't renewing its lock.
       boolean silent = unchanged.compareTo(RENEWED_WITHIN) >= 0;
-      if ((!silent && !time.now().isBefore(until)) || !waiting.goOn(reason)) {
+      if ((!silent && !time.now().isBefore(until)) || !listener.goOn(reason)) {
         throw new Busy(busy(seen));
       }
       // Random delays prevent two managers from colliding repeatedly. If short runs follow each
@@ -172,7 +172,7 @@ public final class PoolLock implements ClusterLock {
     // Without the store's lock, record nothing, or the next run would mistake this lock for a stale
     // one.
     PoolLock lock =
-        storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), random, keeper);
+        storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), random, renewer);
     return SeizedLock.take(() -> lock.tryToTake(pools.read()));
   }
 
@@ -272,7 +272,7 @@ public final class PoolLock implements ClusterLock {
       LockPools.View now = marked == LockPools.CreateResult.REFUSED ? null : untilSeen(place);
       if (now != null && isSoleHolder(now)) {
         clear();
-        renewalHandle = keeper.keep(this::renewQuietly);
+        renewalHandle = renewer.keep(this::renewQuietly);
         return this;
       }
       boolean unseen = now == null && pools.isHidden(LockPools.name(number));

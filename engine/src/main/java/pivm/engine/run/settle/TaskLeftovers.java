@@ -93,11 +93,11 @@ public final class TaskLeftovers {
     if (upid == null) {
       return CleanupResult.NOTHING;
     }
-    var clearing = new Cleanup(flight, upid, removing, removal);
+    var cleanup = new Cleanup(flight, upid, removing, removal);
     Instant until = waits.now().plus(limits.settleWait());
     for (int tries = 1; ; tries++) {
       try {
-        return new CleanupResult(clearing.cleanUp(), true);
+        return new CleanupResult(cleanup.cleanUp(), true);
       } catch (ProxmoxException | StillExists failed) {
         if (waits.now().isAfter(until)) {
           return new CleanupResult(

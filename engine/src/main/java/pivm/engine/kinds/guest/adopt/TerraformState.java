@@ -87,12 +87,12 @@ public record TerraformState(
     } catch (JsonText.Malformed noJson) {
       throw new IllegalArgumentException("it is not JSON");
     }
-    var found = new Collector();
+    var collector = new Collector();
     Json.Obj shown = state.has("prior_state") ? state.get("prior_state").asObject() : state;
     if (state.integer("version", 0) == VERSION && state.has("resources")) {
       for (Json.Obj resource : state.get("resources").objects()) {
         for (Json.Obj instance : resource.get("instances").objects()) {
-          found.add(
+          collector.add(
               resource,
               resource.text("provider", ""),
               address(resource, instance),
@@ -101,26 +101,26 @@ public record TerraformState(
         }
       }
     } else if (state.has("format_version") && shown.has("values")) {
-      module(shown.get("values").asObject().get("root_module").asObject(), found);
+      module(shown.get("values").asObject().get("root_module").asObject(), collector);
     } else {
       throw new IllegalArgumentException("it is not a Terraform state of version " + VERSION);
     }
-    return new TerraformState(found.guests, found.others, found.program);
+    return new TerraformState(collector.guests, collector.others, collector.program);
   }
 
   /**
    * Reads a module from {@code show -json}: each instance is a resource, and modules are nested.
    */
-  private static void module(Json.Obj module, Collector found) {
+  private static void module(Json.Obj module, Collector collector) {
     for (Json.Obj resource : module.get("resources").objects()) {
-      found.add(
+      collector.add(
           resource,
           resource.text("provider_name", ""),
           resource.text("address", ""),
           resource,
           resource.get("values").asObject());
     }
-    module.get("child_modules").objects().forEach(child -> module(child, found));
+    module.get("child_modules").objects().forEach(child -> module(child, collector));
   }
 
   /** Collects the results while a state is read. */

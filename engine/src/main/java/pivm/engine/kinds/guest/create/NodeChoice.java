@@ -24,7 +24,7 @@ final class NodeChoice {
   private final DesiredGuest guest;
   private final Inventory inventory;
   private final RailPolicy policy;
-  private final NodePlacement.Allocations planned;
+  private final NodePlacement.Allocations allocations;
   private String node = "";
   private String reason = "";
   private @Nullable GuestPlan problem;
@@ -33,11 +33,11 @@ final class NodeChoice {
       DesiredGuest guest,
       Inventory inventory,
       RailPolicy policy,
-      NodePlacement.Allocations planned) {
+      NodePlacement.Allocations allocations) {
     this.guest = guest;
     this.inventory = inventory;
     this.policy = policy;
-    this.planned = planned;
+    this.allocations = allocations;
   }
 
   String node() {
@@ -70,9 +70,9 @@ final class NodeChoice {
     if (volume != null) {
       volumes.add(volume);
     }
-    var need =
+    var requirements =
         new NodePlacement.Requirements(memory, storages(settings), bridges(settings), volumes);
-    switch (NodePlacement.choose(need, inventory, policy, planned)) {
+    switch (NodePlacement.choose(requirements, inventory, policy, allocations)) {
       case NodePlacement.Chosen(String chosen, String why) -> {
         node = chosen;
         reason = why;

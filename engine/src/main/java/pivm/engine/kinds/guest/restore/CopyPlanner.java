@@ -38,7 +38,7 @@ import pivm.proxmox.config.GuestConfig;
 public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean byAssistant) {
 
   public Plan plan(
-      DesiredState desired, Inventory inventory, RestorePlanner.BackupConfigReader saved) {
+      DesiredState desired, Inventory inventory, RestorePlanner.BackupConfigReader reader) {
     var original = new RestorePlanner(vmid, choices);
     GuestType known = original.type(desired, inventory);
     FoundBackup found = FoundBackup.of(vmid, known, choices, choices.node(), inventory);
@@ -50,7 +50,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
       found = found.preferring(old.node(), inventory);
     }
     GuestType type = RestorePlanner.type(known, found);
-    GuestConfig config = saved.in(found.volume().id(), type, found.node());
+    GuestConfig config = reader.in(found.volume().id(), type, found.node());
     if (config == null) {
       return original.refused(
           "the configuration in " + found.volume().id() + " can't be read", desired, inventory);

@@ -55,7 +55,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   }
 
   public Plan plan(
-      DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader saved) {
+      DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader reader) {
     ObservedGuest old = inventory.guest(vmid);
     DesiredGuest entry = desired.guest(vmid);
     GuestType type = type(desired, inventory);
@@ -70,7 +70,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     RestoredDisks disks =
         kind == GuestType.QEMU
             ? ofVm()
-            : ofContainer(saved.in(backedUp, kind, found.node()), old, entry, found, inventory);
+            : ofContainer(reader.in(backedUp, kind, found.node()), old, entry, found, inventory);
     if (disks == null) {
       return refused(
           "the previous storage of its disks is unknown; choose one with --storage",
@@ -78,7 +78,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
           inventory);
     }
     GuestConfig config =
-        choices.isLive() || choices.node() != null ? saved.in(backedUp, kind, found.node()) : null;
+        choices.isLive() || choices.node() != null ? reader.in(backedUp, kind, found.node()) : null;
     String problem = choices.isLive() ? found.notLive(kind, inventory) : null;
     if (problem == null && choices.node() != null) {
       problem = disks.unavailable(kind == GuestType.QEMU ? config : null, found.node(), inventory);
@@ -128,7 +128,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         Set.of());
     String power = choices.isLive() ? RUNS_AT_ONCE : "it is left stopped";
     if (choices.start() != null && !choices.isLive() && old != null && old.running()) {
-      GuestConfig restored = saved.in(backedUp, kind, found.node());
+      GuestConfig restored = reader.in(backedUp, kind, found.node());
       long needed = restored == null ? old.maxMemory() : new GuestCopy(restored, null).memory();
       chain.add("start", new Operation.Start(kind, vmid), ChangeEffect.NONE, needed, Set.of());
       power = "it is started again";

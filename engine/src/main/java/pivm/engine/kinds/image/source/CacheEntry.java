@@ -80,8 +80,8 @@ final class CacheEntry {
 
   /** The ETag or date of the partial download; null if it can't be resumed. */
   @Nullable String partMark() {
-    Metadata facts = read();
-    return facts.ofThisBoot() ? facts.mark() : null;
+    Metadata metadata = read();
+    return metadata.ofThisBoot() ? metadata.mark() : null;
   }
 
   private static @Nullable String boot() {
@@ -100,18 +100,18 @@ final class CacheEntry {
   /** Returns the complete file if it matches the request; null if it must be downloaded. */
   @Nullable FetchedFile known(@Nullable Checksum checksum, @Nullable String mark)
       throws InterruptedException {
-    Metadata facts = read();
-    Long size = facts.size();
-    Checksum source = facts.source();
-    Checksum stored = facts.stored();
+    Metadata metadata = read();
+    Long size = metadata.size();
+    Checksum source = metadata.source();
+    Checksum stored = metadata.stored();
     if (size == null || source == null || stored == null || !sameSize(size)) {
       return null;
     }
-    String storedMark = facts.mark();
+    String storedMark = metadata.mark();
     boolean wanted =
         checksum == null ? mark != null && mark.equals(storedMark) : checksum.equals(source);
 
-    if (!wanted || !(facts.ofThisBoot() || isStill(stored))) {
+    if (!wanted || !(metadata.ofThisBoot() || isStill(stored))) {
       return null;
     }
     return new FetchedFile(completeFile(), size, source, stored, checksum != null, storedMark);
@@ -162,9 +162,9 @@ final class CacheEntry {
     }
   }
 
-  private void write(Metadata facts) throws IOException {
+  private void write(Metadata metadata) throws IOException {
     Path fresh = folder.resolve(key + ".new");
-    Files.writeString(fresh, JsonText.write(CODEC.write(facts)) + "\n");
+    Files.writeString(fresh, JsonText.write(CODEC.write(metadata)) + "\n");
     Files.move(fresh, facts(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

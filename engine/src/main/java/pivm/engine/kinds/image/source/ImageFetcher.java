@@ -71,12 +71,12 @@ public final class ImageFetcher {
    *     full
    * @throws InterruptedException if the thread is interrupted; the partial download is kept
    */
-  public FetchedFile fetch(FetchRequest wanted, TransferProgress progress, Consumer<String> log)
+  public FetchedFile fetch(FetchRequest request, TransferProgress progress, Consumer<String> log)
       throws WebException, InterruptedException {
     try {
-      CacheEntry entry = cache.entry(wanted.url(), wanted.name());
-      FetchedFile known = entry.known(wanted.checksum(), wanted.mark());
-      return known == null ? persistently(wanted, entry, progress, log) : known;
+      CacheEntry entry = cache.entry(request.url(), request.name());
+      FetchedFile known = entry.known(request.checksum(), request.mark());
+      return known == null ? persistently(request, entry, progress, log) : known;
     } catch (WebException known) {
       throw known;
     } catch (IOException failed) {
@@ -84,7 +84,7 @@ public final class ImageFetcher {
         throw new InterruptedException();
       }
       if (isFull(failed)) {
-        throw diskFull(wanted, failed);
+        throw diskFull(request, failed);
       }
       throw new WebException(
           "the cache " + cache.folder() + " can't be used: " + failed.getMessage(), true, failed);
@@ -100,14 +100,14 @@ public final class ImageFetcher {
   /**
    * Deletes the partial download if the disk is full, because PIVM's own state is on the same disk.
    */
-  private WebException diskFull(FetchRequest wanted, IOException failed) {
+  private WebException diskFull(FetchRequest request, IOException failed) {
     try {
-      cache.entry(wanted.url(), wanted.name()).discardPart();
+      cache.entry(request.url(), request.name()).discardPart();
     } catch (IOException stays) {
       failed.addSuppressed(stays);
     }
     return new WebException(
-        WebAddresses.shown(wanted.url())
+        WebAddresses.shown(request.url())
             + " does not fit: the disk of "
             + cache.folder()
             + " is full, so the partial download was deleted; free up space or change STATE_DIR",
@@ -116,13 +116,13 @@ public final class ImageFetcher {
   }
 
   private FetchedFile persistently(
-      FetchRequest wanted, CacheEntry entry, TransferProgress progress, Consumer<String> log)
+      FetchRequest request, CacheEntry entry, TransferProgress progress, Consumer<String> log)
       throws IOException, InterruptedException {
     int tries = 0;
     while (true) {
       long before = received(entry);
       try {
-        return attempt(wanted, entry, progress);
+        return attempt(request, entry, progress);
       } catch (WebException broken) {
         tries = received(entry) > before ? 1 : tries + 1;
         if (broken.lasting() || tries >= TRIES_WITHOUT_PROGRESS) {
@@ -138,35 +138,35 @@ public final class ImageFetcher {
     return Files.exists(entry.part()) ? Files.size(entry.part()) : 0;
   }
 
-  private FetchedFile attempt(FetchRequest wanted, CacheEntry entry, TransferProgress progress)
+  private FetchedFile attempt(FetchRequest request, CacheEntry entry, TransferProgress progress)
       throws IOException, InterruptedException {
-    URI address = WebAddresses.parse(wanted.url());
+    URI address = WebAddresses.parse(request.url());
     if (address == null) {
       throw new WebException(
-          WebAddresses.shown(wanted.url()) + " is not a valid address", true, null);
+          WebAddresses.shown(request.url()) + " is not a valid address", true, null);
     }
     String mark = entry.partMark();
     long have = mark == null ? 0 : received(entry);
     Checksum source;
-    try (WebAnswer answer = web.file(address, have, mark, wanted.checksum() != null)) {
+    try (WebAnswer answer = web.file(address, have, mark, request.checksum() != null)) {
       if (answer.from() == 0) {
         entry.startPart(answer.head().mark());
       }
       mark = answer.head().mark();
-      source = receive(wanted, entry, answer, progress);
+      source = receive(request, entry, answer, progress);
     }
-    verify(wanted, entry, source);
-    return unpacked(wanted, entry, source, mark);
+    verify(request, entry, source);
+    return unpacked(request, entry, source, mark);
   }
 
   private Checksum receive(
-      FetchRequest wanted, CacheEntry entry, WebAnswer answer, TransferProgress progress)
+      FetchRequest request, CacheEntry entry, WebAnswer answer, TransferProgress progress)
       throws IOException, InterruptedException {
-    String shown = WebAddresses.shown(wanted.url());
+    String shown = WebAddresses.shown(request.url());
     refuseText(answer.head().type(), shown);
     Long total = answer.head().length();
     checkSpace(shown, total == null ? 0 : total - answer.from());
-    String algorithm = wanted.checksum() == null ? "sha256" : wanted.checksum().algorithm();
+    String algorithm = request.checksum() == null ? "sha256" : request.checksum().algorithm();
     try (var hashing = new StreamHasher(algorithm);
         FileChannel part =
             FileChannel.open(
@@ -176,7 +176,7 @@ public final class ImageFetcher {
                 StandardOpenOption.WRITE)) {
       part.truncate(answer.from());
       hashAgain(part, hashing);
-      long done = copy(wanted, answer, part, hashing, progress);
+      long done = copy(request, answer, part, hashing, progress);
       if (total != null && done < total) {
         throw new WebException(
             "the download of " + shown + " ended after " + done + " of " + total + " bytes",
@@ -197,19 +197,19 @@ public final class ImageFetcher {
   }
 
   private long copy(
-      FetchRequest wanted,
+      FetchRequest request,
       WebAnswer answer,
       FileChannel part,
       StreamHasher hashing,
       TransferProgress progress)
       throws IOException, InterruptedException {
-    String shown = WebAddresses.shown(wanted.url());
+    String shown = WebAddresses.shown(request.url());
     Long total = answer.head().length();
     long done = answer.from();
     long checked = done;
     while (true) {
       byte[] buffer = hashing.buffer();
-      int length = read(answer, buffer, wanted);
+      int length = read(answer, buffer, request);
       if (length < 0) {
         return done;
       }
@@ -222,25 +222,26 @@ public final class ImageFetcher {
       if (done - checked > CHECK_ROOM_EVERY) {
         checked = done;
         checkRemainingSpace(shown);
-        checkLength(wanted, done, total, shown);
+        checkLength(request, done, total, shown);
       }
       progress.at(done, total == null ? -1 : total);
     }
   }
 
-  private static int read(WebAnswer answer, byte[] buffer, FetchRequest wanted)
+  private static int read(WebAnswer answer, byte[] buffer, FetchRequest request)
       throws WebException {
     try {
       return answer.body().read(buffer);
     } catch (SocketTimeoutException slow) {
-      throw WebClient.failure(URI.create(WebAddresses.shown(wanted.url()).replace("?…", "")), slow);
+      throw WebClient.failure(
+          URI.create(WebAddresses.shown(request.url()).replace("?…", "")), slow);
     } catch (IOException broken) {
       if (answer.head().length() != null) {
         // The connection was closed early. The caller detects this because bytes are missing.
         return -1;
       }
       throw WebClient.failure(
-          URI.create(WebAddresses.shown(wanted.url()).replace("?…", "")), broken);
+          URI.create(WebAddresses.shown(request.url()).replace("?…", "")), broken);
     }
   }
 
@@ -249,8 +250,8 @@ public final class ImageFetcher {
    * data forever.
    */
   private static void checkLength(
-      FetchRequest wanted, long done, @Nullable Long total, String shown) throws WebException {
-    Long size = wanted.size();
+      FetchRequest request, long done, @Nullable Long total, String shown) throws WebException {
+    Long size = request.size();
     if (total == null && size != null && done > size) {
       throw new WebException(
           shown + " is larger than the announced " + size + " bytes", true, null);
@@ -306,16 +307,16 @@ public final class ImageFetcher {
     }
   }
 
-  private static void verify(FetchRequest wanted, CacheEntry entry, Checksum source)
+  private static void verify(FetchRequest request, CacheEntry entry, Checksum source)
       throws IOException {
-    if (wanted.checksum() != null && !wanted.checksum().equals(source)) {
+    if (request.checksum() != null && !request.checksum().equals(source)) {
       entry.discardPart();
       throw new WebException(
-          WebAddresses.shown(wanted.url())
+          WebAddresses.shown(request.url())
               + " is not the expected file: its checksum is "
               + source
               + " instead of "
-              + wanted.checksum()
+              + request.checksum()
               + "; nothing was stored",
           true,
           null);
@@ -323,21 +324,21 @@ public final class ImageFetcher {
   }
 
   private FetchedFile unpacked(
-      FetchRequest wanted, CacheEntry entry, Checksum source, @Nullable String mark)
+      FetchRequest request, CacheEntry entry, Checksum source, @Nullable String mark)
       throws IOException, InterruptedException {
-    boolean known = wanted.checksum() != null;
-    if (wanted.packed() == Compression.NONE) {
+    boolean known = request.checksum() != null;
+    if (request.packed() == Compression.NONE) {
       var facts =
           new FetchedFile(entry.completeFile(), received(entry), source, source, known, mark);
       entry.finish(entry.part(), facts);
       return facts;
     }
-    String shown = WebAddresses.shown(wanted.url());
+    String shown = WebAddresses.shown(request.url());
     Checksum stored;
     try {
       stored =
           Unpacker.unpack(
-              entry.part(), entry.unpacking(), wanted.packed(), _ -> checkRemainingSpace(shown));
+              entry.part(), entry.unpacking(), request.packed(), _ -> checkRemainingSpace(shown));
     } catch (IOException wrong) {
       if (isFull(wrong)) {
         throw wrong;

@@ -85,7 +85,7 @@ public final class ImageTransfer {
   FetchedFile fetch(ImageOperation.Transfer transfer, WorkContext context)
       throws WebException, InterruptedException {
     ImageOperation.Origin origin = transfer.origin();
-    var wanted =
+    var request =
         new ImageFetcher.FetchRequest(
             addresses.of(origin.address()),
             transfer.filename(),
@@ -95,7 +95,7 @@ public final class ImageTransfer {
             origin.checksum() == null ? null : Checksum.parse(origin.checksum()),
             origin.mark(),
             origin.size() < 0 ? null : (Long) origin.size());
-    return fetcher.fetch(wanted, progress(context), context::log);
+    return fetcher.fetch(request, progress(context), context::log);
   }
 
   private static TransferProgress progress(WorkContext context) {

@@ -66,9 +66,9 @@ final class StreamHasher implements AutoCloseable {
 
   private void work() {
     try {
-      for (Chunk piece = full.take(); piece != LAST; piece = full.take()) {
-        digest.update(piece.bytes, 0, piece.length);
-        free.addFirst(piece.bytes);
+      for (Chunk chunk = full.take(); chunk != LAST; chunk = full.take()) {
+        digest.update(chunk.bytes, 0, chunk.length);
+        free.addFirst(chunk.bytes);
       }
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();

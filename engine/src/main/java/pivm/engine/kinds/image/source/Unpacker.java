@@ -32,20 +32,20 @@ final class Unpacker {
    * @return the SHA-256 checksum of the decompressed file
    * @throws IOException if the format is invalid or the disk is full
    */
-  static Checksum unpack(Path from, Path to, Compression form, SpaceCheck room)
+  static Checksum unpack(Path from, Path to, Compression form, SpaceCheck check)
       throws IOException, InterruptedException {
     Files.deleteIfExists(to);
     if (form == Compression.GZ) {
       try (InputStream unpacked = new GZIPInputStream(Files.newInputStream(from), 1 << 16)) {
-        return copy(unpacked, to, room);
+        return copy(unpacked, to, check);
       } catch (java.util.zip.ZipException wrong) {
         throw new IOException("is not a complete gz file: " + wrong.getMessage(), wrong);
       }
     }
-    return byTool(from, to, form, room);
+    return byTool(from, to, form, check);
   }
 
-  private static Checksum byTool(Path from, Path to, Compression form, SpaceCheck room)
+  private static Checksum byTool(Path from, Path to, Compression form, SpaceCheck check)
       throws IOException, InterruptedException {
     String tool =
         switch (form) {
@@ -60,7 +60,7 @@ final class Unpacker {
       process = start(List.of(tool, "-d", "-c", from.toString()), errorFile);
       Checksum checksum;
       try (InputStream unpacked = process.getInputStream()) {
-        checksum = copy(unpacked, to, room);
+        checksum = copy(unpacked, to, check);
       }
       if (process.waitFor() != 0) {
         String errorOutput = Files.readString(errorFile).strip();
@@ -94,7 +94,7 @@ final class Unpacker {
     }
   }
 
-  private static Checksum copy(InputStream from, Path to, SpaceCheck room)
+  private static Checksum copy(InputStream from, Path to, SpaceCheck check)
       throws IOException, InterruptedException {
     long written = 0;
     try (var hashing = new StreamHasher("sha256");
@@ -105,7 +105,7 @@ final class Unpacker {
         if (length == 0) {
           break;
         }
-        room.check(written + length);
+        check.check(written + length);
         out.write(buffer, length);
         hashing.hash(buffer, length);
         written += length;

@@ -171,20 +171,20 @@ public final class WebClient {
   }
 
   private WebAnswer open(
-      URI address, RequestOptions ask, AtomicReference<@Nullable HttpURLConnection> holder)
+      URI address, RequestOptions options, AtomicReference<@Nullable HttpURLConnection> holder)
       throws WebException {
     Set<URI> seen = new HashSet<>();
     URI at = address;
     while (seen.add(at) && seen.size() <= REDIRECTS) {
       HttpURLConnection connection = null;
       try {
-        connection = connect(at, at.getHost().equalsIgnoreCase(address.getHost()), ask);
+        connection = connect(at, at.getHost().equalsIgnoreCase(address.getHost()), options);
         holder.set(connection);
         int status = connection.getResponseCode();
         if (!redirects(status)) {
-          return WebAnswer.of(at, status, connection, ask.from());
+          return WebAnswer.of(at, status, connection, options.from());
         }
-        URI next = next(at, connection.getHeaderField("Location"), ask);
+        URI next = next(at, connection.getHeaderField("Location"), options);
         connection.disconnect();
         at = next;
       } catch (WebException known) {
@@ -209,7 +209,7 @@ public final class WebClient {
     return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
   }
 
-  private static URI next(URI at, @Nullable String location, RequestOptions ask)
+  private static URI next(URI at, @Nullable String location, RequestOptions options)
       throws WebException {
     String shown = WebAddresses.shown(at.toString());
     if (location == null) {
@@ -222,7 +222,7 @@ public final class WebClient {
           true,
           null);
     }
-    if (WebAddresses.losesEncryption(at, next) && !ask.plain()) {
+    if (WebAddresses.losesEncryption(at, next) && !options.plain()) {
       throw unencrypted(at);
     }
     return next;
@@ -237,12 +237,12 @@ public final class WebClient {
         null);
   }
 
-  private HttpURLConnection connect(URI at, boolean ownHost, RequestOptions ask)
+  private HttpURLConnection connect(URI at, boolean ownHost, RequestOptions options)
       throws IOException {
     HttpURLConnection connection =
         OutgoingHttp.proxied(environment, CONNECT_TIMEOUT, stall).open(withoutUser(at));
     connection.setUseCaches(false);
-    connection.setRequestMethod(ask.method());
+    connection.setRequestMethod(options.method());
     connection.setRequestProperty("User-Agent", agent);
     connection.setRequestProperty("Accept", "*/*");
     connection.setRequestProperty("Accept-Encoding", "identity");
@@ -251,9 +251,9 @@ public final class WebClient {
       connection.setRequestProperty(
           "Authorization", "Basic " + Base64.getEncoder().encodeToString(user));
     }
-    if (ask.from() > 0 && ask.mark() != null) {
-      connection.setRequestProperty("Range", "bytes=" + ask.from() + "-");
-      connection.setRequestProperty("If-Range", ask.mark());
+    if (options.from() > 0 && options.mark() != null) {
+      connection.setRequestProperty("Range", "bytes=" + options.from() + "-");
+      connection.setRequestProperty("If-Range", options.mark());
     }
     return connection;
   }

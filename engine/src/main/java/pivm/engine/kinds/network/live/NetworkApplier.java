@@ -219,11 +219,11 @@ final class NetworkApplier {
    */
   private @Nullable WorkEnd applyAnswer(String node, String id, WorkContext context)
       throws InterruptedException {
-    NetworkConfirmation.Decision word = confirmation.decision(node);
-    if (word == null) {
+    NetworkConfirmation.Decision decision = confirmation.decision(node);
+    if (decision == null) {
       return null;
     }
-    if (word == NetworkConfirmation.Decision.TAKE_BACK) {
+    if (decision == NetworkConfirmation.Decision.TAKE_BACK) {
       return takenBack(node, "it was declined", context);
     }
     String problem = reach.problem(node);

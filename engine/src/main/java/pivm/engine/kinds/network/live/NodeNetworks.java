@@ -47,8 +47,8 @@ public final class NodeNetworks {
    * @throws ProxmoxException if it can't be read
    */
   NodeNetwork read(String node) throws InterruptedException {
-    Proxmox.Response answer = proxmox.answer(ApiCall.get(path(node)));
-    return byShell ? NodeNetwork.of(answer.data(), diff(node)) : NodeNetwork.of(answer);
+    Proxmox.Response response = proxmox.answer(ApiCall.get(path(node)));
+    return byShell ? NodeNetwork.of(response.data(), diff(node)) : NodeNetwork.of(response);
   }
 
   private @Nullable String diff(String node) throws InterruptedException {
