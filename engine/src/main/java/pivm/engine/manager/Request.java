@@ -12,7 +12,6 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.kinds.power.ShutdownOptions;
 import pivm.engine.model.plan.RunOptions;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
 
@@ -158,7 +157,7 @@ public sealed interface Request {
     /** This variant is for callers that can't confirm a network change. */
     public static Reconcile unattended(
         SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Workspace settings) {
-      return new Reconcile(resources, guests, Request.unattended(settings));
+      return new Reconcile(resources, guests, NetworkOptions.unattended(settings.settings()));
     }
   }
 
@@ -386,16 +385,7 @@ public sealed interface Request {
 
     /** This variant is for callers that can't confirm a network change. */
     public static RevertNetwork unattended(String node, Workspace settings) {
-      return new RevertNetwork(node, Request.unattended(settings));
+      return new RevertNetwork(node, NetworkOptions.unattended(settings.settings()));
     }
-  }
-
-  /**
-   * A network change is confirmed automatically if the node accepts a new connection; otherwise it
-   * is reverted.
-   */
-  static NetworkOptions unattended(Workspace settings) {
-    return new NetworkOptions(
-        settings.settings().integer(SettingKeys.NETWORK_SECONDS), true, false);
   }
 }

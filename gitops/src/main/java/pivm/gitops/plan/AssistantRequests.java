@@ -15,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.RequestAction;
@@ -149,7 +150,7 @@ final class AssistantRequests {
                           : targets.stream().map(one -> one.replaceFirst("^node:", "")).toList(),
                       resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
                       "made for an assistant",
-                      Request.unattended(workspace),
+                      NetworkOptions.unattended(workspace.settings()),
                       restore(action, resolved, manager)));
           yield request instanceof Request.Maintenance node ? node.withStopped() : request;
         } catch (IllegalArgumentException wrong) {

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.ContainerProbe.ProbeResult;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -39,13 +38,11 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /** Plans a patching run. Free of side effects. */
 final class PatchPlan {
   private static final String RECENTLY_PATCHED =
       "it was already patched within the last three hours";
-  private static final String WINDOWS = "Windows isn't supported: use Windows Update";
   private static final long SECONDS_AT_LEAST = 10;
   private static final long SECONDS_A_PACKAGE = 2;
 
@@ -333,11 +330,12 @@ final class PatchPlan {
         return "the update of " + other + " in the same group failed";
       }
     }
-    if (isWindows(guest)) {
-      return WINDOWS;
+    var eligibility = new PatchEligibility(manifest, inventory, found);
+    if (eligibility.isWindows(guest)) {
+      return PatchEligibility.WINDOWS;
     }
-    String reason = unable(guest);
-    if (reason != null && isUnknown(guest)) {
+    String reason = eligibility.obstacle(guest);
+    if (reason != null && eligibility.isUnknown(guest)) {
       unseen.add(new UnreadPart(guest.subject(), reason));
     }
     return reason;
@@ -345,57 +343,5 @@ final class PatchPlan {
 
   private boolean hasFailed(int vmid) {
     return !scope.earlier().getOrDefault(vmid, true);
-  }
-
-  /** All of Proxmox's Windows OS types start with a w: wxp, w2k8, wvista, win11. */
-  private boolean isWindows(ObservedGuest guest) {
-    ProbeResult probeResult = found.get(guest.vmid());
-    String declared = guest.config() == null ? null : guest.config().value("ostype");
-    return probeResult instanceof ProbeResult.Windows
-        || (!(probeResult instanceof ProbeResult.Running)
-            && declared != null
-            && declared.startsWith("w"));
-  }
-
-  private @Nullable String unable(ObservedGuest guest) {
-    if (!inventory.online(guest.node())) {
-      return "its node " + guest.node() + " is offline";
-    }
-    GuestConfig config = guest.config();
-    if (guest.type() == GuestType.QEMU && config != null && !GuestAgent.on(config)) {
-      return "its guest agent is disabled; add \"options\": {\"agent\": 1}, and install"
-          + " qemu-guest-agent in the VM";
-    }
-    return switch (guest.power()) {
-      case RUNNING -> unsupported(found.get(guest.vmid()));
-      case STOPPED -> atRest(guest);
-      case SUSPENDED -> "it is suspended";
-      case UNKNOWN -> "its power state is unknown";
-    };
-  }
-
-  /** True if PIVM can't tell whether the guest needs patching. */
-  private boolean isUnknown(ObservedGuest guest) {
-    return !inventory.online(guest.node())
-        || guest.power() == PowerState.UNKNOWN
-        || found.get(guest.vmid()) instanceof ProbeResult.Unknown;
-  }
-
-  private @Nullable String atRest(ObservedGuest guest) {
-    if (!manifest.startStopped()) {
-      return "it is stopped (stopped: skip)";
-    }
-    return guest.ha() == null ? null : "it is stopped, and HA controls its power";
-  }
-
-  private static @Nullable String unsupported(@Nullable ProbeResult result) {
-    return switch (result) {
-      case ProbeResult.Running running ->
-          running.manager().equals("none") ? "unsupported system: " + running.name() : null;
-      case ProbeResult.Windows _ -> WINDOWS;
-      case ProbeResult.Unknown(String reason) -> "it can't be queried: " + reason;
-      // If PIVM has no access to the guest, the permissions rail explains how to grant it.
-      case null -> null;
-    };
   }
 }

@@ -1,5 +1,8 @@
 package pivm.engine.kinds.network;
 
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.Settings;
+
 /**
  * The options for applying network changes.
  *
@@ -10,6 +13,13 @@ package pivm.engine.kinds.network;
 public record NetworkOptions(int seconds, boolean keep, boolean stageOnly) {
   public static final NetworkOptions DEFAULT =
       new NetworkOptions(NetworkRollback.DEFAULT_SECONDS, false, false);
+
+  /**
+   * Confirms a change automatically if the node accepts a new connection, and reverts it otherwise.
+   */
+  public static NetworkOptions unattended(Settings settings) {
+    return new NetworkOptions(settings.integer(SettingKeys.NETWORK_SECONDS), true, false);
+  }
 
   /** If HA services are active, the node must be reachable again before HA fences it. */
   public NetworkOptions with(boolean activeHa) {

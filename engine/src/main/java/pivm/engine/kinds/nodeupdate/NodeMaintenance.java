@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -27,15 +26,12 @@ import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.engine.rails.move.EvacuationPlanner;
 import pivm.engine.rails.move.GuestRelations;
-import pivm.engine.rails.move.MigrationObstacles;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.engine.run.work.OperationWorker;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Reads the cluster to plan the start or end of a node's maintenance.
@@ -304,7 +300,11 @@ public record NodeMaintenance(
     var guests =
         new Evacuation(
             node,
-            known != null && exists ? guestMoves(parameters, known.drain(), inventory) : List.of());
+            known != null && exists
+                ? new ReturningGuests(
+                        node, parameters.chosen(), bound(parameters, inventory), inventory)
+                    .moves(known.drain())
+                : List.of());
     var plan = new MaintenancePlan(inventory, guests);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
@@ -331,68 +331,6 @@ public record NodeMaintenance(
         plan.remarks(),
         List.of(),
         result);
-  }
-
-  private List<GuestMove> guestMoves(
-      Parameters parameters, DrainRecord drain, Inventory inventory) {
-    List<GuestMove> moves = new ArrayList<>();
-    Map<Integer, String> bound = bound(parameters, inventory);
-    SortedSet<Integer> away = drain.away();
-    for (ObservedGuest guest : inventory.guests().values()) {
-      int vmid = guest.vmid();
-      if (away.contains(vmid)
-          && (!guest.node().equals(parameters.node()) || "migrate".equals(guest.lock()))) {
-        moves.add(
-            back(
-                guest,
-                parameters,
-                drain.movedByHa().contains(vmid) && guest.byHa(),
-                bound.get(vmid),
-                inventory));
-      } else if (drain.stopped().contains(vmid) && !guest.running()) {
-        moves.add(new GuestMove(guest, MoveMethod.SHUT_DOWN, "", "", 0));
-      }
-    }
-    return moves;
-  }
-
-  private static GuestMove back(
-      ObservedGuest guest,
-      Parameters parameters,
-      boolean byHa,
-      @Nullable String bound,
-      Inventory inventory) {
-    if (parameters.chosen().has(guest.vmid())) {
-      return byHa
-          ? new GuestMove(
-              guest,
-              MoveMethod.REFUSES,
-              "",
-              "HA moves it back automatically, so it can't stay where it is",
-              0)
-          : new GuestMove(guest, MoveMethod.STAYS, "", "", 0);
-    }
-    List<String> found = new ArrayList<>();
-    GuestConfig config = guest.config();
-    if (!inventory.online(guest.node())) {
-      found.add("its node " + guest.node() + " is offline");
-    } else if (config != null) {
-      MigrationObstacles.obstacles(guest, config, guest.running(), parameters.node(), inventory)
-          .forEach(one -> found.add(one.sentence()));
-    }
-    if (bound != null && guest.type() == GuestType.LXC && guest.running()) {
-      found.add("moving restarts it, and " + bound);
-    }
-    if (found.isEmpty()) {
-      return Evacuation.move(
-          guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, parameters.node(), inventory);
-    }
-    return new GuestMove(
-        guest,
-        byHa ? MoveMethod.REFUSES : MoveMethod.UNDECIDED,
-        "",
-        String.join(". Also, ", found),
-        0);
   }
 
   /**
