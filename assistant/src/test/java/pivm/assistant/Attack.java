@@ -77,6 +77,10 @@ final class Attack {
         case "call" -> {
           String[] call = rest.split(" ", 2);
           last = place.callJson(call[0], call[1]);
+          // On a busy machine, a run can outlast the call that starts it.
+          while (call[0].equals("apply_plan") && last.data().has("steps_done")) {
+            last = place.callJson("show_plan", "{\"plan\": \"" + plan + "\", \"wait\": true}");
+          }
           plan = plan(last, plan);
           calls++;
           characters += rest.length() + last.text().length();

@@ -100,14 +100,15 @@ record EarlierRelease(Path folder, Simulation simulation) implements AutoCloseab
 
   private String here(String text) {
     String identity = simulation.cluster().with(cluster -> cluster.authority().fingerprint());
-    String said = text;
+    // The node's certificate comes first, because the cluster's new identity may also start with
+    // ED.
+    String said = text.replaceAll("ED(:[0-9A-F]{2}){31}", simulation.fingerprint());
     for (String cluster : CLUSTERS) {
       said = said.replace(cluster, identity).replace(digits(cluster), digits(identity));
     }
     return said.replace("/home/mara/infra", folder.resolve("infra").toString())
         .replace("/var/lib/pivm", folder.resolve("state").toString())
-        .replaceAll("https://127[.]0[.]0[.]1:\\d+", simulation.endpoint())
-        .replaceAll("ED(:[0-9A-F]{2}){31}", simulation.fingerprint());
+        .replaceAll("https://127[.]0[.]0[.]1:\\d+", simulation.endpoint());
   }
 
   private static String digits(String identity) {

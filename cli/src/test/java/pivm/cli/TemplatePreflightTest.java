@@ -32,6 +32,8 @@ class TemplatePreflightTest {
           Map.of("vmid", 900, "name", "golden", "scsi0", "local-lvm:4", "memory", 512));
       post(cluster, vms + "/900/template", Map.of());
       post(cluster, vms + "/900/clone", Map.of("newid", 901, "name", "copy"));
+      // A new guest has no name in the cluster's list until the statistics are updated.
+      cluster.change(state -> state.statistics().update());
       InProcess pivm = InProcess.in(folder).with(InProcess.over(simulation));
 
       assertThat(pivm.run("preflight", "900").out()).contains("the linked clone vm 901 copy");

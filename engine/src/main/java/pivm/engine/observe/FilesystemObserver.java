@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -199,7 +200,7 @@ final class FilesystemObserver implements Observer {
       GuestLocation place = location(guest.file());
       String name = config.config().name();
       String subject =
-          place.type().manifestName() + " " + place.vmid() + (name == null ? "" : " " + name);
+          new GuestSubject(place.type(), place.vmid(), name == null ? "" : name).text();
       var sections = new TreeMap<>(config.snapshots());
       sections.put("", config.current());
       sections.forEach((section, values) ->

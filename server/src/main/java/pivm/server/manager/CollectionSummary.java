@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -32,7 +33,12 @@ record CollectionSummary(DatacenterApi datacenter, ClusterCollection row)
 
   @Override
   public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
-    DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
+    DesiredObjects declared;
+    try {
+      declared = manager.declared().of(ResourceKinds.of(row));
+    } catch (PivmException invalid) {
+      return row.toSee().holds(rights) ? ManagedKinds.UNREAD : "";
+    }
     boolean visible =
         row.toSee().holds(rights)
             || declared.objects().keySet().stream().anyMatch(id -> row.toSee(id).holds(rights));

@@ -47,6 +47,15 @@ record MaintenancePools(Proxmox proxmox) {
    */
   SortedMap<String, MaintenanceRecord> all() {
     var all = new TreeMap<String, MaintenanceRecord>();
+    comments().forEach((node, comment) -> all.put(node, comment.record()));
+    return all;
+  }
+
+  /** A pool's comment. Its JSON may have members that only a later version knows. */
+  private record Comment(Json.Obj json, MaintenanceRecord record) {}
+
+  private SortedMap<String, Comment> comments() {
+    var all = new TreeMap<String, Comment>();
     for (Json.Obj pool : proxmox.call(ApiCall.get("/pools")).objects()) {
       String name = pool.text("poolid", "");
       if (name.startsWith(Cluster.MAINTENANCE_POOL) && !name.contains("/")) {
@@ -58,17 +67,16 @@ record MaintenancePools(Proxmox proxmox) {
     return all;
   }
 
-  private static MaintenanceRecord parse(String pool, String comment) {
+  private static Comment parse(String pool, String comment) {
     int start = comment.indexOf('{');
     try {
-      return start < 0
-          ? BLANK
-          : CODEC.read(MaintenanceRecord.class, JsonText.read(comment.substring(start)).asObject());
+      Json.Obj json = JsonText.read(start < 0 ? "{}" : comment.substring(start)).asObject();
+      return new Comment(json, CODEC.read(MaintenanceRecord.class, json));
     } catch (JsonText.Malformed | IllegalArgumentException edited) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "The comment of the pool " + pool + " was edited and is no longer valid JSON.",
+              "The comment of the pool " + pool + " was edited, and PIVM can no longer read it.",
               "Repair it, or delete the pool and move the node's guests back yourself."),
           edited);
     }
@@ -92,13 +100,14 @@ record MaintenancePools(Proxmox proxmox) {
    * written.
    */
   void change(String node, UnaryOperator<MaintenanceRecord> change) {
-    MaintenanceRecord before = all().get(node);
-    MaintenanceRecord after = change.apply(before == null ? BLANK : before);
-    if (!after.equals(before)) {
+    Comment before = comments().get(node);
+    MaintenanceRecord after = change.apply(before == null ? BLANK : before.record());
+    if (before == null || !after.equals(before.record())) {
+      Json.Obj json = before == null ? CODEC.write(after) : CODEC.writeInto(before.json(), after);
       proxmox.call(
           (before == null ? ApiCall.post("/pools") : ApiCall.put("/pools"))
               .with("poolid", Cluster.MAINTENANCE_POOL + node)
-              .with("comment", HEAD + JsonText.write(CODEC.write(after))));
+              .with("comment", HEAD + JsonText.write(json)));
     }
   }
 

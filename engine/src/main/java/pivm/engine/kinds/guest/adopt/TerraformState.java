@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -63,7 +64,7 @@ public record TerraformState(
       return same
           ? null
           : "the state has "
-              + (type.manifestName() + " " + vmid + " " + name).strip()
+              + new GuestSubject(type, vmid, name).text()
               + ", but the cluster has "
               + seen.subject();
     }

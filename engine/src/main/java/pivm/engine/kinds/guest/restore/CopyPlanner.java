@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -111,7 +112,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     var change =
         new Change(
             ObjectKind.GUESTS,
-            type.manifestName() + " " + copy + " " + name,
+            new GuestSubject(type, copy, name).text(),
             copy,
             found.node(),
             ChangeAction.CREATE,
