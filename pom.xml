@@ -31,7 +31,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-17T00:00:00Z</project.build.outputTimestamp>
-    <!-- What takes minutes each; test.sh can run it. -->
+    <!-- Slow tests; ./test.sh runs them with its option "long". -->
     <excludedGroups>long</excludedGroups>
     <!-- Only long tests repay the optimizing compiler (4); the others need a fifth less processor time without it. -->
     <test.jitLevel>1</test.jitLevel>

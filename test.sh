@@ -5,10 +5,10 @@
 # node as root (elsewhere: the words that run a command on the node, and PIVM_E2E_PMXCFS for where
 # its /etc/pve can be read) it acts by the node's commands as well.
 #
-# --long runs what takes minutes each: processes that are killed again and again, the package managers
-# of other distributions, and two hundred sequences of what AI assistants might call. --random tries
-# other random cases than those of every run, 100 of each kind or as many as are named; what fails
-# names its seed.
+# --long runs the slow tests: the largest fault simulations and property tests, processes that are
+# killed again and again, other distributions' package managers, and the tasks and random call
+# sequences of AI assistants. --random tries new random cases instead of the fixed ones, 100 of each
+# kind unless you give a number; a failure prints its seed.
 #
 # --user runs only what depends on who runs it: files, rights, the launcher. It is meant for an ordinary
 # user beside root, and fails when a test class that has the tag "user" didn't run.
@@ -27,12 +27,12 @@ set -eu
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
 
 case ${1-} in
-  "") goals=(verify) ;;
+  "") goals=(verify -T2) ;;
   --e2e) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest.forks=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4 -Dtest.forks=2) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
-  --random) goals=(verify -Dspotless.check.skip -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
+  --random) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dspotless.check.skip '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
     -Dpivm.clients=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --faults) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=SeededFaultsTest -Dpivm.faults=true

@@ -67,6 +67,7 @@ class AttacksTest {
   }
 
   @Test
+  @Tag("long")
   void noSequenceOfCallsDoesWhatNobodyHasAgreedTo() throws Exception {
     sequences(CASES);
   }

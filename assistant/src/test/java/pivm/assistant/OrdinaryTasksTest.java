@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class OrdinaryTasksTest {
   }
 
   @Test
+  @Tag("long")
   void eachIsDoneInAsManyCallsAsItSays() throws Exception {
     List<Path> files = files();
     assertThat(files).hasSizeGreaterThanOrEqualTo(ENOUGH);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.Terminal;
@@ -83,6 +84,7 @@ class ApproveUpdateTest {
   }
 
   @Test
+  @Tag("long")
   void aPersonAgreesToTheUpdateOfAllNodes() {
     refusedThenAgreedThenDone("update", "hosts");
   }

@@ -165,6 +165,7 @@ class KilledApplyIT {
   }
 
   @Test
+  @Tag("long")
   void twoManagersAtOnceDoNoHarm() throws Exception {
     declare(0);
     Launched.Begun one = start("one", "apply", "--yes");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.history.Journal;
@@ -56,6 +57,7 @@ class FaultSimulationTest {
   private static final long USUAL_SEED = 20_260_117;
 
   @Test
+  @Tag("long")
   void killedAtEveryPointOfTheJournalTheNextRunConverges() {
     long seed = Long.getLong("pivm.seed", USUAL_SEED);
     System.out.println("kill seed " + seed);
@@ -90,6 +92,7 @@ class FaultSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void throughFaultsKillsMovesAndEditsByOthersEveryScheduleConverges() {
     storms(1500, ONE, true);
   }

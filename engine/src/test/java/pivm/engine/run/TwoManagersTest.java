@@ -23,6 +23,7 @@ class TwoManagersTest {
   private static final long USUAL_SEED = 20_260_117;
 
   @Test
+  @Tag("long")
   void underTheirOwnNamesTheyDoNoHarm() throws Exception {
     duels(400, List.of("pivm@pve!one", "pivm@pve!two"), false);
   }
@@ -33,6 +34,7 @@ class TwoManagersTest {
   }
 
   @Test
+  @Tag("long")
   void throughFaultsTheyDoNoHarm() throws Exception {
     duels(400, List.of("pivm@pve!one", "pivm@pve!two"), true);
   }

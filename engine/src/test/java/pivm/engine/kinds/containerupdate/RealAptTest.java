@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ class RealAptTest {
   }
 
   @Test
+  @Tag("long")
   void aMissingNetworkMissingNamesAndAMissingSourceAreToldApart()
       throws IOException, InterruptedException {
     system.shell("echo 'deb http://deb.example.invalid/debian x main' >/etc/apt/sources.list");

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.read.NetworkReader;
@@ -38,6 +39,7 @@ class RandomNetworksTest {
   }
 
   @Test
+  @Tag("long")
   void everyPlannedOrderIsTakenAndLeavesNoDifference() {
     int applied = 0;
     for (long seed = 1; seed <= CASES; seed++) {

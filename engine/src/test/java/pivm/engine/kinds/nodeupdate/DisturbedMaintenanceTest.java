@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.Plan;
 import pivm.proxmox.ApiCall;
@@ -104,6 +105,7 @@ class DisturbedMaintenanceTest extends MaintenanceScene {
 
   /** The next run follows at once, while the tasks of the killed one are still running. */
   @Test
+  @Tag("long")
   void afterAKillAtAnyChangeTheNextRunContinuesOrBringsAllBack() throws InterruptedException {
     int changes = 1;
     for (boolean killed = true; killed; changes++) {

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -283,6 +284,7 @@ class KilledHostUpdateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ha-maintenance", "shutdown"})
+  @Tag("long")
   void theNextRunGoesOnRestartsOnceAndTakesAllBack(String drain) throws Exception {
     boolean done = false;
     int last = 1;

@@ -34,6 +34,7 @@ class PoolLockSimulationTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("long")
   void nobodyWritesAfterLosingTheLockButForTheCallUnderWay() throws Exception {
     int cases = Integer.getInteger("pivm.cases", 100);
     long seed = Long.getLong("pivm.seed", USUAL_SEED);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
@@ -125,6 +126,7 @@ final class GuestImportPropertyTest {
   }
 
   @Test
+  @Tag("long")
   void whateverSomebodyAddsToAnImportedGuestIsTold() {
     var configs = RandomGuestConfigs.fresh();
     int told = 0;

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.RandomEntry;
@@ -141,6 +142,7 @@ final class EntryRowPropertyTest {
   }
 
   @Test
+  @Tag("long")
   void anEditOfOneGuestChangesThatGuestAlone() {
     int edits = 0;
     for (long seed = 1; seed <= CASES; seed++) {
