@@ -4,7 +4,7 @@ import java.util.List;
 import pivm.proxmox.json.Json;
 
 /**
- * The answer of a tool. The text contains all the information, because some clients ignore the
+ * A tool's response. The text contains all the information, because some clients ignore the
  * structured data.
  *
  * @param error true if trying again may succeed; false if a person has to act

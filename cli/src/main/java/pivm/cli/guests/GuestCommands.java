@@ -102,7 +102,7 @@ public final class GuestCommands {
             "pivm rehearse web-1",
             "test web-1, together with the guests it depends on",
             "pivm rehearse --share 15",
-            "test the 15 % of guests that have gone longest without a test, as the timer does",
+            "test the 15 % of guests that have gone the longest without a test, as the timer does",
             "pivm rehearse --last",
             "show the last results, including the output of guests that failed"),
         CommandEntry.of(

@@ -65,7 +65,7 @@ public final class SetupCommand implements Command {
       return TokenSetup.run(call);
     }
     if (call.parsed().has("--serve")) {
-      Actors.needPerson(call, "serve a web page that can change the cluster");
+      Actors.needPerson(call, "serve a web page that lets users make changes to the cluster");
     }
     if (call.parsed().has("--enable-timers")) {
       Actors.needPerson(call, "enable timers that apply the manifests");

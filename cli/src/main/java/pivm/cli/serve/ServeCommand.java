@@ -44,7 +44,7 @@ public final class ServeCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    Actors.needPerson(call, "serve a web page that can change the cluster");
+    Actors.needPerson(call, "serve a web page that lets users make changes to the cluster");
     var served = new ServedClusters(call);
     Map<String, ClusterApis.Components> clusters = served.places();
     if (clusters.isEmpty()) {

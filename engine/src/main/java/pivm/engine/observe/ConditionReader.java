@@ -39,7 +39,7 @@ public final class ConditionReader {
     this.proxmox = proxmox;
   }
 
-  /** The answers of a node. */
+  /** A node's responses. */
   private record NodeResult(
       String node, List<String> failed, @Nullable String kernel, @Nullable UnreadPart unknown) {}
 

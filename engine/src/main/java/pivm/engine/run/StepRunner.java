@@ -245,7 +245,7 @@ final class StepRunner {
     return switch (operation) {
       case Operation.SetPool _, Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
           false;
-      // A hibernated VM has the lock "suspended", and is resumed by starting it.
+      // A hibernated VM has a "suspended" lock; starting the VM resumes it.
       case Operation.Start _ -> lock != null && !lock.equals("suspended");
       default -> lock != null;
     };

@@ -156,7 +156,8 @@ public final class NodeStore implements Store {
     private final Lines lines;
 
     /**
-     * The extract as last written to the cluster file system. {@code kept} is the current extract.
+     * The extract as last written to the cluster file system. {@code extract} is the current
+     * extract.
      */
     private String known;
 

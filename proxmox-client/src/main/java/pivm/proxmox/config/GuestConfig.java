@@ -51,8 +51,8 @@ public record GuestConfig(
   }
 
   /**
-   * Reads the answer of {@code GET …/config?current=1}. Without {@code current}, the answer would
-   * mix current and pending values.
+   * Reads the response from {@code GET …/config?current=1}. Without {@code current}, the response
+   * would mix current and pending values.
    */
   public static GuestConfig ofConfig(GuestType type, Json.Obj answer) {
     var values = new TreeMap<String, String>();
@@ -69,8 +69,8 @@ public record GuestConfig(
   }
 
   /**
-   * Reads the answer of {@code GET …/pending}: it contains the current and pending values, but no
-   * raw LXC settings.
+   * Reads the response from {@code GET …/pending}, which contains the current and pending values
+   * but no raw LXC settings.
    */
   public static GuestConfig ofPending(GuestType type, Json answer) {
     var values = new TreeMap<String, String>();

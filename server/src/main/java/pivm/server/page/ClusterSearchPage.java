@@ -13,7 +13,7 @@ public final class ClusterSearchPage {
   private static final int ROWS = 200;
 
   /**
-   * The answer of one cluster.
+   * One cluster's search results.
    *
    * @param unreachable true if the cluster is unreachable and the answer comes from its last
    *     observation

@@ -6,7 +6,7 @@ package pivm.server.service;
 public interface AssistantService {
 
   /**
-   * The answer of a tool.
+   * A tool's response.
    *
    * @param error true if trying again may succeed
    * @param data the same content as JSON, for use by programs

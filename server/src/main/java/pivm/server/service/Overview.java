@@ -82,7 +82,7 @@ public record Overview(
       return total * (100 - reserve) / 100 - allocated;
     }
 
-    /** True if the free memory is smaller than the reserve. */
+    /** True if free memory is below the reserve. */
     public boolean isFull() {
       return total > 0 && room() < 0;
     }

@@ -246,7 +246,7 @@ final class PowerWorker implements OperationWorker {
     String problem = await(context, CEPH, new ClusterSwitches(context.proxmox())::cephInactive);
     return problem == null
         ? WorkEnd.done("Ceph is available")
-        : WorkEnd.failed("Ceph isn't ready (" + problem + "); guests are started anyway");
+        : WorkEnd.failed("Ceph isn't ready (" + problem + "); starting guests anyway");
   }
 
   private WorkEnd start(PowerOperation.GuestOn on, WorkContext context)

@@ -59,7 +59,7 @@ final class ReadOnlyToken implements Proxmox {
 
   /**
    * Reads the permissions of the token that can make changes. Proxmox omits objects that a token
-   * may not see, so a guest that only the other token can see would seem to be missing.
+   * isn't allowed to see, so a guest visible only to the other token would appear to be missing.
    */
   private Response permissions(ApiCall call) {
     Response response;

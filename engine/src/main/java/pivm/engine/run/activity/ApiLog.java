@@ -54,6 +54,8 @@ final class ApiLog {
               + "|/cluster/(?:nextid|ha/resources/[^/]+/(?:migrate|relocate))");
 
   /** Identifies a manager's cluster lock, which doesn't count as a change to the cluster. */
+  private static final String POOLS_PATH = "pools";
+
   private static final String LOCK = "?poolid=pivm-lock-";
 
   /** The log doesn't show what was changed in a guest's firewall. */
@@ -86,7 +88,7 @@ final class ApiLog {
   private static void forgetPool(List<ActivityEntry> entries, String by) {
     for (int i = entries.size() - 1; i >= 0; i--) {
       ActivityEntry entry = entries.get(i);
-      if (entry.by().equals(by) && entry.subject().equals("pools")) {
+      if (entry.by().equals(by) && entry.subject().equals(POOLS_PATH)) {
         entries.remove(i);
         if (entry.type() == ActivityType.ADDED) {
           return;

@@ -6,7 +6,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 
 /**
- * An answer of the simulated cluster.
+ * A response from the simulated cluster.
  *
  * @param reason the reason phrase, which contains Proxmox's error message
  * @param body null for an empty body
