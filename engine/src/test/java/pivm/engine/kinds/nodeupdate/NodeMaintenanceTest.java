@@ -351,7 +351,7 @@ class NodeMaintenanceTest extends MaintenanceScene {
   }
 
   @Test
-  void aRecordWithMissingMembersOrAnInvalidGuestIsStillRead() {
+  void aRecordWithMissingInvalidOrUnknownMembersIsReadAndKeepsTheUnknownOnes() {
     MaintainedCluster world = usual();
     world.proxmox.call(
         ApiCall.post("/pools")
@@ -360,7 +360,7 @@ class NodeMaintenanceTest extends MaintenanceScene {
                 "comment",
                 """
                 PIVM: out of service. Don't edit: {"since":"2026-12-24T13:00:00Z","by":"mara",\
-                "emptied":true,"moved":[201,"x"],"movedByHa":["203"],"stopped":[204]}\
+                "later":1,"emptied":true,"moved":[201,"x"],"movedByHa":["203"],"stopped":[204]}\
                 """));
     assertThat(world.maintenance().outOfService(world.inventory()).getFirst().form())
         .isEqualTo(
@@ -369,5 +369,10 @@ class NodeMaintenanceTest extends MaintenanceScene {
                 {"node":"pve-2","since":"2026-12-24T13:00:00Z","by":"mara","reason":"","emptied":true,
                  "away":[201,203],"off":[204]}\
                 """));
+
+    new MaintenancePools(world.proxmox).change(NODE, record -> record.withEmptied(false));
+    assertThat(world.proxmox.call(ApiCall.get("/pools")).objects())
+        .anySatisfy(
+            pool -> assertThat(pool.text("comment")).contains("\"later\":1,\"emptied\":false"));
   }
 }
