@@ -16,7 +16,7 @@ import pivm.simulator.Simulation;
 
 /** {@code pivm demo}: demonstrates the main features with real commands on a simulated cluster. */
 public final class DemoCommand implements Command {
-  private static final int LONGEST_SECONDS = 10;
+  private static final int LONGEST_SECONDS = 30;
 
   @Override
   public void declare(CommandOptions options) {

@@ -1,5 +1,6 @@
 package pivm.cli.gitops;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import pivm.cli.terminal.CommandCall;
@@ -12,6 +13,7 @@ import pivm.gitops.cluster.ManagedCluster;
 public final class AgentRunner {
   private final GitAgents agents;
   private final Thread thread;
+  private final AtomicBoolean ending = new AtomicBoolean();
 
   private AgentRunner(GitAgents agents) {
     this.agents = agents;
@@ -48,9 +50,14 @@ public final class AgentRunner {
                 runListeners)));
   }
 
-  /** Stops the agents after the current runs have finished. */
+  /**
+   * Stops the agents after the current runs have finished. Later calls only wait, because a second
+   * stop request would make the runs abandon their tasks.
+   */
   public void end() {
-    agents.end();
+    if (!ending.getAndSet(true)) {
+      agents.end();
+    }
     try {
       thread.join();
     } catch (InterruptedException interrupted) {

@@ -152,6 +152,8 @@ public final class ServeCommand implements Command {
       }
       keepUp(served, apis, tools);
     }
+    // A run that is still finishing may need what the caller closes next: the demo's cluster.
+    agents.end();
     return ExitCode.FAILED;
   }
 
