@@ -125,7 +125,7 @@ record CommitResult(
           SyncStatus.State.NEEDS_APPROVAL,
           StatusSentence.of("needs approval for " + CountedNouns.of(asked.size(), "change"))
               .typed(": " + approve)
-              .and(outcome.run() == null ? "." : ". The rest is applied" + exceptFor(held) + "."),
+              .and("." + rest(held)),
           Stream.concat(asked.stream(), held.stream()).toList(),
           at);
     }
@@ -158,6 +158,17 @@ record CommitResult(
         (again ? "is applied again after a manual change: " : "is applied: ") + done() + ".",
         List.of(),
         at);
+  }
+
+  /** Describes the changes that needed no approval; empty if there was no run. */
+  private String rest(List<String> held) {
+    RunResult run = outcome.run();
+    if (run == null) {
+      return "";
+    }
+    return run.interrupted() && !run.succeeded()
+        ? " The run was stopped; the rest will be retried."
+        : " The rest is applied" + exceptFor(held) + ".";
   }
 
   private SyncStatus status(SyncStatus.State state, String rest, List<String> details, Instant at) {
