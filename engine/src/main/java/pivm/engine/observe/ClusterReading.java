@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.BackupSelection;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.proxmox.json.Json;
 
 /** Converts API answers to the cluster-wide part of the inventory. */
@@ -38,7 +39,12 @@ final class ClusterReading {
         answers.rows(ClusterQuestion.BACKUPS).stream()
             .map(job -> BackupSelection.of(job::text))
             .toList(),
-        claims.withHaOrReplication());
+        claims.withHaOrReplication(),
+        answers.get(ClusterQuestion.REPLICATION) == null
+            ? null
+            : answers.rows(ClusterQuestion.REPLICATION).stream()
+                .map(job -> ReplicationJob.of(job.text("id", ""), job::text))
+                .toList());
   }
 
   /** A standalone node has no entry of type cluster and needs no quorum. */

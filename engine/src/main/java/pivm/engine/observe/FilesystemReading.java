@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.files.ClusterFilesystem;
@@ -106,7 +107,10 @@ final class FilesystemReading {
             .filter(job -> job.type().equals("vzdump"))
             .map(job -> BackupSelection.of(job::value))
             .toList(),
-        claims.withHaOrReplication());
+        claims.withHaOrReplication(),
+        files.sections("replication.cfg").stream()
+            .map(job -> ReplicationJob.of(job.id(), job::value))
+            .toList());
   }
 
   private VmidClaims claims(SortedSet<Integer> existing) {
@@ -193,12 +197,7 @@ final class FilesystemReading {
         limited,
         use(section.id(), limited, nodes),
         new TreeMap<>(),
-        section.value("server"),
-        parseInteger(section.value("max-protected-backups")));
-  }
-
-  private static @Nullable Integer parseInteger(@Nullable String text) {
-    return text != null && text.matches("-?\\d{1,6}") ? Integer.valueOf(text) : null;
+        section.values());
   }
 
   private SortedMap<String, Storage.Use> use(

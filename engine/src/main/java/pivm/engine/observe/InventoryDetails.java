@@ -67,7 +67,7 @@ final class InventoryDetails {
           return true;
         });
     return new Inventory(
-        inventory.cluster(),
+        ReplicationReading.withStatus(proxmox, inventory, needs.fresh(), unknown),
         nodes,
         guests,
         storages,
@@ -290,7 +290,9 @@ final class InventoryDetails {
               row.integer("ctime", 0),
               row.text("parent"),
               row.text("notes"),
-              row.flag("protected")));
+              row.flag("protected"),
+              "failed".equals(row.get("verification").asObject().text("state")),
+              row.text("encrypted")));
     }
     return volumes;
   }

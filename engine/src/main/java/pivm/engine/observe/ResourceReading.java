@@ -154,8 +154,22 @@ final class ResourceReading {
         TextSets.of(row.text("nodes")),
         new TreeMap<>(),
         new TreeMap<>(),
-        row.text("server"),
-        row.has("max-protected-backups") ? (int) row.integer("max-protected-backups", -1) : null);
+        fields(row));
+  }
+
+  /** Leaves out the digest, which changes with every other storage. */
+  private static SortedMap<String, String> fields(Json.Obj row) {
+    var fields = new TreeMap<String, String>();
+    if (row.has("plugintype")) {
+      return fields;
+    }
+    for (String name : row.members().keySet()) {
+      String text = row.text(name);
+      if (text != null && !name.equals("digest")) {
+        fields.put(name, text);
+      }
+    }
+    return fields;
   }
 
   /** Adds what one node reports about a storage, including the plugin's default values. */
@@ -180,7 +194,6 @@ final class ResourceReading {
         storage.nodes(),
         use,
         storage.volumes(),
-        storage.server(),
-        storage.mostProtected());
+        storage.fields());
   }
 }

@@ -1,5 +1,7 @@
 package pivm.engine.rails;
 
+import java.util.Map;
+import java.util.TreeMap;
 import pivm.engine.model.inventory.Storage;
 
 /** Changes the storages of a {@link World}. */
@@ -26,8 +28,7 @@ final class SampleStorages {
         one.nodes(),
         one.use(),
         one.volumes(),
-        server,
-        null);
+        new TreeMap<>(Map.of("server", server)));
   }
 
   private SampleStorages() {}

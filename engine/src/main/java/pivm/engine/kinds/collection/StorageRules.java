@@ -193,8 +193,7 @@ final class StorageRules implements CollectionRules {
             new TreeSet<>(List.copyOf(CollectionField.words(values.get("nodes")))),
             use,
             known == null ? new TreeMap<>() : known.volumes(),
-            values.get("server"),
-            known == null ? null : known.mostProtected()));
+            values));
     return inventory.withStorages(storages);
   }
 

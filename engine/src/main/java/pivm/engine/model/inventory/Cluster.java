@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param haSeen true if the HA configuration could be read
  * @param backupJobs the guests that each job selects; empty if the jobs can't be read
  * @param withHaOrReplication the VMIDs, used or not, that HA or replication refer to
+ * @param replication the replication jobs; null if they can't be read
  */
 public record Cluster(
     @Nullable String name,
@@ -33,7 +34,8 @@ public record Cluster(
     boolean forbiddenTags,
     boolean haSeen,
     List<BackupSelection> backupJobs,
-    Set<Integer> withHaOrReplication) {
+    Set<Integer> withHaOrReplication,
+    @Nullable List<ReplicationJob> replication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
    * whenever it observes the cluster, so every manager of the cluster sees that the node is out of
@@ -50,6 +52,7 @@ public record Cluster(
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
     backupJobs = List.copyOf(backupJobs);
     withHaOrReplication = Set.copyOf(withHaOrReplication);
+    replication = replication == null ? null : List.copyOf(replication);
   }
 
   public Cluster(
@@ -60,7 +63,18 @@ public record Cluster(
       SortedMap<String, HaRule> haRules,
       SortedSet<String> pools,
       boolean forbiddenTags) {
-    this(name, version, quorate, claims, haRules, pools, forbiddenTags, true, List.of(), Set.of());
+    this(
+        name,
+        version,
+        quorate,
+        claims,
+        haRules,
+        pools,
+        forbiddenTags,
+        true,
+        List.of(),
+        Set.of(),
+        List.of());
   }
 
   public boolean isOutOfService(String node) {
@@ -89,7 +103,30 @@ public record Cluster(
         forbiddenTags,
         haSeen,
         backupJobs,
-        withHaOrReplication);
+        withHaOrReplication,
+        replication);
+  }
+
+  public Cluster withReplication(@Nullable List<ReplicationJob> jobs) {
+    return new Cluster(
+        name,
+        version,
+        quorate,
+        claims,
+        haRules,
+        pools,
+        forbiddenTags,
+        haSeen,
+        backupJobs,
+        withHaOrReplication,
+        jobs);
+  }
+
+  /** Returns a guest's replication jobs; empty if it has none, or if the jobs can't be read. */
+  public List<ReplicationJob> replicationOf(int vmid) {
+    return replication == null
+        ? List.of()
+        : replication.stream().filter(job -> job.vmid() == vmid).toList();
   }
 
   /** True if PIVM has verified that neither HA nor replication refers to the VMID. */

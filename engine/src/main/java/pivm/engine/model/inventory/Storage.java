@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param use the storage's usage, by node
  * @param volumes volumes by node (a shared storage's volumes are listed under just one of its
  *     nodes); nodes that were not read have no entry
- * @param server host name or address of its server; null if it has none or it is unknown
- * @param mostProtected maximum number of protected backups per guest, -1 for unlimited; null for
- *     Proxmox's default
+ * @param fields the fields of its definition, as Proxmox names them; empty if it can't be read
  */
 public record Storage(
     String id,
@@ -31,10 +29,9 @@ public record Storage(
     SortedSet<String> nodes,
     SortedMap<String, Use> use,
     SortedMap<String, SortedMap<String, Volume>> volumes,
-    @Nullable String server,
-    @Nullable Integer mostProtected) {
+    SortedMap<String, String> fields) {
 
-  /** Creates a storage whose server is unknown. */
+  /** Creates a storage whose definition is unknown. */
   public Storage(
       String id,
       String type,
@@ -44,7 +41,7 @@ public record Storage(
       SortedSet<String> nodes,
       SortedMap<String, Use> use,
       SortedMap<String, SortedMap<String, Volume>> volumes) {
-    this(id, type, content, shared, enabled, nodes, use, volumes, null, null);
+    this(id, type, content, shared, enabled, nodes, use, volumes, new TreeMap<>());
   }
 
   /**
@@ -66,6 +63,9 @@ public record Storage(
    * @param parent the base volume of a linked clone, as the storage names it; null for none
    * @param notes first line of a backup's notes; null for none
    * @param guarded true if it is protected from removal
+   * @param damaged true if a backup server's verification of this backup has failed
+   * @param key fingerprint of the key that encrypts this backup, or {@code 1} if the server doesn't
+   *     report it; null if it isn't encrypted
    */
   public record Volume(
       String id,
@@ -76,7 +76,23 @@ public record Storage(
       long created,
       @Nullable String parent,
       @Nullable String notes,
-      boolean guarded) {
+      boolean guarded,
+      boolean damaged,
+      @Nullable String key) {
+
+    public Volume(
+        String id,
+        String content,
+        @Nullable Integer owner,
+        long size,
+        String format,
+        long created,
+        @Nullable String parent,
+        @Nullable String notes,
+        boolean guarded) {
+      this(id, content, owner, size, format, created, parent, notes, guarded, false, null);
+    }
+
     public Volume(
         String id,
         String content,
@@ -98,6 +114,19 @@ public record Storage(
         long created) {
       this(id, content, owner, size, format, created, null, null);
     }
+
+    /**
+     * True if a backup server is still receiving this backup. The server then reports no size,
+     * which Proxmox VE lists as 1 (pve-storage, src/PVE/Storage/PBSPlugin.pm {@code list_volumes}).
+     */
+    public boolean unfinished() {
+      return format.startsWith("pbs-") && size <= 1;
+    }
+
+    /** True if this is a finished backup that isn't known to be damaged. */
+    public boolean usableBackup() {
+      return content.equals("backup") && !damaged && !unfinished();
+    }
   }
 
   public Storage {
@@ -105,6 +134,21 @@ public record Storage(
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
     use = Collections.unmodifiableSortedMap(new TreeMap<>(use));
     volumes = Collections.unmodifiableSortedMap(new TreeMap<>(volumes));
+    fields = Collections.unmodifiableSortedMap(new TreeMap<>(fields));
+  }
+
+  /** Returns the host name or address of its server; null if it has none or it is unknown. */
+  public @Nullable String server() {
+    return fields.get("server");
+  }
+
+  /**
+   * Returns the maximum number of protected backups per guest, -1 for unlimited; null for Proxmox's
+   * default.
+   */
+  public @Nullable Integer mostProtected() {
+    String most = fields.get("max-protected-backups");
+    return most != null && most.matches("-?\\d{1,6}") ? Integer.valueOf(most) : null;
   }
 
   public boolean onNode(String node) {
@@ -112,11 +156,10 @@ public record Storage(
   }
 
   public Storage withVolumes(SortedMap<String, SortedMap<String, Volume>> read) {
-    return new Storage(id, type, content, shared, enabled, nodes, use, read, server, mostProtected);
+    return new Storage(id, type, content, shared, enabled, nodes, use, read, fields);
   }
 
   public Storage withUse(SortedMap<String, Use> read) {
-    return new Storage(
-        id, type, content, shared, enabled, nodes, read, volumes, server, mostProtected);
+    return new Storage(id, type, content, shared, enabled, nodes, read, volumes, fields);
   }
 }

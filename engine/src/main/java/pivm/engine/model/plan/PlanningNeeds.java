@@ -15,7 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  *
  * @param snapshots guests whose snapshots are needed
  * @param fresh guests whose current power state is needed, because the cluster's resource list lags
- *     by a few seconds
+ *     by a few seconds. The status of their replication jobs is read too
  * @param volumes storages whose content is needed, by node; if a node has an empty list, only the
  *     free space of its storages is needed
  * @param nodes nodes whose bridges and memory details are needed

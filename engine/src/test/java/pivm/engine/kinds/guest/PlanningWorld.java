@@ -273,7 +273,8 @@ public final class PlanningWorld {
             false,
             haSeen,
             List.of(),
-            Set.of());
+            Set.of(),
+            List.of());
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
 

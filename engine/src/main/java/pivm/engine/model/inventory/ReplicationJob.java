@@ -1,0 +1,47 @@
+package pivm.engine.model.inventory;
+
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.BooleanText;
+
+/**
+ * A storage replication job. It copies a guest's ZFS volumes from the guest's node to another node.
+ *
+ * @param id {@code 100-0}
+ * @param enabled false if the job is disabled or marked for removal
+ * @param status null if not read; only the guest's own node knows it
+ */
+public record ReplicationJob(
+    String id, int vmid, String target, boolean enabled, @Nullable Status status) {
+
+  /**
+   * The result of a job's runs.
+   *
+   * @param lastSync the last successful run; null if there was none
+   * @param failures the number of runs that have failed since then
+   * @param error the reason why the last run failed; null if it didn't
+   */
+  public record Status(@Nullable Instant lastSync, int failures, @Nullable String error) {}
+
+  /** Reads a job from its fields. Pass null for any field that isn't set. */
+  public static ReplicationJob of(String id, Function<String, @Nullable String> fields) {
+    String vmid = id.split("-", 2)[0];
+    return new ReplicationJob(
+        id,
+        vmid.matches("\\d{1,9}") ? Integer.parseInt(vmid) : 0,
+        Objects.requireNonNullElse(fields.apply("target"), ""),
+        !BooleanText.isOn(fields.apply("disable")) && fields.apply("remove_job") == null,
+        null);
+  }
+
+  public ReplicationJob withStatus(@Nullable Status read) {
+    return new ReplicationJob(id, vmid, target, enabled, read);
+  }
+
+  /** True if the last run is known to have failed. */
+  public boolean failing() {
+    return status != null && status.failures() > 0;
+  }
+}
