@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.text.calendar.CalendarExpression;
+import pivm.engine.text.calendar.ProxmoxSchedule;
 
 /**
  * A backup job of the cluster.
@@ -60,16 +61,9 @@ public record BackupJob(
   /** Returns null if the schedule can't be read. */
   @Nullable CalendarExpression times(ZoneId zone) {
     try {
-      return CalendarExpression.parse(calendar(), zone);
+      return ProxmoxSchedule.parse(schedule, zone);
     } catch (IllegalArgumentException unreadable) {
       return null;
     }
-  }
-
-  /** In Proxmox, a time without a colon specifies only the minutes ({@code *}{@code /15}). */
-  private String calendar() {
-    int last = schedule.lastIndexOf(' ') + 1;
-    String time = schedule.substring(last);
-    return time.matches("[0-9*/,.]+") ? schedule.substring(0, last) + "*:" + time : schedule;
   }
 }

@@ -11,7 +11,7 @@ final class CalendarComponent {
    *
    * @param fromEnd true to count backwards from the end of the month ({@code ~1} is the last day)
    */
-  private record Range(int first, int last, int step, boolean fromEnd) {
+  record Range(int first, int last, int step, boolean fromEnd) {
     boolean matches(int value) {
       return value >= first && value <= last && (value - first) % step == 0;
     }
@@ -19,7 +19,7 @@ final class CalendarComponent {
 
   private final List<Range> ranges;
 
-  private CalendarComponent(List<Range> ranges) {
+  CalendarComponent(List<Range> ranges) {
     this.ranges = List.copyOf(ranges);
   }
 
@@ -65,7 +65,7 @@ final class CalendarComponent {
     return new Range(only, slash < 0 ? only : greatest, step, fromEnd);
   }
 
-  private static int number(String text, int least, int greatest) {
+  static int number(String text, int least, int greatest) {
     int value;
     try {
       value = Integer.parseInt(text);

@@ -53,7 +53,7 @@ public final class CalendarExpression {
   private final CalendarComponent seconds;
   private final ZoneId zone;
 
-  private CalendarExpression(
+  CalendarExpression(
       String text,
       Set<DayOfWeek> weekdays,
       CalendarComponent[] date,
@@ -145,7 +145,7 @@ public final class CalendarExpression {
     }
   }
 
-  private static Set<DayOfWeek> weekdays(String text) {
+  static Set<DayOfWeek> weekdays(String text) {
     Set<DayOfWeek> days = EnumSet.noneOf(DayOfWeek.class);
     for (String part : text.split(",", -1)) {
       int dots = part.indexOf("..");
