@@ -145,7 +145,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     String name = PACKAGES.get(service);
     if (name != null
         && !set.containsKey("setup.packages")
-        && context.manager().connection().node() != null) {
+        && context.manager().connection().hasRoot()) {
       creation.put("packages", Json.array(List.of(Json.of(name))));
       if (service.equals("web")) {
         creation.put("port", 80);

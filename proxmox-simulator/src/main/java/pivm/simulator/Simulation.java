@@ -1,7 +1,9 @@
 package pivm.simulator;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +21,8 @@ import pivm.simulator.command.NodeShell;
 import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Rehearsal;
 import pivm.simulator.http.SimulatorServer;
+import pivm.simulator.json.Doc;
+import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.SimulatedTime;
@@ -221,6 +225,33 @@ public final class Simulation implements AutoCloseable {
     Path written = commands(folder);
     if (commands != null) {
       commands.addShells();
+    }
+    return written;
+  }
+
+  /**
+   * Lets PIVM act as root on the nodes, if the API only listens on the loopback interface. This
+   * adds a file to the folder of {@link #commands}, which tells PIVM how to recognize this
+   * simulation.
+   *
+   * @return the value for {@code PIVM_SIMULATOR}; null if other machines can reach the API
+   * @throws IOException if the folder can't be written
+   */
+  public synchronized @Nullable Path offerRoot(Path folder) throws IOException {
+    if (!server.isOnLoopback()) {
+      return null;
+    }
+    Path written = commands(folder);
+    var description =
+        new Doc()
+            .put("fingerprint", fingerprint())
+            .put("authority", cluster.<String>with(state -> state.authority().fingerprint()))
+            .put("node", nodeNames().getFirst());
+    Path file = Files.writeString(written.resolve(".simulator.json"), JsonOut.write(description));
+    // PIVM doesn't trust what other users can write, and a umask may allow them to.
+    for (Path own : List.of(written, file, written.resolve(".socket"))) {
+      Files.setPosixFilePermissions(
+          own, PosixFilePermissions.fromString(own.equals(written) ? "rwx------" : "rw-------"));
     }
     return written;
   }

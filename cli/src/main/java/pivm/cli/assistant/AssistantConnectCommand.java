@@ -17,6 +17,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.text.ManifestFormatter;
@@ -60,6 +61,7 @@ public final class AssistantConnectCommand implements Command {
           "PIVM_ENDPOINT",
           "PIVM_TOKEN",
           "PIVM_FINGERPRINT",
+          SimulatedNodes.VARIABLE,
           "PIVM_PROXMOX_VIA",
           "PIVM_PROXMOX_PMXCFS",
           "PIVM_SETUP_STATE_DIR");

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
 import pivm.engine.report.ScreenStyle;
@@ -39,6 +41,8 @@ import pivm.simulator.Simulation;
  * they run.
  */
 final class DemoStage {
+  static final String NODES = ".nodes";
+
   private static final Pattern CONFIRM = Pattern.compile("--confirm ([0-9a-f]+)");
 
   /** The default port of {@code pivm serve}. */
@@ -50,13 +54,27 @@ final class DemoStage {
   private final Path folder;
   private final Simulation simulation;
   private final ScreenStyle style;
+
+  /** The folder that gives root on the nodes; null if its socket can't be created. */
+  private final @Nullable Path nodes;
+
   private String lastOutput = "";
 
   DemoStage(CommandEnvironment shell, Path folder, Simulation simulation) {
     this.shell = shell;
     this.folder = folder;
     this.simulation = simulation;
+    this.nodes = root(simulation, folder.resolve(NODES));
     this.style = ScreenStyle.of(shell.terminal().out() && shell.terminal().colour());
+  }
+
+  private static @Nullable Path root(Simulation simulation, Path folder) {
+    try {
+      return simulation.offerRoot(folder);
+    } catch (IOException pathTooLong) {
+      // The tour itself doesn't need root.
+      return null;
+    }
   }
 
   Path folder() {
@@ -170,6 +188,9 @@ final class DemoStage {
     environment.put("PIVM_ENDPOINT", simulation.endpoint());
     environment.put("PIVM_TOKEN", simulation.token());
     environment.put("PIVM_FINGERPRINT", simulation.fingerprint());
+    if (nodes != null) {
+      environment.put(SimulatedNodes.VARIABLE, nodes.toString());
+    }
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     environment.put("PIVM_ACTOR", "human");
     environment.put("PIVM_GITOPS_INTERVAL", "3s");
@@ -216,6 +237,7 @@ final class DemoStage {
             + simulation.token()
             + "'\n  export PIVM_FINGERPRINT="
             + simulation.fingerprint()
+            + (nodes == null ? "" : "\n  export " + SimulatedNodes.VARIABLE + "=" + nodes)
             + "\n  cd "
             + folder
             + "\n");

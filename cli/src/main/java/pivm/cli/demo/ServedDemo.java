@@ -80,7 +80,7 @@ final class ServedDemo {
     stage.pace(0.05);
     stage.printHeading("A simulated cluster that follows a git repository");
     SafeFile.write(stage.manifest(), "[]\n");
-    Files.writeString(stage.folder().resolve(".gitignore"), "state\n");
+    Files.writeString(stage.folder().resolve(".gitignore"), "state\n" + DemoStage.NODES + "\n");
     stage.silently(ExitCode.DONE, "import");
 
     git("Anna", "init", "-q", "-b", "main");

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -15,6 +16,7 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
 
@@ -67,7 +69,7 @@ public final class SimCommand implements Command {
             Files.createDirectories(call.shell().directory().resolve(files)));
       }
       Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> clear(folder)));
-      ready(call, simulation, simulation.commands(folder));
+      ready(call, simulation, simulation.commands(folder), simulation.offerRoot(folder));
       new CountDownLatch(1).await();
     }
     return ExitCode.DONE;
@@ -106,7 +108,11 @@ public final class SimCommand implements Command {
     throw parsed.usage("--listen has port " + text + "; it must be a number from 0 to 65535");
   }
 
-  private static void ready(CommandCall call, Simulation simulation, Path bin) {
+  /**
+   * @param root the folder that gives root on the nodes; null if it isn't offered
+   */
+  private static void ready(
+      CommandCall call, Simulation simulation, Path bin, @Nullable Path root) {
     CommandOutput output = call.output();
     if (output.json()) {
       output.json(
@@ -116,6 +122,7 @@ public final class SimCommand implements Command {
               .put("fingerprint", simulation.fingerprint())
               .put("nodes", Json.array(simulation.nodeNames().stream().map(Json.Str::new).toList()))
               .put("bin", bin.toString())
+              .putIfPresent("simulator", root == null ? null : root.toString())
               .build());
     } else {
       output.line(
@@ -125,9 +132,16 @@ public final class SimCommand implements Command {
       output.line("  export PIVM_ENDPOINT=" + simulation.endpoint());
       output.line("  export PIVM_TOKEN='" + simulation.token() + "'");
       output.line("  export PIVM_FINGERPRINT=" + simulation.fingerprint());
+      if (root != null) {
+        output.line("  export " + SimulatedNodes.VARIABLE + "=" + root);
+      }
       output.line(
           "  export PATH=" + bin + ":$PATH   # qm, pct, pvesh, pvesm, pvecm of its first node");
       output.line("  pivm sim fault --help   # injects faults");
+      if (root == null) {
+        output.line(
+            "Rehearsals and updates need root on a node, which is only simulated with a loopback address in --listen.");
+      }
       output.line("Ctrl-C stops it and discards all changes.");
     }
     call.shell().out().flush();

@@ -94,7 +94,7 @@ final class ClusterParts {
     String cluster = connection.cluster();
     Store store = connection.store(workspace, cluster);
     NodeAccess node = connection.node();
-    NodeShell shell = node == null ? NodeShell.none() : node.nodes();
+    NodeShell shell = connection.shell();
     this.lock = connection.lock(store);
     var machine = new ThisMachine(shell);
     var preflights =
@@ -128,7 +128,7 @@ final class ClusterParts {
                     new PlannedKind(ResourceKinds.NETWORK, networks::observer, network)),
                 collections.kinds().stream())
             .toList();
-    GuestUnlocker unlocker = node == null ? GuestUnlocker.none() : node.unlocker();
+    GuestUnlocker unlocker = connection.unlocker();
     var workers =
         new HashMap<ObjectKind, OperationWorker>(
             Map.of(

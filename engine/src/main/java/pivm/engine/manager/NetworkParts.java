@@ -60,8 +60,8 @@ public record NetworkParts(
       """;
 
   static NetworkParts of(Workspace workspace, ClusterConnection connection, Store store) {
-    NodeShell shell = shell(connection);
-    boolean commands = connection.node() != null;
+    NodeShell shell = connection.shell();
+    boolean commands = connection.hasRoot();
     return new NetworkParts(
         workspace,
         new NodeNetworks(connection.proxmox(), shell, commands),
@@ -69,12 +69,6 @@ public record NetworkParts(
         new NodeRollback(shell),
         commands ? byShell(connection, shell) : newConnection(workspace),
         new HostReader(connection.proxmox(), shell));
-  }
-
-  /** Returns a shell on the nodes, if available. */
-  public static NodeShell shell(ClusterConnection connection) {
-    NodeAccess node = connection.node();
-    return node == null ? NodeShell.none() : node.nodes();
   }
 
   NetworkWorker worker(NetworkConfirmation confirmation) {

@@ -286,7 +286,7 @@ public final class PlanDraft implements AutoCloseable {
 
   /** Returns true if PIVM can install packages in new guests from this machine. */
   public boolean installs() {
-    return manager.connection().node() != null;
+    return manager.connection().hasRoot();
   }
 
   @Nullable Request request() {

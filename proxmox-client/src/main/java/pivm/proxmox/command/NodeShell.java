@@ -122,4 +122,13 @@ public interface NodeShell {
   static NodeShell ofCluster(String local, Path pmxcfs, @Nullable Path folder) {
     return new ClusterShell(local, pmxcfs, folder);
   }
+
+  /**
+   * Returns a shell on the nodes of a simulator.
+   *
+   * @param socket the local socket on which the simulator accepts commands
+   */
+  static NodeShell ofSimulator(Path socket) {
+    return new SimulatorShell(socket);
+  }
 }

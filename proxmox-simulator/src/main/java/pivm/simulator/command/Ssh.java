@@ -37,10 +37,12 @@ final class Ssh {
     return new NodeShell(caller.on(node)).run(unquoted(String.join(" ", rest)), terminal);
   }
 
-  /** Returns the node with this address; empty if the node is unreachable. */
+  /** Returns the node with this address or name; empty if the node is unreachable. */
   private static String reachable(Cluster cluster, String address) {
     for (Node node : cluster.nodes()) {
-      if (node.address().equals(address) && node.isOnline() && node.unreachable() == null) {
+      if ((node.address().equals(address) || node.name().equals(address))
+          && node.isOnline()
+          && node.unreachable() == null) {
         return node.name();
       }
     }

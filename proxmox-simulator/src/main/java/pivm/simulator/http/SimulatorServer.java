@@ -149,6 +149,11 @@ public final class SimulatorServer implements AutoCloseable {
         .create();
   }
 
+  /** True if only this machine can reach the server. */
+  public boolean isOnLoopback() {
+    return server.getInetAddress().isLoopbackAddress();
+  }
+
   public int port() {
     return server.getLocalPort();
   }

@@ -19,6 +19,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.lock.PoolLock;
+import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
@@ -31,6 +32,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandProxmox;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;
@@ -44,6 +46,7 @@ import pivm.proxmox.https.HttpsSettings;
  * @param place the cluster's name in messages
  * @param node access as root on a node; null elsewhere
  * @param files the cluster file system that is read, or a copy of it; null if there is none
+ * @param simulated access as root to the nodes of a simulator; null for a real cluster
  */
 public record ClusterConnection(
     Proxmox proxmox,
@@ -51,7 +54,8 @@ public record ClusterConnection(
     @Nullable String user,
     String place,
     @Nullable NodeAccess node,
-    @Nullable Path files)
+    @Nullable Path files,
+    @Nullable SimulatedNodes simulated)
     implements AutoCloseable {
   /**
    * @throws PivmException if the settings do not define how to reach a cluster
@@ -62,6 +66,10 @@ public record ClusterConnection(
     String endpoint = settings.text(SettingKeys.ENDPOINT);
     boolean byCommands = "cli".equals(settings.text(SettingKeys.VIA));
     Path folder = pmxcfs == null ? null : workspace.directory().resolve(pmxcfs);
+    SimulatedNodes simulated = SimulatedNodes.of(workspace);
+    if (simulated != null && endpoint != null) {
+      return ofSimulator(workspace, simulated, endpoint, folder, byCommands);
+    }
     if (folder != null && !byCommands) {
       return ofFiles(workspace, folder, endpoint);
     }
@@ -91,7 +99,38 @@ public record ClusterConnection(
     }
     String user = token(workspace, SettingKeys.TOKEN).owner();
     Proxmox proxmox = new CountedProxmox(https(workspace, user), endpoint);
-    return new ClusterConnection(proxmox, Observer.over(proxmox), user, endpoint, null, null);
+    return new ClusterConnection(proxmox, Observer.over(proxmox), user, endpoint, null, null, null);
+  }
+
+  /**
+   * @param folder the configured cluster file system. It is only read if it is the simulator's: on
+   *     a node, the settings name the real cluster's
+   */
+  private static ClusterConnection ofSimulator(
+      Workspace workspace,
+      SimulatedNodes nodes,
+      String endpoint,
+      @Nullable Path folder,
+      boolean byCommands) {
+    Path files =
+        folder != null && nodes.authority().equals(new ClusterFilesystem(folder).authority())
+            ? folder
+            : null;
+    if (folder != null && files == null) {
+      workspace.remark(
+          "warning: "
+              + folder
+              + " is ignored, because it doesn't belong to the simulator at "
+              + endpoint);
+    }
+    String user = byCommands ? "root@pam" : token(workspace, SettingKeys.TOKEN).owner();
+    Proxmox proxmox =
+        byCommands ? nodes.commands() : new CountedProxmox(https(workspace, user), endpoint);
+    Observer observer =
+        files == null
+            ? Observer.over(proxmox)
+            : byCommands ? Observer.onNode(files, proxmox) : Observer.onNodeByToken(files, proxmox);
+    return new ClusterConnection(proxmox, observer, user, endpoint, null, files, nodes);
   }
 
   private static ClusterConnection ofFiles(
@@ -106,7 +145,13 @@ public record ClusterConnection(
     }
     if (endpoint == null) {
       return new ClusterConnection(
-          new ReadOnly(folder), Observer.overFiles(folder), null, folder.toString(), null, folder);
+          new ReadOnly(folder),
+          Observer.overFiles(folder),
+          null,
+          folder.toString(),
+          null,
+          folder,
+          null);
     }
     String user = token(workspace, SettingKeys.TOKEN).owner();
     Proxmox proxmox = https(workspace, user);
@@ -120,7 +165,26 @@ public record ClusterConnection(
         here != null && here.pmxcfs().equals(folder)
             ? here
             : NodeAccess.simulated(folder, workspace.environment()),
-        folder);
+        folder,
+        null);
+  }
+
+  /** True if PIVM can run commands as root on the nodes. */
+  public boolean hasRoot() {
+    return node != null || simulated != null;
+  }
+
+  /** Returns a root shell on the nodes; without {@linkplain #hasRoot root}, it reaches none. */
+  public NodeShell shell() {
+    return node != null ? node.nodes() : simulated != null ? simulated.shell() : NodeShell.none();
+  }
+
+  public GuestUnlocker unlocker() {
+    return node != null
+        ? node.unlocker()
+        : simulated != null
+            ? new CommandUnlocker(simulated.first(), simulated.runner())
+            : GuestUnlocker.none();
   }
 
   /**

@@ -4,14 +4,12 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.workspace.secret.ThisUser;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.CommandProxmox;
 import pivm.proxmox.command.CommandRunner;
@@ -77,7 +75,7 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   public ClusterConnection connection() {
     Proxmox proxmox = new CommandProxmox(runner, node, nodes(), pmxcfs.resolve("priv"));
     return new ClusterConnection(
-        proxmox, Observer.onNode(pmxcfs, proxmox), "root@pam", "node " + node, this, pmxcfs);
+        proxmox, Observer.onNode(pmxcfs, proxmox), "root@pam", "node " + node, this, pmxcfs, null);
   }
 
   /** Returns the comments of all resource pools. This reads a file and starts no process. */
@@ -102,31 +100,6 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   }
 
   public GuestUnlocker unlocker() {
-    return new GuestUnlocker() {
-      @Override
-      public boolean unlock(String where, GuestType type, int vmid) {
-        String tool = type == GuestType.QEMU ? "qm" : "pct";
-        return done(where, List.of(tool, "unlock", Integer.toString(vmid)));
-      }
-
-      @Override
-      public boolean destroyLocked(String where, int vmid) {
-        return done(where, List.of("qm", "destroy", Integer.toString(vmid), "--skiplock", "1"));
-      }
-    };
-  }
-
-  private boolean done(String where, List<String> command) {
-    if (!where.equals(node)) {
-      return false;
-    }
-    try {
-      return runner.run(command).exitCode() == 0;
-    } catch (IOException absent) {
-      return false;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return new CommandUnlocker(node, runner);
   }
 }
