@@ -21,7 +21,6 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.Shortage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -95,16 +94,13 @@ final class InventoryDetails {
             "snapshots of " + guest.subject(),
             InventoryDetails::snapshots);
     if (read != null) {
-      List<Snapshot> detailed =
-          guest.type() == GuestType.QEMU
-              ? read.stream().map(one -> withDrives(one, guest, path)).toList()
-              : read;
+      List<Snapshot> detailed = read.stream().map(one -> withConfig(one, guest, path)).toList();
       replace(guest.vmid(), now -> now.withSnapshots(detailed));
     }
   }
 
-  /** An ISO image in the CD-ROM drive of a snapshot can prevent a VM's migration. */
-  private Snapshot withDrives(Snapshot snapshot, ObservedGuest guest, String path) {
+  /** The disks and CD-ROM images in a snapshot can prevent a rollback or a migration. */
+  private Snapshot withConfig(Snapshot snapshot, ObservedGuest guest, String path) {
     Snapshot detailed =
         ask(
             ApiCall.get(path + "/config").with("snapshot", snapshot.name()),
@@ -119,7 +115,8 @@ final class InventoryDetails {
         .asObject()
         .members()
         .forEach((key, value) -> {
-          if (value instanceof Json.Str(String text)) {
+          String text = value.asText();
+          if (text != null) {
             texts.put(key, text);
           }
         });

@@ -1,15 +1,26 @@
 package pivm.engine.rails;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Snapshot;
 
 /**
- * The snapshot that PIVM takes before a change. Each guest has one such snapshot, which always has
- * the same name, and PIVM deletes it automatically. Since Proxmox can't rename snapshots, the new
- * state is first saved as {@link #INTERIM}; only then is the older snapshot deleted, so that a
- * rollback is always possible.
+ * The safety snapshots that PIVM takes before it changes a guest, and deletes automatically. Their
+ * description says what they were taken for, so every manager of the cluster knows it.
+ *
+ * <p>A new snapshot is called {@link #NAME}. Proxmox can't rename snapshots, so it gets a number
+ * instead ({@code pre_automation_backup_2}) while an older snapshot has to keep that name.
  */
 public final class OwnSnapshot {
+
   public static final String NAME = "pre_automation_backup";
+
+  /** Protects the guest for the moment in which {@link #NAME} is replaced. */
   public static final String INTERIM = NAME + "_new";
 
   /**
@@ -17,6 +28,64 @@ public final class OwnSnapshot {
    * a snapshot with the same name.
    */
   public static final String MARK = "PIVM ";
+
+  private static final Pattern NAMES = Pattern.compile(NAME + "(?:_new|_\\d+)?");
+  private static final Pattern DESCRIPTION =
+      Pattern.compile(MARK + "before (.+?) of plan (\\w+)(?: \\((.*)\\))?\\s*", Pattern.DOTALL);
+
+  /** What a snapshot was taken for. The words are stored in descriptions; don't change them. */
+  public enum Purpose {
+    CHANGE("a change"),
+    UPDATE("the update"),
+
+    /** The update found no package to upgrade. */
+    EMPTY_UPDATE("the empty update"),
+
+    /** Earlier releases wrote the same words before changes and before updates. */
+    UNKNOWN("the changes");
+
+    private final String words;
+
+    Purpose(String words) {
+      this.words = words;
+    }
+  }
+
+  /**
+   * The contents of a snapshot's description.
+   *
+   * @param plan the id of the plan that took the snapshot; empty if unknown
+   * @param actor the label of whoever ran the plan; empty if unknown
+   */
+  public record Label(Purpose purpose, String plan, String actor) {
+
+    public static Label of(String description) {
+      Matcher parts = DESCRIPTION.matcher(description);
+      if (!parts.matches()) {
+        return new Label(Purpose.UNKNOWN, "", "");
+      }
+      String actor = parts.group(3) == null ? "" : parts.group(3);
+      for (Purpose purpose : Purpose.values()) {
+        if (purpose != Purpose.UNKNOWN && purpose.words.equals(parts.group(1))) {
+          return new Label(purpose, parts.group(2), actor);
+        }
+      }
+      return new Label(purposeOf(actor), parts.group(2), actor);
+    }
+
+    /** Each timer only does one kind of work. */
+    private static Purpose purposeOf(String actor) {
+      return switch (actor) {
+        case "timer:pivm-containers", "timer:pivm-vms" -> Purpose.UPDATE;
+        case "timer:pivm-guests" -> Purpose.CHANGE;
+        default -> Purpose.UNKNOWN;
+      };
+    }
+
+    public String description() {
+      return MARK + "before " + purpose.words + " of plan " + plan + " (" + actor + ")";
+    }
+  }
 
   public static boolean is(Snapshot snapshot) {
     return isName(snapshot.name()) && snapshot.description().startsWith(MARK);
@@ -27,7 +96,38 @@ public final class OwnSnapshot {
    * been created by a user.
    */
   public static boolean isName(String name) {
-    return name.equals(NAME) || name.equals(INTERIM);
+    return NAMES.matcher(name).matches();
+  }
+
+  /** True for the names of safety snapshots that outlast the run. */
+  public static boolean isLastingName(String name) {
+    return isName(name) && !name.equals(INTERIM);
+  }
+
+  /** Returns the latest safety snapshot that a guest can be rolled back to; null if none. */
+  public static @Nullable Snapshot latest(List<Snapshot> snapshots) {
+    return SnapshotTree.latestFirst(snapshots).stream()
+        .filter(one -> is(one) && one.complete())
+        .min(Comparator.comparing(one -> !isLastingName(one.name())))
+        .orElse(null);
+  }
+
+  /**
+   * Returns the time until which a snapshot has to stay, because the update after it hasn't proven
+   * itself yet; null if it may go. A snapshot whose purpose is unknown stays too.
+   *
+   * @param probation how long an update needs to prove itself
+   */
+  public static @Nullable Instant keptUntil(Snapshot snapshot, Duration probation, Instant now) {
+    Instant taken = snapshot.taken();
+    if (taken == null || !is(snapshot) || !isLastingName(snapshot.name()) || !snapshot.complete()) {
+      return null;
+    }
+    Instant until = taken.plus(probation);
+    return switch (Label.of(snapshot.description()).purpose()) {
+      case UPDATE, UNKNOWN -> probation.isPositive() && now.isBefore(until) ? until : null;
+      case CHANGE, EMPTY_UPDATE -> null;
+    };
   }
 
   private OwnSnapshot() {}

@@ -154,7 +154,8 @@ class OtherRailsTest {
         3,
         5,
         Duration.ofMinutes(2),
-        null);
+        null,
+        RailPolicy.defaults().keepUpdateSnapshot());
   }
 
   @Test

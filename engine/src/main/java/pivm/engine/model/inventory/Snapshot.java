@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param parent the previous snapshot; null for the first
  * @param withMemory true if it includes the memory
  * @param state {@code prepare} or {@code delete} if a task was interrupted, else null
- * @param drives CD-ROM drives of the VM in the snapshot, by config key; empty if not read
+ * @param config the guest's configuration in the snapshot, by config key; empty if not read
  */
 public record Snapshot(
     String name,
@@ -22,9 +22,10 @@ public record Snapshot(
     @Nullable String parent,
     boolean withMemory,
     @Nullable String state,
-    SortedMap<String, String> drives) {
+    SortedMap<String, String> config) {
+
   public Snapshot {
-    drives = Collections.unmodifiableSortedMap(new TreeMap<>(drives));
+    config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
   }
 
   public Snapshot(
@@ -37,10 +38,19 @@ public record Snapshot(
     this(name, taken, description, parent, withMemory, state, new TreeMap<>());
   }
 
-  /** Returns a copy whose CD-ROM drives are taken from the given configuration. */
   public Snapshot withConfig(SortedMap<String, String> values) {
-    var found = new TreeMap<>(values);
+    return new Snapshot(name, taken, description, parent, withMemory, state, values);
+  }
+
+  /** The CD-ROM drives of the VM in the snapshot, by config key; empty if not read. */
+  public SortedMap<String, String> drives() {
+    var found = new TreeMap<>(config);
     found.values().removeIf(value -> !value.contains("media=cdrom"));
-    return new Snapshot(name, taken, description, parent, withMemory, state, found);
+    return found;
+  }
+
+  /** False if the task that was taking or deleting the snapshot was interrupted. */
+  public boolean complete() {
+    return state == null;
   }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     backup, false to only report it
  * @param fallbackBackupMaxAge maximum age of a PIVM backup that is used in place of a snapshot
  * @param backupStorage storage for fallback backups; null for the one with the most free space
+ * @param keepUpdateSnapshot how long the snapshot from before an update is kept, whatever follows
  * @param blastSharePercent share of the managed guests that a run may restart or change without
  *     approval
  * @param blastMinimum number of guests that a run may always change, regardless of the share
@@ -29,7 +30,8 @@ public record RailPolicy(
     int blastMinimum,
     int maxFailures,
     Duration lockWait,
-    @Nullable MaintenanceWindow maintenanceWindow) {
+    @Nullable MaintenanceWindow maintenanceWindow,
+    Duration keepUpdateSnapshot) {
 
   /** The calculation of committed memory. */
   public enum RamBasis {
@@ -76,6 +78,7 @@ public record RailPolicy(
         3,
         5,
         Duration.ofMinutes(2),
-        null);
+        null,
+        Duration.ofDays(7));
   }
 }

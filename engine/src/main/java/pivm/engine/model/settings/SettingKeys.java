@@ -90,6 +90,13 @@ public final class SettingKeys {
           "maximum age of a backup that is used in place of a snapshot");
   public static final SettingKey BACKUP_STORAGE =
       key("rails", "backupStorage", new SettingType.Text(), null, "storage for such backups");
+  public static final SettingKey KEEP_UPDATE_SNAPSHOT =
+      key(
+          "rails",
+          "keepUpdateSnapshot",
+          new SettingType.Duration(),
+          "7d",
+          "how long the snapshot from before an update is kept, whatever changes follow");
   public static final SettingKey BLAST_SHARE =
       key(
           "rails",
@@ -305,6 +312,7 @@ public final class SettingKeys {
                   RECENT_BACKUP,
                   FALLBACK_AGE,
                   BACKUP_STORAGE,
+                  KEEP_UPDATE_SNAPSHOT,
                   BLAST_SHARE,
                   BLAST_MINIMUM,
                   MAX_FAILURES,

@@ -213,6 +213,7 @@ public final class Settings {
         duration(SettingKeys.LOCK_WAIT),
         window == null
             ? null
-            : new RailPolicy.MaintenanceWindow(window, duration(SettingKeys.WINDOW_DURATION)));
+            : new RailPolicy.MaintenanceWindow(window, duration(SettingKeys.WINDOW_DURATION)),
+        duration(SettingKeys.KEEP_UPDATE_SNAPSHOT));
   }
 }

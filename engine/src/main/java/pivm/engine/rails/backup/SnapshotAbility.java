@@ -14,8 +14,7 @@ import pivm.proxmox.config.GuestConfig;
  * Checks if Proxmox can take a snapshot of a guest (without RAM), and finds the volumes that
  * prevent one.
  *
- * <p>Based on {@code volume_has_feature} of the storage plugins in pve-storage (src/PVE/Storage)
- * and {@code has_feature} in qemu-server (src/PVE/QemuConfig.pm) and pve-container
+ * <p>Based on {@code has_feature} in qemu-server (src/PVE/QemuConfig.pm) and pve-container
  * (src/PVE/LXC/Config.pm).
  *
  * @param obstacles part of a sentence for each volume without snapshot support; empty if a snapshot
@@ -62,20 +61,9 @@ public record SnapshotAbility(List<String> obstacles) {
     if (storage == null) {
       return "is on " + disk.volume() + ", a storage that PIVM can't see";
     }
-    return supports(storage.type(), disk)
+    return SnapshotMethod.of(disk, inventory) != SnapshotMethod.NONE
         ? null
         : "is " + disk.format() + " on " + id + " (" + storage.type() + ")";
-  }
-
-  private static boolean supports(String type, GuestDisk disk) {
-    return switch (type) {
-      case "dir", "nfs", "cifs", "cephfs", "glusterfs" ->
-          disk.format().equals("qcow2") && !disk.isBase();
-      case "lvm" -> disk.format().equals("qcow2");
-      case "btrfs" -> !disk.format().equals("vmdk") && !disk.isBase();
-      case "lvmthin", "zfspool", "zfs", "rbd" -> !disk.isBase();
-      default -> false;
-    };
   }
 
   /**

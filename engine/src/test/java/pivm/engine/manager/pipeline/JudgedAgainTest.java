@@ -59,7 +59,8 @@ class JudgedAgainTest {
         policy.blastMinimum(),
         policy.maxFailures(),
         policy.lockWait(),
-        window);
+        window,
+        RailPolicy.defaults().keepUpdateSnapshot());
   }
 
   private static String vm(String name) {

@@ -252,7 +252,8 @@ class FallbackBackupTest {
             3,
             5,
             Duration.ofMinutes(2),
-            null);
+            null,
+            RailPolicy.defaults().keepUpdateSnapshot());
     assertThat(backupOf(world).storage()).isEqualTo("small");
   }
 

@@ -210,7 +210,8 @@ public class DestructiveRailTest {
             3,
             5,
             Duration.ofMinutes(2),
-            null);
+            null,
+            RailPolicy.defaults().keepUpdateSnapshot());
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
         .startsWith("blocked: ")
         .contains("rails.requireBackupBeforeDestroy");

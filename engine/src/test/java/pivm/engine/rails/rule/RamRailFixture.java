@@ -54,7 +54,8 @@ abstract class RamRailFixture {
         3,
         5,
         Duration.ofMinutes(2),
-        null);
+        null,
+        RailPolicy.defaults().keepUpdateSnapshot());
   }
 
   static HighAvailability ha(String state) {

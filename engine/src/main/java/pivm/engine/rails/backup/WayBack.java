@@ -1,0 +1,209 @@
+package pivm.engine.rails.backup;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * A snapshot as a way back: whether a rollback to it would work, and what it would cost.
+ *
+ * <p>Based on {@code snapshot_rollback} in pve-guest-common (src/PVE/AbstractConfig.pm).
+ *
+ * @param obstacles why the rollback can't be made, as parts of a sentence; empty if no reason is
+ *     known
+ * @param inTheWay later snapshots that have to be deleted first, latest first. PIVM deletes its
+ *     own; any other is also named in the obstacles
+ * @param costs what the rollback does besides discarding newer data, as parts of a sentence
+ * @param onZfs true if snapshots that Proxmox doesn't list may be in the way too
+ */
+public record WayBack(
+    Snapshot snapshot,
+    List<String> obstacles,
+    List<Snapshot> inTheWay,
+    List<String> costs,
+    boolean onZfs) {
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("d MMM yyyy HH:mm 'UTC'", Locale.ENGLISH)
+          .withZone(ZoneOffset.UTC);
+
+  /** The history names a run by the last characters of its plan's id. */
+  private static final int RUN_NAME = 4;
+
+  public WayBack {
+    obstacles = List.copyOf(obstacles);
+    inTheWay = List.copyOf(inTheWay);
+    costs = List.copyOf(costs);
+  }
+
+  /** Returns a guest's ways back, latest first; null if the guest or its snapshots weren't read. */
+  public static @Nullable List<WayBack> of(int vmid, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(vmid);
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    return guest == null || all == null
+        ? null
+        : SnapshotTree.latestFirst(all).stream().map(one -> to(one, guest, inventory)).toList();
+  }
+
+  /** Returns the way back to one of the guest's snapshots. */
+  public static WayBack to(Snapshot snapshot, ObservedGuest guest, Inventory inventory) {
+    List<String> obstacles = new ArrayList<>();
+    if (guest.template()) {
+      obstacles.add("Proxmox can't roll back a template");
+    }
+    if (!snapshot.complete()) {
+      obstacles.add("the snapshot is incomplete, because a task was interrupted");
+    }
+    List<GuestDisk> disks = disks(snapshot, guest);
+    for (GuestDisk disk : disks) {
+      String missing = missing(disk, guest.node(), inventory);
+      if (missing != null) {
+        obstacles.add("its disk " + disk.key() + " " + missing);
+      }
+    }
+    List<GuestDisk> linear =
+        disks.stream().filter(disk -> SnapshotMethod.of(disk, inventory).onlyLatest()).toList();
+    List<Snapshot> inTheWay = laterOn(linear, snapshot, guest);
+    List<String> foreign =
+        inTheWay.stream().filter(one -> !OwnSnapshot.is(one)).map(Snapshot::name).toList();
+    if (!foreign.isEmpty()) {
+      obstacles.add(
+          linear.getFirst().storage()
+              + " can only roll back to the latest snapshot, and "
+              + SpelledNumbers.list(foreign)
+              + (foreign.size() == 1 ? " was" : " were")
+              + " taken later");
+    }
+    boolean onZfs =
+        linear.stream().anyMatch(disk -> SnapshotMethod.of(disk, inventory) == SnapshotMethod.ZFS);
+    return new WayBack(snapshot, obstacles, inTheWay, costs(disks, guest), onZfs);
+  }
+
+  /** The disks in a snapshot. If its configuration wasn't read, the current disks are assumed. */
+  public static List<GuestDisk> disks(Snapshot snapshot, ObservedGuest guest) {
+    return snapshot.config().isEmpty()
+        ? GuestDisk.of(guest)
+        : GuestDisk.of(new GuestConfig(guest.type(), snapshot.config(), new TreeMap<>(), null));
+  }
+
+  /** The ids of the volumes in a snapshot. */
+  public static Set<String> volumes(Snapshot snapshot, ObservedGuest guest) {
+    return disks(snapshot, guest).stream().map(GuestDisk::volume).collect(Collectors.toSet());
+  }
+
+  private static List<Snapshot> laterOn(
+      List<GuestDisk> disks, Snapshot snapshot, ObservedGuest guest) {
+    List<Snapshot> all = guest.snapshots();
+    return all == null || disks.isEmpty()
+        ? List.of()
+        : SnapshotTree.descendants(snapshot, all).stream()
+            .filter(one ->
+                disks.stream().map(GuestDisk::volume).anyMatch(volumes(one, guest)::contains))
+            .toList();
+  }
+
+  /** Says why a disk's volume is out of reach; null if it isn't, or if that is unknown. */
+  private static @Nullable String missing(GuestDisk disk, String node, Inventory inventory) {
+    String id = disk.storage();
+    if (id == null) {
+      return null;
+    }
+    Storage storage = inventory.storage(id);
+    if (storage == null) {
+      // Proxmox hides the storages that the caller has no rights on.
+      return inventory.rights().has("/storage/" + id, "Datastore.Audit")
+              && !inventory.storages().isEmpty()
+          ? "is on the storage " + id + ", which no longer exists"
+          : null;
+    }
+    if (!storage.onNode(node)) {
+      return "is on the storage "
+          + id
+          + ", which is "
+          + (storage.enabled() ? "not available on " + node : "disabled");
+    }
+    return null;
+  }
+
+  private static List<String> costs(List<GuestDisk> then, ObservedGuest guest) {
+    List<String> costs = new ArrayList<>();
+    for (GuestDisk disk : GuestDisk.of(guest)) {
+      GuestDisk earlier =
+          then.stream().filter(one -> one.volume().equals(disk.volume())).findFirst().orElse(null);
+      Long before = earlier == null ? null : earlier.size();
+      Long now = disk.size();
+      if (earlier == null) {
+        costs.add(
+            disk.key()
+                + " was added or moved since, so "
+                + disk.volume()
+                + (disk.isPath() ? " is no longer attached" : " is detached and keeps its data"));
+      } else if (before != null && now != null && before < now) {
+        costs.add(disk.key() + " shrinks back to " + SpelledNumbers.size(before));
+      }
+    }
+    return costs;
+  }
+
+  /** True unless a reason is known why the rollback would be refused. */
+  public boolean works() {
+    return obstacles.isEmpty();
+  }
+
+  /** True if PIVM took the snapshot before an update, or may have. */
+  public boolean precedesUpdate() {
+    OwnSnapshot.Purpose purpose = OwnSnapshot.Label.of(snapshot.description()).purpose();
+    return OwnSnapshot.is(snapshot)
+        && (purpose == OwnSnapshot.Purpose.UPDATE || purpose == OwnSnapshot.Purpose.UNKNOWN);
+  }
+
+  /** See {@link #moment(Snapshot)}. */
+  public String moment() {
+    return moment(snapshot);
+  }
+
+  /**
+   * The moment that a snapshot leads back to, as the words after "back to": {@code before the
+   * update of 26 Dec 2026 10:56 UTC (run b2f4, timer:pivm-containers)}.
+   */
+  public static String moment(Snapshot snapshot) {
+    Instant taken = snapshot.taken();
+    String when = taken == null ? "an unknown time" : time(taken);
+    if (!OwnSnapshot.is(snapshot)) {
+      return when;
+    }
+    OwnSnapshot.Label label = OwnSnapshot.Label.of(snapshot.description());
+    String what =
+        switch (label.purpose()) {
+          case CHANGE -> "the change";
+          case UPDATE -> "the update";
+          case EMPTY_UPDATE -> "the check for updates";
+          case UNKNOWN -> "the change or update";
+        };
+    String plan = label.plan();
+    String run = plan.substring(Math.max(0, plan.length() - RUN_NAME));
+    String by = label.actor().isEmpty() ? "" : ", " + label.actor();
+    return "before " + what + " of " + when + (run.isEmpty() ? "" : " (run " + run + by + ")");
+  }
+
+  /** Approvals are bound to these words, so they don't depend on the reader's time zone. */
+  static String time(Instant instant) {
+    return TIME.format(instant);
+  }
+}
