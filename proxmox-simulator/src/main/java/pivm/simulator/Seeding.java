@@ -9,6 +9,8 @@ import pivm.simulator.config.Sizes;
 import pivm.simulator.state.Catalogue;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.GuestVolumes;
+import pivm.simulator.state.ReplicationJob;
 
 /** The initial content of a cluster. */
 final class Seeding {
@@ -79,6 +81,7 @@ final class Seeding {
       Cluster cluster, int vmid, GuestConfig config, String node, boolean running) {
     Guest guest = cluster.addGuest(vmid, config, node);
     makeVolumes(cluster, guest);
+    GuestVolumes.seedSnapshots(cluster, guest);
     if (running) {
       cluster.startProcess(guest);
     }
@@ -113,5 +116,21 @@ final class Seeding {
                     Math.max(drive.size(), 4 * Sizes.MIB));
           }
         });
+  }
+
+  static Guest guest(Cluster cluster, int vmid) {
+    var guest = cluster.findGuest(vmid);
+    if (guest == null) {
+      throw new IllegalArgumentException("no such guest: " + vmid);
+    }
+    return guest;
+  }
+
+  /** Adds a replication job, and runs it once. */
+  static ReplicationJob replicate(Cluster cluster, int vmid, String target) {
+    var replication = cluster.replication();
+    var job = replication.add(vmid + "-" + replication.jobsOf(vmid).size(), target);
+    replication.run(job, guest(cluster, vmid), line -> {});
+    return job;
   }
 }

@@ -21,10 +21,12 @@ import pivm.simulator.config.ConfigText;
 import pivm.simulator.config.Kind;
 import pivm.simulator.settings.Tables;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.Backups;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.User;
+import pivm.simulator.state.Volume;
 
 /**
  * A simulated Proxmox VE cluster that runs in this process and answers API requests. It is
@@ -163,6 +165,24 @@ public final class SimulatedCluster {
    */
   public void addGuest(Kind kind, int vmid, String node, String config, boolean running) {
     change(c -> Seeding.addGuest(c, vmid, ConfigText.read(kind, config), node, running));
+  }
+
+  /**
+   * Adds a replication job with the default schedule, and runs it once.
+   *
+   * @return its ID
+   */
+  public String replicate(int vmid, String target) {
+    return with(c -> Seeding.replicate(c, vmid, target).id());
+  }
+
+  /**
+   * Adds a backup of a guest as it is now, dated back by the given age.
+   *
+   * @return the backup, which can then be marked as verified, protected, encrypted or unfinished
+   */
+  public Volume addBackup(int vmid, String storage, Duration age) {
+    return with(c -> Backups.add(c, Seeding.guest(c, vmid), c.storages().get(storage), age));
   }
 
   /**

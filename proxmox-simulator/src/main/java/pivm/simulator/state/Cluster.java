@@ -45,6 +45,8 @@ public final class Cluster {
   private final List<Note> notes = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private final Set<String> newerKeys = new TreeSet<>();
+  private final Replication replication;
+  private QuorumDevice quorumDevice = QuorumDevice.NONE;
   private boolean quorumLost;
   private boolean guestsCooperate = true;
   private long changes = 1;
@@ -60,6 +62,7 @@ public final class Cluster {
     this.tasks = new Tasks(this);
     this.statistics = new Statistics(this);
     this.access = new Access(this);
+    this.replication = new Replication(this);
   }
 
   /** The creation time in seconds since 1970. */
@@ -109,6 +112,10 @@ public final class Cluster {
 
   public Storages storages() {
     return storages;
+  }
+
+  public Replication replication() {
+    return replication;
   }
 
   public Tasks tasks() {
@@ -210,10 +217,26 @@ public final class Cluster {
     return node;
   }
 
-  /** Returns true if more than half of the nodes are online, unless a fault removed the quorum. */
+  /** A QDevice, which has one vote. */
+  public enum QuorumDevice {
+    NONE,
+    CONNECTED,
+    DISCONNECTED
+  }
+
+  public QuorumDevice quorumDevice() {
+    return quorumDevice;
+  }
+
+  public void quorumDevice(QuorumDevice state) {
+    quorumDevice = state;
+  }
+
+  /** Returns true if more than half of the votes are present, unless a fault removed the quorum. */
   public boolean isQuorate() {
     long online = nodes.values().stream().filter(Node::isOnline).count();
-    return !quorumLost && online * 2 > nodes.size();
+    long present = online + (online > 0 && quorumDevice == QuorumDevice.CONNECTED ? 1 : 0);
+    return !quorumLost && present * 2 > nodes.size() + (quorumDevice == QuorumDevice.NONE ? 0 : 1);
   }
 
   public void loseQuorum(boolean lost) {

@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +16,8 @@ public final class Node {
   private final String name;
   private final int number;
   private final String address;
-  private final int cpus;
+  private int cpus;
+  private final Hardware hardware = new Hardware();
   private long memory;
   private long bootedMillis;
   private final String fingerprint;
@@ -83,6 +85,14 @@ public final class Node {
     return cpus;
   }
 
+  public void cpus(int count) {
+    cpus = count;
+  }
+
+  public Hardware hardware() {
+    return hardware;
+  }
+
   /** In bytes. */
   public long memory() {
     return memory;
@@ -119,6 +129,10 @@ public final class Node {
   /** The name in the tz database. */
   public String timeZone() {
     return timeZone;
+  }
+
+  public ZoneId zone() {
+    return ZoneId.of(timeZone);
   }
 
   public void timeZone(String zone) {
@@ -239,6 +253,18 @@ public final class Node {
         online(reachable);
       }
     }
+  }
+
+  /** Adds a bridge without ports to the network configuration, and activates it. */
+  public void addBridge(String bridge) {
+    network.file(
+        network.file()
+            + "\nauto "
+            + bridge
+            + "\niface "
+            + bridge
+            + " inet manual\n\tbridge-ports none\n");
+    reloadNetwork();
   }
 
   /** The active network interfaces by name, with their settings. */

@@ -2,6 +2,8 @@ package pivm.simulator.state;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.PriorityQueue;
 
 /**
@@ -10,6 +12,8 @@ import java.util.PriorityQueue;
  * it.
  */
 public final class SimulatedTime {
+  private static final long MINUTE = 60_000;
+
   private record Event(long at, long order, Runnable action) implements Comparable<Event> {
     @Override
     public int compareTo(Event other) {
@@ -19,6 +23,7 @@ public final class SimulatedTime {
   }
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
+  private final List<Runnable> minutely = new ArrayList<>();
   private final double speed;
   private final long startedMillis;
   private final long startedNanos;
@@ -26,6 +31,7 @@ public final class SimulatedTime {
   private long order;
   private long roundMillis = Long.MAX_VALUE;
   private long lastRound;
+  private long lastMinute;
   private Runnable round = () -> {};
 
   private SimulatedTime(Instant start, double speed) {
@@ -87,6 +93,15 @@ public final class SimulatedTime {
     round = action;
   }
 
+  /**
+   * Runs an action at each full minute, as Proxmox's scheduler does. Like a round, the action
+   * doesn't count as a scheduled event.
+   */
+  public void eachMinute(Runnable action) {
+    lastMinute = minutely.isEmpty() ? now / MINUTE : lastMinute;
+    minutely.add(action);
+  }
+
   /** Advances the clock and runs all due events, each at its scheduled time. */
   public void advance(Duration duration) {
     runUntil(now + duration.toMillis());
@@ -119,11 +134,22 @@ public final class SimulatedTime {
   }
 
   private void runUntil(long target) {
-    for (var next = events.peek(); next != null && next.at <= target; next = events.peek()) {
-      goRound(next.at);
-      events.poll();
-      now = Math.max(now, next.at);
-      next.action.run();
+    while (true) {
+      var next = events.peek();
+      long minute = minutely.isEmpty() ? Long.MAX_VALUE : (lastMinute + 1) * MINUTE;
+      if (next != null && next.at <= Math.min(target, minute)) {
+        goRound(next.at);
+        events.poll();
+        now = Math.max(now, next.at);
+        next.action.run();
+      } else if (minute <= target) {
+        goRound(minute);
+        lastMinute++;
+        now = Math.max(now, minute);
+        List.copyOf(minutely).forEach(Runnable::run);
+      } else {
+        break;
+      }
     }
     goRound(target);
     now = target;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Kind;
@@ -25,6 +26,9 @@ public final class Storage {
   private final Map<String, String> options = new LinkedHashMap<>();
   private final Map<String, Space> spaces = new TreeMap<>();
   private final long capacity;
+  private final Set<String> inactiveOn = new TreeSet<>();
+  private BooleanSupplier serverRuns = () -> true;
+  private boolean mayPrune = true;
 
   Storage(String id, String type, Map<String, String> options, long capacity) {
     this.id = id;
@@ -58,6 +62,77 @@ public final class Storage {
   public boolean isOn(String node) {
     var nodes = options.get("nodes");
     return nodes == null || Arrays.asList(nodes.split("[,; ]+")).contains(node);
+  }
+
+  /** Returns true if the storage is enabled on a node, and answers. */
+  public boolean isActive(String node) {
+    return isOn(node) && !isDisabled() && answers(node);
+  }
+
+  private boolean answers(String node) {
+    return !inactiveOn.contains(node) && serverRuns.getAsBoolean();
+  }
+
+  /** The nodes on which the storage is configured but can't be activated; mutable. */
+  public Set<String> inactiveOn() {
+    return inactiveOn;
+  }
+
+  /** Makes the storage active only while its server runs. */
+  public void servedBy(BooleanSupplier running) {
+    serverRuns = running;
+  }
+
+  /** Fails as the storage's plugin does when it can't activate the storage. */
+  void checkActive(String node) {
+    if (answers(node)) {
+      return;
+    }
+    throw ApiError.die(
+        switch (type) {
+          case "zfspool" ->
+              "could not activate storage '"
+                  + id
+                  + "', zfs error: cannot import '"
+                  + options.getOrDefault("pool", "rpool").split("/", 2)[0]
+                  + "': no such pool available";
+          case "lvmthin" ->
+              "no such logical volume "
+                  + options.getOrDefault("vgname", "pve")
+                  + "/"
+                  + options.getOrDefault("thinpool", "data");
+          case "lvm" -> "no such volume group '" + options.getOrDefault("vgname", "pve") + "'";
+          case "rbd" -> "rbd error: rbd: couldn't connect to the cluster!";
+          case "pbs" ->
+              id
+                  + ": error fetching datastores - 500 Can't connect to "
+                  + options.get("server")
+                  + ":8007 (No route to host)";
+          case "dir", "btrfs" ->
+              "unable to activate storage '"
+                  + id
+                  + "' - directory is expected to be a mount point but is not mounted: '"
+                  + path()
+                  + "'";
+          default -> "storage '" + id + "' is not online";
+        });
+  }
+
+  public boolean isZfs() {
+    return type.equals("zfspool");
+  }
+
+  public boolean isBackupServer() {
+    return type.equals("pbs");
+  }
+
+  /** Returns false if the login of a backup server may create backups, but not remove them. */
+  public boolean mayPrune() {
+    return mayPrune;
+  }
+
+  public void mayPrune(boolean on) {
+    mayPrune = on;
   }
 
   public Set<String> content() {

@@ -17,6 +17,8 @@ public final class Storages {
   private final SimulatedTime time;
   private final Map<String, Storage> storages = new TreeMap<>();
 
+  private long snapshotsTaken;
+
   Storages(SimulatedTime time) {
     this.time = time;
   }
@@ -58,6 +60,17 @@ public final class Storages {
     return storage;
   }
 
+  /**
+   * Returns a storage by name if the node can use it now.
+   *
+   * @throws ApiError if it isn't available on the node, or doesn't answer
+   */
+  public Storage active(String id, String node) {
+    var storage = enabled(id, node);
+    storage.checkActive(node);
+    return storage;
+  }
+
   public Storage define(String id, String type, Map<String, String> options, long capacity) {
     var storage = new Storage(id, type, options, capacity);
     storages.put(id, storage);
@@ -91,6 +104,7 @@ public final class Storages {
    */
   public Volume put(
       Storage storage, String node, Kind kind, int vmid, String file, String format, long size) {
+    storage.checkActive(node);
     String name = storage.hasFiles() ? vmid + "/" + file + "." + format : file;
     long available = storage.space(node).available();
     if (available <= 0 || (storage.isThick() && available < size)) {
@@ -178,16 +192,22 @@ public final class Storages {
     space.add(volume);
   }
 
-  /** Makes a volume of a local storage available on another node too. */
-  public void replicate(Storage storage, Volume volume, String to) {
-    if (storage.space(to).find(volume.name()) == null) {
-      storage.space(to).add(volume);
-    }
+  /** Takes a snapshot of a volume. */
+  public void snapshot(Volume volume, String name) {
+    volume.add(new Volume.Snapshot(name, ++snapshotsTaken, volume.size));
   }
 
-  /** Moves a volume of a local storage to another node. */
+  /**
+   * Moves a volume of a local storage to another node, and renames it if its name is taken there.
+   */
   public void carry(Storage storage, Volume volume, String from, String to) {
     storage.space(from).remove(volume);
+    if (storage.space(to).find(volume.name) != null) {
+      volume.name =
+          volume.name.replaceFirst(
+              "-disk-\\d+(\\.\\w+)?$",
+              "-disk-" + nextNumber(storage.space(to), volume.owner) + "$1");
+    }
     storage.space(to).add(volume);
   }
 

@@ -1,7 +1,10 @@
 package pivm.simulator.state;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.simulator.config.Kind;
 
 /** A volume on a storage: a disk image, a container's file system, or a file. */
 public final class Volume {
@@ -24,6 +27,24 @@ public final class Volume {
 
   @Nullable ContainerSystem savedSystem;
   private boolean damaged;
+  private @Nullable String verification;
+  private @Nullable String key;
+  private boolean unfinished;
+  private final List<Snapshot> snapshots = new ArrayList<>(0);
+
+  /**
+   * A snapshot as the storage knows it. Guests only list the ones that were taken through Proxmox.
+   *
+   * @param guid tells snapshots of the same name apart; replicas keep it
+   * @param size of the volume at that time, in bytes
+   */
+  public record Snapshot(String name, long guid, long size) {
+    static final String REPLICATION = "__replicate_";
+
+    public boolean isForReplication() {
+      return name.startsWith(REPLICATION);
+    }
+  }
 
   Volume(
       String storage,
@@ -154,5 +175,79 @@ public final class Volume {
   /** Returns true if this is the base volume of a template. */
   public boolean isBase() {
     return name.substring(name.lastIndexOf('/') + 1).startsWith("base");
+  }
+
+  /** The type of guest in a backup. */
+  public Kind backupKind() {
+    return name.contains("vzdump-lxc") || name.startsWith("backup/ct/") ? Kind.LXC : Kind.QEMU;
+  }
+
+  /**
+   * A backup server's verdict, {@code ok} or {@code failed}; null if it hasn't verified the backup.
+   */
+  public @Nullable String verification() {
+    return verification;
+  }
+
+  /** Records a backup server's verdict. A backup that fails is damaged. */
+  public void verified(boolean ok) {
+    verification = ok ? "ok" : "failed";
+    damaged = !ok;
+  }
+
+  /** The fingerprint of the key that a backup is encrypted with; null if it isn't encrypted. */
+  public @Nullable String key() {
+    return key;
+  }
+
+  public void key(@Nullable String fingerprint) {
+    key = fingerprint;
+  }
+
+  /** Returns true if a backup server lists the backup although it isn't complete. */
+  public boolean isUnfinished() {
+    return unfinished;
+  }
+
+  /** Turns a backup into one that was never completed: it has no manifest, and the size 1. */
+  public void unfinish() {
+    unfinished = true;
+    damaged = true;
+    size = 1;
+    notes = null;
+    key = null;
+    verification = null;
+    savedConfig = null;
+  }
+
+  /** Oldest first. */
+  public List<Snapshot> snapshots() {
+    return List.copyOf(snapshots);
+  }
+
+  public @Nullable Snapshot snapshot(String snapshotName) {
+    return snapshots.stream().filter(one -> one.name().equals(snapshotName)).findAny().orElse(null);
+  }
+
+  /** Returns the snapshots that are newer than the given one; none if that one doesn't exist. */
+  public List<Snapshot> snapshotsAfter(String snapshotName) {
+    return snapshots.stream().dropWhile(one -> !one.name().equals(snapshotName)).skip(1).toList();
+  }
+
+  void add(Snapshot snapshot) {
+    deleteSnapshot(snapshot.name());
+    snapshots.add(snapshot);
+  }
+
+  public void deleteSnapshot(String snapshotName) {
+    snapshots.removeIf(one -> one.name().equals(snapshotName));
+  }
+
+  /** Returns a copy for another node, with the same name and snapshots. */
+  Volume replica() {
+    var copy = new Volume(storage, name, content, format, owner, size, used, created);
+    copy.parent = parent;
+    copy.snapshots.addAll(snapshots);
+    return copy;
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,7 +14,6 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.OutageReader;
 import pivm.engine.testing.SimulatedProxmox;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.guest.PowerLoss;
@@ -77,12 +77,13 @@ final class OutageLab {
 
   OutageLab replicated(int vmid, String from, String to) {
     String id = vmid + "-" + to.substring(1);
-    proxmox.call(
-        ApiCall.post("/cluster/replication")
-            .with("id", id)
-            .with("type", "local")
-            .with("target", to));
-    proxmox.call(ApiCall.post("/nodes/" + from + "/replication/" + id + "/schedule_now"));
+    cluster.change(state ->
+        state
+            .replication()
+            .run(
+                state.replication().add(id, to),
+                state.guest(Objects.requireNonNull(state.findGuest(vmid)).kind(), from, vmid),
+                line -> {}));
     return this;
   }
 

@@ -208,9 +208,10 @@ public final class Figures {
     var root = new Doc().put("total", NODE_DISK).put("used", NODE_DISK_USED);
     root.put("avail", NODE_DISK - NODE_DISK_USED).put("free", NODE_DISK - NODE_DISK_USED);
     var cpu = new Doc().put("cpus", node.cpus()).put("cores", node.cpus()).put("sockets", 1);
-    cpu.put("model", "Simulated CPU").put("mhz", "2600.000").put("hvm", node.hasKvm() ? "1" : "");
-    cpu.put("flags", "fpu vme svm sse4_2 avx2").put("user_hz", 100).put("family", "25");
-    cpu.put("vendor", "AuthenticAMD");
+    var model = node.hardware().cpu();
+    cpu.put("model", model.model()).put("mhz", "2600.000").put("hvm", node.hasKvm() ? "1" : "");
+    cpu.put("flags", model.flags()).put("user_hz", 100).put("family", model.family());
+    cpu.put("vendor", model.vendor());
     var kernel = new Doc().put("sysname", "Linux").put("release", Node.RUNNING_KERNEL);
     kernel.put("version", "#1 SMP PREEMPT_DYNAMIC PMX 6.17.2-1").put("machine", "x86_64");
     String load = String.format(Locale.ROOT, "%.2f", cpu(cluster, node) * node.cpus());

@@ -1,6 +1,7 @@
 package pivm.simulator.api.call;
 
 import java.util.List;
+import java.util.Map;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Keys;
@@ -104,12 +105,24 @@ public final class Volumes {
   public static Volume need(Cluster cluster, String node, String volumeId) {
     int colon = volumeId.indexOf(':');
     if (colon > 0) {
-      cluster.storages().enabled(volumeId.substring(0, colon), node);
+      cluster.storages().active(volumeId.substring(0, colon), node);
     }
     var volume = cluster.storages().find(node, volumeId);
     if (volume == null) {
       throw ApiError.die("volume '" + volumeId + "' does not exist");
     }
     return volume;
+  }
+
+  /**
+   * Rejects drives in a change of configuration that the guest's replication jobs couldn't copy.
+   */
+  public static void checkReplicable(Cluster cluster, int vmid, Map<String, String> keys) {
+    var guest = cluster.findGuest(vmid);
+    keys.forEach((key, value) -> {
+      if (guest != null && Keys.isDrive(guest.kind(), key)) {
+        cluster.replication().checkDrive(guest, Drive.parse(value));
+      }
+    });
   }
 }

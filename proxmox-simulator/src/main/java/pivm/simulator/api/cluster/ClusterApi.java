@@ -45,6 +45,7 @@ public final class ClusterApi {
     router.post("/cluster/config/nodes/{node}", ClusterApi::refuse);
     router.delete("/cluster/config/nodes/{node}", ClusterApi::refuse);
     router.get("/cluster/config/join", ClusterApi::join);
+    router.get("/cluster/config/qdevice", ClusterApi::quorumDevice);
     router.get("/cluster/config/totem", ClusterApi::totem);
     CephApi.register(router);
     AcmeApi.register(router);
@@ -265,5 +266,18 @@ public final class ClusterApi {
         .put("preferred_node", call.entryNode())
         .put("totem", totem(call))
         .put("config_digest", pivm.simulator.config.Digests.sha1(call.cluster().name()));
+  }
+
+  private static Doc quorumDevice(Call call) {
+    var device = call.cluster().quorumDevice();
+    if (device == Cluster.QuorumDevice.NONE) {
+      return new Doc();
+    }
+    return new Doc()
+        .put("Model", "Net")
+        .put("Algorithm", "Fifty-Fifty split")
+        .put("QNetd host", "10.213.8.4:5403")
+        .put("Tie-breaker", "Node with lowest node ID")
+        .put("State", device == Cluster.QuorumDevice.CONNECTED ? "Connected" : "Connect failed");
   }
 }

@@ -2,153 +2,187 @@ package pivm.simulator.api.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
-import pivm.simulator.config.Drive;
-import pivm.simulator.config.Keys;
+import pivm.simulator.config.Digests;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
-import pivm.simulator.state.Cluster;
-import pivm.simulator.state.Guest;
+import pivm.simulator.state.ReplicationJob;
 
-/**
- * Replication jobs. They only run on request; their schedules are ignored (pve-manager,
- * PVE/API2/ReplicationConfig.pm and Replication.pm).
- */
+/** Replication jobs (pve-manager, PVE/API2/ReplicationConfig.pm and Replication.pm). */
 public final class ReplicationApi {
   private static final String JOBS = "/cluster/replication";
-
-  private static final String STATES = "replication states";
+  private static final String ON_NODE = "/nodes/{node}/replication";
+  private static final List<String> OPTIONAL =
+      List.of("schedule", "comment", "rate", "disable", "remove_job", "source");
 
   private ReplicationApi() {}
 
   public static void register(Router router) {
+    router.get(JOBS, ReplicationApi::list);
     router.post(JOBS, ReplicationApi::create);
-    router.get("/nodes/{node}/replication", ReplicationApi::onNode);
-    router.get("/nodes/{node}/replication/{id}/status", c -> status(c, c.need("id"), job(c)));
-    router.get(
-        "/nodes/{node}/replication/{id}/log",
-        c -> {
-          job(c);
-          return List.of(new Doc().put("n", 1).put("t", "no content"));
-        });
-    router.post(
-        "/nodes/{node}/replication/{id}/schedule_now",
-        c -> {
-          replicate(c.cluster(), c.need("id"), job(c));
-          return null;
-        });
+    router.get(JOBS + "/{id}", ReplicationApi::read);
+    router.put(JOBS + "/{id}", ReplicationApi::update);
+    router.delete(JOBS + "/{id}", ReplicationApi::delete);
+    router.get(ON_NODE, ReplicationApi::onNode);
+    router.get(ON_NODE + "/{id}/status", ReplicationApi::status);
+    router.get(ON_NODE + "/{id}/log", ReplicationApi::log);
+    router.post(ON_NODE + "/{id}/schedule_now", ReplicationApi::scheduleNow);
   }
 
-  private static void replicate(Cluster cluster, String id, Doc job) {
-    var guest = cluster.findGuest(Integer.parseInt(id.substring(0, id.indexOf('-'))));
-    if (guest == null) {
-      return;
-    }
-    for (String value : guest.config().values().values()) {
-      var volume = cluster.storages().find(guest.node(), Drive.parse(value).volume());
-      var storage = volume == null ? null : cluster.storages().find(volume.id().split(":", 2)[0]);
-      if (volume != null
-          && storage != null
-          && storage.type().equals("zfspool")
-          && !value.contains("replicate=0")) {
-        cluster.storages().replicate(storage, volume, String.valueOf(job.text("target")));
-      }
-    }
-    cluster.settings().table(STATES).put(id, new Doc().put("last_sync", cluster.time().seconds()));
+  private static String guestPath(String id) {
+    return "/vms/" + id.substring(0, id.indexOf('-'));
   }
 
-  private static Map<String, Doc> jobs(Call call) {
-    return call.cluster().settings().table(JOBS);
+  private static boolean isVisible(Call call, String id) {
+    return call.permissions().may(guestPath(id), "VM.Audit");
   }
 
-  private static Doc job(Call call) {
-    var job = jobs(call).get(call.need("id"));
+  private static void check(Call call, String privilege) {
+    call.permissions().check(guestPath(call.need("id")), privilege);
+  }
+
+  private static ReplicationJob job(Call call, String noun) {
+    var job = call.cluster().replication().find(call.need("id"));
     if (job == null) {
-      throw ApiError.die("no such replication job '" + call.need("id") + "'");
+      throw ApiError.die("no such " + noun + " '" + call.need("id") + "'");
     }
     return job;
   }
 
+  private static Doc shown(ReplicationJob job) {
+    return new Doc().putAll(job.settings()).put("id", job.id());
+  }
+
+  private static String digest(Call call) {
+    return Digests.sha1(call.cluster().replication().jobs().toString());
+  }
+
+  private static List<Doc> list(Call call) {
+    return call.cluster().replication().jobs().stream()
+        .filter(job -> isVisible(call, job.id()))
+        .map(ReplicationApi::shown)
+        .toList();
+  }
+
+  private static Doc read(Call call) {
+    var job = job(call, "replication job");
+    check(call, "VM.Audit");
+    return shown(job).put("digest", digest(call));
+  }
+
   private static @Nullable Void create(Call call) {
+    check(call, "VM.Replicate");
     String id = call.need("id");
-    int dash = id.indexOf('-');
-    int vmid = Integer.parseInt(id.substring(0, dash));
-    var guest = call.cluster().findGuest(vmid);
-    String target = call.need("target");
-    if (guest == null) {
-      throw ApiError.die("Guest '" + vmid + "' does not exist.");
+    var guest = call.cluster().findGuest(Integer.parseInt(id.substring(0, id.indexOf('-'))));
+    if (guest != null && !call.get("source", guest.node()).equals(guest.node())) {
+      throw ApiError.die(
+          "Source '"
+              + call.need("source")
+              + "' does not match current node of guest '"
+              + guest.vmid()
+              + "' ("
+              + guest.node()
+              + ")");
     }
-    if (call.cluster().findNode(target) == null) {
-      throw ApiError.die("Target '" + target + "' does not exist.");
-    }
-    if (guest.node().equals(target)) {
-      throw ApiError.die("Source and target must not be identical");
-    }
-    checkVolumes(call.cluster(), guest);
-    if (jobs(call).containsKey(id)) {
-      throw ApiError.die("replication job '" + id + "' already exists");
-    }
-    call.cluster().checkWritable("", "replication_cfg");
-    var job = new Doc().put("type", call.need("type")).put("guest", vmid).put("target", target);
-    job.put("jobnum", Integer.parseInt(id.substring(dash + 1))).put("source", guest.node());
-    for (String name : List.of("schedule", "comment")) {
-      job.putIfPresent(name, call.get(name));
-    }
-    if (call.has("rate")) {
-      job.put("rate", Double.valueOf(call.need("rate")));
-    }
-    if (call.flag("disable")) {
-      job.put("disable", 1);
-    }
-    jobs(call).put(id, job);
+    set(call, call.cluster().replication().add(id, call.need("target")));
     return null;
   }
 
-  /** Only ZFS supports incremental replication (pve-storage, volume_has_feature). */
-  private static void checkVolumes(Cluster cluster, Guest guest) {
-    guest
-        .config()
-        .values()
-        .forEach((key, value) -> {
-          var drive = Drive.parse(value);
-          var id = drive.storage();
-          if (id != null
-              && Keys.holdsVolume(guest.kind(), key)
-              && !drive.isCdrom()
-              && !value.contains("replicate=0")
-              && !cluster.storages().get(id).type().equals("zfspool")) {
-            throw ApiError.die("missing replicate feature on volume '" + drive.volume() + "'");
-          }
-        });
+  private static void set(Call call, ReplicationJob job) {
+    for (String name : OPTIONAL) {
+      var value = call.get(name);
+      if (value == null) {
+        continue;
+      }
+      if (name.equals("disable")) {
+        job.settings().remove(name).putIfPresent(name, call.flag(name) ? 1 : null);
+      } else {
+        job.settings().put(name, name.equals("rate") ? Double.valueOf(value) : value);
+      }
+    }
+    call.cluster().changed();
+  }
+
+  private static @Nullable Void update(Call call) {
+    check(call, "VM.Replicate");
+    call.cluster().checkWritable("", "replication_cfg");
+    if (!call.get("digest", digest(call)).equals(digest(call))) {
+      throw ApiError.die(
+          "detected modified configuration - file changed by other user? Try again.");
+    }
+    var job = job(call, "job");
+    var deleted = Call.list(call.get("delete"));
+    for (String name : deleted) {
+      if (!OPTIONAL.contains(name)) {
+        throw ApiError.die(
+            name.equals("target")
+                ? "unable to delete required option 'target'"
+                : "no such option '" + name + "'");
+      }
+    }
+    set(call, job);
+    deleted.forEach(job.settings()::remove);
+    return null;
+  }
+
+  /** Unless it is forced, this only marks the job, which then cleans up and removes itself. */
+  private static @Nullable Void delete(Call call) {
+    check(call, "VM.Replicate");
+    call.cluster().checkWritable("", "replication_cfg");
+    if (!call.flag("force")) {
+      job(call, "job").settings().put("remove_job", call.flag("keep") ? "local" : "full");
+    } else if (call.flag("keep")) {
+      throw ApiError.parameter("keep", "conflicts with parameter 'force'");
+    } else {
+      call.cluster().replication().remove(call.need("id"));
+    }
+    call.cluster().changed();
+    return null;
   }
 
   private static List<Doc> onNode(Call call) {
+    return call.cluster().replication().statusOn(call.node()).stream()
+        .filter(job -> !call.has("guest") || call.need("guest").equals(job.text("guest")))
+        .filter(job -> isVisible(call, String.valueOf(job.text("id"))))
+        .toList();
+  }
+
+  private static Doc status(Call call) {
+    for (var job : call.cluster().replication().statusOn(call.node())) {
+      if (call.need("id").equals(job.text("id"))) {
+        check(call, "VM.Audit");
+        return job;
+      }
+    }
+    throw ApiError.die("no such replication job '" + call.need("id") + "'");
+  }
+
+  private static List<Doc> log(Call call) {
+    var job = job(call, "replication job");
+    if (!isVisible(call, job.id())
+        && !call.permissions().may("/nodes/" + call.node(), "Sys.Audit")) {
+      throw ApiError.denied(null);
+    }
+    var lines = call.cluster().replication().log(call.node(), job.id());
+    call.extraFields("total", Math.max(1, lines.size()));
+    if (lines.isEmpty()) {
+      return List.of(new Doc().put("n", 1).put("t", "no content"));
+    }
+    long limit = call.number("limit", 50);
     List<Doc> found = new ArrayList<>();
-    call.cluster()
-        .settings()
-        .rows(JOBS)
-        .forEach((id, job) -> {
-          if (call.node().equals(job.text("source"))
-              && call.get("guest", String.valueOf(job.text("guest"))).equals(job.text("guest"))) {
-            found.add(status(call, id, job));
-          }
-        });
+    for (long n = call.number("start", 0);
+        n < lines.size() && (limit == 0 || found.size() < limit);
+        n++) {
+      found.add(new Doc().put("n", n + 1).put("t", lines.get((int) n)));
+    }
     return found;
   }
 
-  private static Doc status(Call call, String id, Doc job) {
-    return new Doc()
-        .putAll(job)
-        .put("id", id)
-        .put("vmtype", "qemu")
-        .put("last_sync", 0)
-        .put("last_try", 0)
-        .put("fail_count", 0)
-        .put("next_sync", 0)
-        .put("duration", 0)
-        .putAll(call.cluster().settings().rows(STATES).getOrDefault(id, new Doc()));
+  private static @Nullable Void scheduleNow(Call call) {
+    check(call, "VM.Replicate");
+    call.cluster().replication().scheduleNow(call.node(), job(call, "replication job"));
+    return null;
   }
 }

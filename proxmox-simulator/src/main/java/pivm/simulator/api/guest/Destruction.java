@@ -38,6 +38,9 @@ public final class Destruction {
               + guest.vmid()
               + " - used in HA resources and purge parameter not set.");
     }
+    if (!purge) {
+      call.cluster().replication().checkNoJobs(guest.vmid());
+    }
     if (vm && guest.isRunning()) {
       throw ApiError.die("VM " + guest.vmid() + " is running - destroy failed");
     }
@@ -143,6 +146,10 @@ public final class Destruction {
   }
 
   private static void purge(Cluster cluster, Guest guest) {
+    cluster
+        .replication()
+        .jobsOf(guest.vmid())
+        .forEach(job -> cluster.replication().remove(job.id()));
     var ha = cluster.haOf(guest);
     if (ha != null) {
       cluster.haResources().remove(ha.sid());

@@ -16,6 +16,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.ReplicationJob;
 import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.Volume;
@@ -250,11 +251,13 @@ final class Migration {
             + cluster.node(target).address()
             + ")");
     scan.volumes(line -> log(task, line));
+    var job = cluster.replication().jobTo(guest.vmid(), target);
+    List<Volume> replicated = job == null ? List.of() : replicate(task, job);
     List<Volume> local = new ArrayList<>();
     long bytes = 0;
     for (var volume : cluster.storages().ownedBy(from, guest.vmid())) {
       var storage = Volumes.storageOf(cluster, volume);
-      if (!storage.isShared()) {
+      if (!storage.isShared() && !replicated.contains(volume)) {
         cluster.storages().enabled(targetStorage == null ? storage.id() : targetStorage, target);
         local.add(volume);
         bytes += volume.size();
@@ -279,6 +282,9 @@ final class Migration {
           }
           guest.config().remove("lock");
           cluster.moveGuest(guest, target);
+          if (job != null || guest.kind() == Kind.QEMU) {
+            cluster.replication().migrated(guest, from);
+          }
           if (guest.isRunning()) {
             cluster.startProcessKeepingTime(guest);
           }
@@ -291,12 +297,23 @@ final class Migration {
         });
   }
 
+  /** The volumes that the job sends stay on the source node, and become the replicas. */
+  private List<Volume> replicate(Task task, ReplicationJob job) {
+    if (job.removal() != null) {
+      throw ApiError.die(
+          "refusing to migrate replicated VM whose replication job is marked for removal");
+    }
+    log(task, "replicating disk images");
+    return cluster.replication().run(job, guest, line -> log(task, line));
+  }
+
   private void carry(Task task, Volume volume) {
     String old = volume.id();
     var storage = Volumes.storageOf(cluster, volume);
     log(task, Storages.creationLine(storage, volume));
     if (targetStorage == null || targetStorage.equals(storage.id())) {
       cluster.storages().carry(storage, volume, from, target);
+      rename(old, volume.id());
     } else {
       var to = cluster.storages().enabled(targetStorage, target);
       var created =

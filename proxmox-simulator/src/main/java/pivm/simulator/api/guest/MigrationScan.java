@@ -207,7 +207,10 @@ final class MigrationScan {
   }
 
   private void snapshots(Storage storage, Volume volume) {
-    if (vm() && guest.isRunning()) {
+    boolean replicated =
+        cluster.replication().jobTo(guest.vmid(), target) != null
+            && cluster.replication().volumesOf(guest).contains(volume);
+    if (vm() && guest.isRunning() && !replicated) {
       throw ApiError.die("online storage migration not possible if non-replicated snapshot exists");
     }
     boolean carried =

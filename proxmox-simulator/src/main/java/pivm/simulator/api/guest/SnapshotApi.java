@@ -20,6 +20,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.GuestVolumes;
 import pivm.simulator.state.Task;
 
 /** {@code …/snapshot}: snapshots of VMs and containers (pve-guest-common, AbstractConfig). */
@@ -177,6 +178,7 @@ final class SnapshotApi {
     task.after(
         Pace.SNAPSHOT,
         t -> {
+          GuestVolumes.snapshot(cluster, guest, name);
           guest.config().putSnapshot(name, snapshot);
           guest.config().put("parent", name);
           guest.system().save(name);
@@ -223,6 +225,9 @@ final class SnapshotApi {
         (task, guest) -> {
           guest.checkLock();
           var snapshot = existing(guest, name);
+          if (!call.flag("force")) {
+            call.cluster().replication().checkNotNeeded(guest, name, snapshot);
+          }
           guest.config().put("lock", "snapshot-delete");
           task.onEnd(() -> guest.config().remove("lock"));
           task.after(Pace.SNAPSHOT, t -> drop(call.cluster(), guest, name, snapshot));
@@ -234,6 +239,7 @@ final class SnapshotApi {
     var config = guest.config();
     var state = snapshot.get("vmstate");
     var parent = snapshot.get("parent");
+    GuestVolumes.deleteSnapshot(cluster, guest, name, snapshot);
     config.removeSnapshot(name);
     if (state != null) {
       Volumes.free(cluster, guest, state);
@@ -274,7 +280,8 @@ final class SnapshotApi {
         (task, guest) -> {
           guest.checkLock();
           var snapshot = existing(guest, name);
-          checkMostRecent(call.cluster(), guest, name);
+          call.cluster().replication().prepareRollback(guest, name, snapshot, task::log);
+          GuestVolumes.checkRollback(call.cluster(), guest, name, snapshot);
           boolean withRam = snapshot.containsKey("vmstate");
           guest.config().put("lock", "rollback");
           task.onEnd(() -> guest.config().remove("lock"));
@@ -283,6 +290,7 @@ final class SnapshotApi {
               t -> {
                 guest.stopped();
                 guest.system().restore(name);
+                GuestVolumes.rollBack(call.cluster(), guest, name, snapshot);
                 restore(call.cluster(), guest.config(), snapshot, name);
                 if (withRam || start) {
                   call.cluster().startProcess(guest);
@@ -290,27 +298,6 @@ final class SnapshotApi {
                 call.cluster().changed();
               });
         });
-  }
-
-  /** ZFS can roll back only to the latest snapshot. */
-  private void checkMostRecent(Cluster cluster, Guest guest, String name) {
-    boolean latest = name.equals(guest.config().get("parent"));
-    for (var entry : guest.config().values().entrySet()) {
-      var drive = Drive.parse(entry.getValue());
-      var id = drive.storage();
-      if (Keys.isDrive(kind, entry.getKey())
-          && id != null
-          && !drive.isCdrom()
-          && cluster.storages().get(id).type().equals("zfspool")
-          && !latest) {
-        throw ApiError.die(
-            "can't rollback, '"
-                + name
-                + "' is not most recent snapshot on '"
-                + drive.volume()
-                + "'");
-      }
-    }
   }
 
   private static void restore(

@@ -86,6 +86,7 @@ final class LxcConfig {
     rights.checkDelete(reverts);
     checkNames(deletes, reverts, keys);
     rights.checkSet(keys);
+    Volumes.checkReplicable(cluster, guest.vmid(), keys);
     cluster.checkWritable(guest);
     // The file is written only if all keys could be changed.
     var backup = config.copyOfValues();

@@ -38,7 +38,7 @@ public final class NodeApi {
     router.post("/nodes/{node}/hosts", NodeApi::setHosts);
     router.get("/nodes/{node}/rrddata", History::ofNode);
     router.get("/nodes/{node}/subscription", NodeApi::subscription);
-    router.get("/nodes/{node}/hardware/usb", c -> List.of());
+    HardwareApi.register(router);
     DiskApi.register(router);
     AptApi.register(router);
     CertificateApi.register(router);

@@ -146,6 +146,7 @@ public final class QemuConfig {
     rights.check(deletes);
     rights.check(keys.keySet());
     QemuDrives.check(call, keys, null);
+    Volumes.checkReplicable(call.cluster(), vmid, keys);
   }
 
   private void checkHookScript() {

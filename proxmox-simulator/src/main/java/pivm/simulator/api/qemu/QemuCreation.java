@@ -113,11 +113,13 @@ final class QemuCreation {
       if (old.isRunning()) {
         throw ApiError.die(prefix + "vm is running");
       }
+      cluster.replication().forgetRuns(vmid);
       return old;
     }
     cluster.checkFree(vmid, prefix);
     var config = new GuestConfig(Kind.QEMU);
     config.put("lock", "create");
+    cluster.replication().forgetRuns(vmid);
     return cluster.addGuest(vmid, config, node);
   }
 
@@ -246,6 +248,10 @@ final class QemuCreation {
     guest.restored(backup);
     var saved = backup.savedConfig();
     task.log("restore vma archive: " + id);
+    if (guest.config().values().size() > 1) {
+      Destruction.freeVolumes(cluster, guest, List.of());
+      List.copyOf(guest.config().snapshotNames()).forEach(guest.config()::removeSnapshot);
+    }
     var config = ConfigText.read(Kind.QEMU, saved == null ? "" : saved);
     for (String key : List.copyOf(config.values().keySet())) {
       var drive = Drive.parse(config.get(key, ""));
@@ -267,9 +273,7 @@ final class QemuCreation {
     if (unique) {
       QemuClone.renew(cluster, config);
     }
-    if (guest.config().values().size() > 1) {
-      Destruction.freeVolumes(cluster, guest, created);
-    }
+
     config.remove("lock");
     return config;
   }

@@ -34,7 +34,7 @@ final class ContentApi {
   }
 
   private static Storage storage(Call call) {
-    return call.cluster().storages().enabled(call.need("storage"), call.node());
+    return call.cluster().storages().active(call.need("storage"), call.node());
   }
 
   private static List<Doc> list(Call call) {
@@ -79,7 +79,17 @@ final class ContentApi {
       doc.put("vmid", volume.owner());
     }
     if (volume.content().equals("backup")) {
-      doc.put("subtype", volume.name().contains("vzdump-lxc") ? "lxc" : "qemu");
+      doc.put("subtype", volume.backupKind().word()).putIfPresent("encrypted", volume.key());
+      if (volume.verification() != null) {
+        doc.put(
+            "verification",
+            new Doc()
+                .put("state", volume.verification())
+                .put(
+                    "upid",
+                    "UPID:pbs:000002F1:0000A3C2:00000000:%08X:verificationjob:store:root@pam:"
+                        .formatted(volume.created() + 3600)));
+      }
       if (volume.isProtected()) {
         doc.put("protected", 1);
       }

@@ -153,16 +153,17 @@ public final class StorageApi {
   /** Returns the state of a storage on a node. */
   private static Doc figures(Storage storage, Node node) {
     boolean enabled = storage.isOn(node.name()) && !storage.isDisabled();
+    boolean active = storage.isActive(node.name());
     var space = storage.space(node.name());
     return new Doc()
         .put("type", storage.type())
         .put("content", String.join(",", storage.content()))
         .put("shared", storage.isShared() ? 1 : 0)
         .put("enabled", enabled ? 1 : 0)
-        .put("active", enabled ? 1 : 0)
-        .put("total", enabled ? space.total() : 0)
-        .put("used", enabled ? space.used() : 0)
-        .put("avail", enabled ? space.available() : 0);
+        .put("active", active ? 1 : 0)
+        .put("total", active ? space.total() : 0)
+        .put("used", active ? space.used() : 0)
+        .put("avail", active ? space.available() : 0);
   }
 
   private static List<Doc> onNode(Call call) {
@@ -180,7 +181,7 @@ public final class StorageApi {
           && (!call.flag("enabled") || usable)
           && (content == null || Call.list(content).stream().anyMatch(storage::allows))) {
         var doc = figures(storage, node).put("storage", storage.id());
-        if (usable) {
+        if (storage.isActive(node.name())) {
           var space = storage.space(node.name());
           doc.put("used_fraction", (double) space.used() / space.total());
         }
@@ -213,7 +214,7 @@ public final class StorageApi {
             .put("plugintype", storage.type())
             .put("content", String.join(",", storage.content()))
             .put("shared", storage.isShared() ? 1 : 0);
-    if (!node.isFresh()) {
+    if (!node.isFresh() || !storage.isActive(node.name())) {
       return doc.put("status", "unknown");
     }
     var space = storage.space(node.name());

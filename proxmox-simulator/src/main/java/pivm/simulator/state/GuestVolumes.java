@@ -1,0 +1,90 @@
+package pivm.simulator.state;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import pivm.simulator.config.Drive;
+import pivm.simulator.config.Keys;
+
+/** Keeps the snapshots of a guest's volumes in step with the snapshots in its configuration. */
+public final class GuestVolumes {
+  private GuestVolumes() {}
+
+  /** Returns the disks in a section of the configuration, without CD-ROMs and unused disks. */
+  public static List<Volume> disks(Cluster cluster, Guest guest, Map<String, String> section) {
+    List<Volume> disks = new ArrayList<>();
+    section.forEach((key, value) -> {
+      if (Keys.isDrive(guest.kind(), key) && !Drive.parse(value).isCdrom()) {
+        var volume = cluster.storages().find(guest.node(), Drive.parse(value).volume());
+        if (volume != null) {
+          disks.add(volume);
+        }
+      }
+    });
+    return disks;
+  }
+
+  /** Takes a snapshot of each of the guest's disks. Other tools on the node can do this too. */
+  public static void snapshot(Cluster cluster, Guest guest, String name) {
+    disks(cluster, guest, guest.config().values())
+        .forEach(volume -> cluster.storages().snapshot(volume, name));
+  }
+
+  /** Deletes the snapshot of each disk in the given section of the configuration. */
+  public static void deleteSnapshot(
+      Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
+    disks(cluster, guest, snapshot).forEach(volume -> volume.deleteSnapshot(name));
+  }
+
+  /**
+   * ZFS can only return to a volume's latest snapshot, whether or not the guest lists the later
+   * ones (pve-storage, ZFSPoolPlugin.pm {@code volume_rollback_is_possible}).
+   *
+   * @throws ApiError if a later snapshot is in the way
+   */
+  public static void checkRollback(
+      Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
+    for (var volume : disks(cluster, guest, snapshot)) {
+      if (cluster.storages().get(volume.storage).isZfs()
+          && !volume.snapshotsAfter(name).isEmpty()) {
+        throw notMostRecent(volume, name);
+      }
+    }
+  }
+
+  static ApiError notMostRecent(Volume volume, String name) {
+    return ApiError.die(
+        "can't rollback, '" + name + "' is not most recent snapshot on '" + volume.id() + "'");
+  }
+
+  /** Gives each disk the size that it had in the snapshot. */
+  public static void rollBack(
+      Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
+    for (var volume : disks(cluster, guest, snapshot)) {
+      var found = volume.snapshot(name);
+      if (found != null) {
+        volume.size(found.size());
+      }
+    }
+  }
+
+  /** Gives the disks of a guest that was read from text the snapshots that it lists. */
+  public static void seedSnapshots(Cluster cluster, Guest guest) {
+    var config = guest.config();
+    var names = new ArrayList<>(config.snapshotNames());
+    names.sort(
+        Comparator.comparingLong(
+                (String name) -> Long.parseLong(section(guest, name).getOrDefault("snaptime", "0")))
+            .thenComparing(name -> name.equals(config.get("parent"))));
+    for (String name : names) {
+      disks(cluster, guest, section(guest, name))
+          .forEach(volume -> cluster.storages().snapshot(volume, name));
+    }
+  }
+
+  private static Map<String, String> section(Guest guest, String name) {
+    return Objects.requireNonNull(guest.config().snapshot(name));
+  }
+}
