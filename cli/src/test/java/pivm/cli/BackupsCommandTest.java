@@ -18,6 +18,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -86,15 +87,37 @@ class BackupsCommandTest {
           .contains(
               "pivm_backup_no_job 1\n", "pivm_backup_overdue 1\n", "pivm_backup_unproven 2\n");
       assertThat(pivm.run("plan").out())
-          .contains("Last backup: ", "less than an hour old", "Proven restorable on ", "in 6 min");
+          .contains("Last backup: ", "less than an hour old", "another backup of it passed")
+          .doesNotContain("Proven restorable");
+
+      try (ClusterConnection connection = ClusterConnection.open(site)) {
+        String latest =
+            connection
+                .proxmox()
+                .call(
+                    ApiCall.get("/nodes/pve-1/storage/local/content")
+                        .with("content", "backup")
+                        .with("vmid", 100))
+                .objects()
+                .getLast()
+                .text("volid", "");
+        new RehearsalRecords(connection.store(site, connection.cluster()))
+            .add(rehearsal(100, RehearsalResult.Outcome.CAME_BACK, latest));
+      }
+      assertThat(pivm.run("plan").out()).contains("Proven restorable on ", "in 6 min");
     }
   }
 
   private static RehearsalResult rehearsal(int vmid, RehearsalResult.Outcome outcome) {
+    return rehearsal(vmid, outcome, "local:backup/x");
+  }
+
+  private static RehearsalResult rehearsal(
+      int vmid, RehearsalResult.Outcome outcome, String backup) {
     return new RehearsalResult(
         vmid,
         Instant.EPOCH,
-        "local:backup/x",
+        backup,
         outcome,
         Duration.ofMinutes(5),
         Duration.ofMinutes(1),

@@ -156,6 +156,20 @@ class EverydayGuestsTest {
   }
 
   @Test
+  void theBootPartitionIsNotMistakenForARootOnLvm() {
+    withAgent(103);
+    change(103, guest -> guest.system().rootOnLvm(true));
+    done("import");
+    done("guest", "set", "103", "storage=+8G");
+
+    InProcess.Result grown = pivm.run("apply", "--grow-filesystems", "--yes");
+
+    assertThat(grown.out() + grown.err())
+        .contains("belongs to LVM", "growpart /dev/sda 2 && pvresize /dev/sda2")
+        .doesNotContain("growpart /dev/sda 1");
+  }
+
+  @Test
   void aSettingEnlargesFileSystemsInEveryRun() {
     withAgent(103);
     change(103, guest -> guest.full(true));

@@ -84,6 +84,8 @@ class RehearseTest {
     assertThat(pivm.run("update", "containers", "--dry-run").out())
         .contains("lxc 100")
         .doesNotContain("lxc 104");
+    assertThat(done("status").replaceAll("\\s+", " "))
+        .contains("lxc 104", "left over", "pivm rehearse --clean");
     done("import");
     assertThat(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE))
         .content()

@@ -16,6 +16,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.nodeupdate.OutOfService;
+import pivm.engine.kinds.rehearsal.LeftoverCopies;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
@@ -85,6 +86,10 @@ public final class StatusCommand implements Command {
       last = new History(store).runs().stream().findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
       waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));
+      List<String> copies = LeftoverCopies.lines(planned.inventory());
+      if (!copies.isEmpty() && manager.changing() == null) {
+        waiting.addAll(copies);
+      }
       backups = BackupCoverage.read(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;

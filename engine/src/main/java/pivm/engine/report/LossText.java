@@ -124,10 +124,10 @@ final class LossText {
                 + check.vmid()
                 + ".")
         + " "
-        + proof();
+        + proof(last);
   }
 
-  private String proof() {
+  private String proof(Preflight.Backup backup) {
     RehearsalResult last = check.rehearsal();
     if (last == null || (last.proven() == null && !last.failed())) {
       return "Never tested in a rehearsal.";
@@ -135,10 +135,13 @@ final class LossText {
     if (last.failed()) {
       return "The rehearsal of " + dates.day(last.at()) + " failed.";
     }
-    return "Proven restorable on "
-        + dates.day(Objects.requireNonNull(last.proven()))
-        + (last.passed() ? ", in " + SpelledNumbers.took(last.took()) : "")
-        + ".";
+    String day = dates.day(Objects.requireNonNull(last.proven()));
+    if (!last.passed()) {
+      return "A backup of it last passed a rehearsal on " + day + ".";
+    }
+    return last.backup().equals(backup.volume())
+        ? "Proven restorable on " + day + ", in " + SpelledNumbers.took(last.took()) + "."
+        : "Not rehearsed; another backup of it passed a rehearsal on " + day + ".";
   }
 
   /**

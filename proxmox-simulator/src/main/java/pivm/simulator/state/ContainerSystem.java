@@ -54,6 +54,7 @@ public final class ContainerSystem {
   private long seconds = 30;
   private @Nullable Upgrade upgrade;
   private boolean healthy = true;
+  private boolean rootOnLvm;
   private int begun;
   private @Nullable String restart;
 
@@ -172,6 +173,15 @@ public final class ContainerSystem {
 
   public void trouble(Trouble other) {
     trouble = other;
+  }
+
+  /** True if a VM's root file system is a logical volume, on a partition after {@code /boot}. */
+  public boolean isRootOnLvm() {
+    return rootOnLvm;
+  }
+
+  public void rootOnLvm(boolean onLvm) {
+    rootOnLvm = onLvm;
   }
 
   /** The duration of an upgrade. */

@@ -33,25 +33,31 @@ public final class FileSystemWorker implements OperationWorker {
       return WorkEnd.failed("not a file system");
     }
     ObservedGuest guest = context.observer().guest(vmid);
-    FileSystemUse before = guest == null ? null : largest(guest, disk, context);
-    if (guest == null || before == null) {
+    List<FileSystemUse> resizable = guest == null ? List.of() : resizable(guest, disk, context);
+    if (guest == null || resizable.isEmpty()) {
       return WorkEnd.failed(
           disk
               + " has grown, but the guest agent reports no ext4, XFS or Btrfs partition on"
               + " it; enlarge the file system in the VM");
     }
-    String commands = before.growCommands();
+    FileSystemUse before = resizable.getFirst();
     String left = disk + " has grown, but its file system has not: ";
-    String next = "; run this in the VM: " + commands;
+    String next = "; run this in the VM: " + before.growCommands();
+    var shell = new AgentShell(context.proxmox(), TimeSource.system());
+    String path = new GuestLocation(guest.type(), vmid, guest.node()).path();
     try {
-      context.log(commands);
-      long exit =
-          new AgentShell(context.proxmox(), TimeSource.system())
-              .run(
-                  new GuestLocation(guest.type(), vmid, guest.node()).path(),
-                  before.growScript(),
-                  TIMEOUT)
-              .exitCode();
+      LastPartition last =
+          LastPartition.of(
+              shell.run(path, LastPartition.SCRIPT, TIMEOUT).output(), before.device());
+      if (last != null) {
+        before = on(last.device(), resizable);
+        if (before == null) {
+          return WorkEnd.failed(left + last.advice());
+        }
+      }
+      next = "; run this in the VM: " + before.growCommands();
+      context.log(before.growCommands());
+      long exit = shell.run(path, before.growScript(), TIMEOUT).exitCode();
       if (exit != 0) {
         return WorkEnd.failed(
             left
@@ -67,21 +73,25 @@ public final class FileSystemWorker implements OperationWorker {
       Thread.currentThread().interrupt();
       return WorkEnd.unsettled("interrupted while the file system was growing");
     }
-    FileSystemUse after = largest(guest, disk, context);
+    FileSystemUse after = on(before.device(), resizable(guest, disk, context));
     return after != null && after.total() > before.total()
         ? WorkEnd.done("the file system is now " + SpelledNumbers.size(after.total()))
         : WorkEnd.failed("the guest agent doesn't report a larger file system" + next);
   }
 
-  /** Returns the largest resizable file system on a disk; null if none is known. */
-  private static @Nullable FileSystemUse largest(
+  /** Returns the resizable file systems on a disk, the largest first. */
+  private static List<FileSystemUse> resizable(
       ObservedGuest guest, String disk, WorkContext context) {
     return new LoadReader(context.proxmox())
         .fileSystems(guest, new ArrayList<>()).stream()
             .filter(one -> !one.growCommands().isEmpty())
             .filter(one -> DiskGrowth.of(guest, one).isOn(disk))
-            .max(Comparator.comparingLong(FileSystemUse::total))
-            .orElse(null);
+            .sorted(Comparator.comparingLong(FileSystemUse::total).reversed())
+            .toList();
+  }
+
+  private static @Nullable FileSystemUse on(String device, List<FileSystemUse> all) {
+    return all.stream().filter(one -> one.device().equals(device)).findFirst().orElse(null);
   }
 
   @Override

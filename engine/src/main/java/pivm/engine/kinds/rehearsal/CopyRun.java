@@ -101,7 +101,7 @@ final class CopyRun {
               + ", which used to have this VMID; create a new backup: pivm guest backup "
               + member.vmid());
     }
-    guestCopy = new GuestCopy(saved, storage);
+    guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage);
     lacking = guestCopy.lacking();
     String shortage =
         room.currentShortage(context.observer(), copy.node(), guestCopy, member.trial());

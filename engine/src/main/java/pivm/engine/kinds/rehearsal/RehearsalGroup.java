@@ -82,7 +82,7 @@ record RehearsalGroup(
    * with the configuration that is actually in the backup.
    */
   GuestCopy copy(ObservedGuest guest) {
-    return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
+    return new GuestCopy(EmptyMounts.shrink(Objects.requireNonNull(guest.config())), storage);
   }
 
   /** Returns the copies' peak memory usage, in bytes. */

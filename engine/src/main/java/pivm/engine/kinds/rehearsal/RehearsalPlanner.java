@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.restore.FoundBackup;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
@@ -209,12 +210,39 @@ public final class RehearsalPlanner {
       return obstacle(
           vmid, guest == null ? "it doesn't exist" : "it is a template or a rehearsal copy");
     }
+    List<String> unread = backup(guest) == null ? unreadStorages(guest) : List.of();
+    if (!unread.isEmpty()) {
+      return obstacle(
+          vmid,
+          "it is unknown whether it has a backup, because "
+              + SpelledNumbers.list(unread)
+              + " couldn't be read");
+    }
     if (backup(guest) == null) {
       return obstacle(vmid, "no backup of it was found")
           .advising(Advice.command("create one", "pivm guest backup " + vmid));
     }
     String problem = RestoreProblems.of(guest, seen);
     return problem == null ? null : obstacle(vmid, problem);
+  }
+
+  /** Returns the storages that could hold a guest's backups, but whose content is unknown. */
+  private List<String> unreadStorages(ObservedGuest guest) {
+    List<String> unread = new ArrayList<>();
+    for (Storage storage : seen.storages().values()) {
+      List<String> nodes =
+          seen.nodes().keySet().stream()
+              .filter(node -> storage.content().contains("backup") && storage.onNode(node))
+              .filter(node -> seen.online(node) || node.equals(guest.node()))
+              .filter(node -> !storage.volumes().containsKey(node))
+              .toList();
+      if (!storage.shared()) {
+        nodes.forEach(node -> unread.add("storage " + storage.id() + " on " + node));
+      } else if (!nodes.isEmpty() && storage.volumes().isEmpty()) {
+        unread.add("storage " + storage.id());
+      }
+    }
+    return unread;
   }
 
   private @Nullable FoundBackup backup(ObservedGuest guest) {

@@ -135,9 +135,8 @@ public sealed interface RehearsalOperation extends Work {
         all.add(
             RequiredPrivileges.on(
                 "/storage/" + holder, "read a backup there", "Datastore.AllocateSpace"));
-        if (one.trial() != null) {
-          all.add(
-              RequiredPrivileges.on("/vms/" + one.copy(), "run commands in a copy", "VM.Console"));
+        if (one.trial() != null && byCommit) {
+          all.add(onCopy(one, "run commands in a copy", "VM.Console"));
         }
         for (String privilege :
             List.of(
@@ -146,10 +145,19 @@ public sealed interface RehearsalOperation extends Work {
                 "VM.Config.Options",
                 "VM.Config.Network",
                 "VM.Config.Disk")) {
-          all.add(RequiredPrivileges.on("/vms/" + one.copy(), "make a copy", privilege));
+          all.add(onCopy(one, "make a copy", privilege));
         }
       }
       return all;
+    }
+
+    /**
+     * The advice names {@code /vms}, because Proxmox deletes a grant on the copy's own path
+     * together with the copy.
+     */
+    private static RequiredPrivileges onCopy(Member member, String purpose, String privilege) {
+      return new RequiredPrivileges(
+          List.of("/vms", "/vms/" + member.copy()), List.of(privilege), purpose);
     }
 
     @Override

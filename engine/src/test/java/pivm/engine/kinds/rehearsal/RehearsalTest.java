@@ -25,6 +25,7 @@ import pivm.engine.run.history.RunChanges;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Proves backups on copies, which never meet production and never stay. */
@@ -328,5 +329,39 @@ class RehearsalTest {
       assertThat(world.plan(15).planned().plan().steps()).isEmpty();
       world.cluster.advance(Duration.ofHours(13));
     }
+  }
+
+  @Test
+  void aLargeMountThatIsNotBackedUpBecomesASmallEmptyVolume() throws InterruptedException {
+    world.guest(
+        203,
+        mail ->
+            mail.config()
+                .putAll(Map.of("mp0", "local-lvm:vm-203-disk-1,mp=/media,backup=0,size=9000G")));
+    world.backUp(203);
+    List<String> starts = watchStarts();
+
+    world.rehearse(203);
+
+    assertThat(world.result(203).passed()).isTrue();
+    assertThat(starts)
+        .singleElement()
+        .asString()
+        .containsPattern("mp0: .*mp=/media.*size=1G")
+        .contains("size=8G");
+  }
+
+  @Test
+  void aStorageThatCannotBeReadIsNotSaidToHaveNoBackup() throws InterruptedException {
+    world.way =
+        call -> {
+          if (call.path().equals("/nodes/pve-01/storage/local/content")) {
+            throw new ProxmoxException.Refused(call, 500, "unable to activate storage");
+          }
+          return world.proxmox.answer(call);
+        };
+    assertThat(world.plan(100).leftOut().get(203))
+        .contains("unknown whether it has a backup", "storage local on pve-01")
+        .doesNotContain("create one");
   }
 }

@@ -8,8 +8,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.install.PivmRole;
 import pivm.engine.manager.TrialReport;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.proxmox.GuestType;
 import pivm.simulator.state.ContainerSystem;
 
 /** Changes are made on copies first, while the guests stay as they are. */
@@ -100,5 +103,26 @@ class TrialTest {
     String before = world.state();
     assertThat(world.tryOut(false).results()).singleElement().matches(RehearsalResult::passed);
     assertThat(world.state()).isEqualTo(before);
+  }
+
+  @Test
+  void onlyACommitNeedsTheConsoleAndItsGrantOutlivesTheCopy() {
+    var member =
+        new RehearsalOperation.Member(
+            GuestType.LXC,
+            202,
+            "web",
+            9000,
+            "local:backup/x",
+            null,
+            false,
+            RehearsalOperation.Trial.UPGRADE);
+    var trial = new RehearsalOperation.Rehearse(List.of(member), null);
+
+    assertThat(trial.privileges("pve-01", false))
+        .allMatch(one -> PivmRole.PRIVILEGES.containsAll(one.privileges()));
+    assertThat(trial.privileges("pve-01", true))
+        .anyMatch(one -> one.privileges().contains("VM.Console"))
+        .noneMatch(one -> one.paths().getFirst().equals("/vms/9000"));
   }
 }

@@ -118,15 +118,23 @@ final class AgentApi {
     var image =
         new Doc().put("name", "loop0").put("mountpoint", "/snap/core").put("disk", List.of());
     image.put("type", "squashfs").put("total-bytes", 67_108_864).put("used-bytes", 67_108_864);
-    return List.of(root.put("disk", List.of(disk(guest))), image);
+    if (!guest.system().isRootOnLvm()) {
+      return List.of(root.put("disk", List.of(disk(guest, "sda1"))), image);
+    }
+    var boot = new Doc().put("name", "sda1").put("mountpoint", "/boot").put("type", "ext4");
+    boot.put("total-bytes", Sizes.GIB).put("used-bytes", 200 * Sizes.MIB);
+    return List.of(
+        boot.put("disk", List.of(disk(guest, "sda1"))),
+        root.put("name", "dm-0").put("disk", List.of(disk(guest, "sda2"))),
+        image);
   }
 
-  private static Doc disk(Guest guest) {
+  private static Doc disk(Guest guest, String partition) {
     var disk = new Doc().put("bus-type", "scsi").put("bus", 0).put("target", 0).put("unit", 0);
     if (guest.config().get("scsi0") != null) {
       disk.put("serial", "0QEMU_QEMU_HARDDISK_drive-scsi0");
     }
-    return disk.put("dev", "/dev/sda1");
+    return disk.put("dev", "/dev/" + partition);
   }
 
   private static Doc address(String ip, int prefix) {

@@ -30,7 +30,19 @@ final class AgentExec {
   }
 
   private static Supplier<@Nullable Doc> process(Cluster cluster, Guest guest, String input) {
-    if (guest.unusedDisk() > 0 && input.contains("growpart /dev/sda 1 && resize2fs /dev/sda1")) {
+    boolean lvm = guest.system().isRootOnLvm();
+    if (input.contains("*/start")) {
+      Doc ended =
+          ended(
+              0,
+              lvm
+                  ? "sda1/start:2048\nsda2/start:2099200\nsda2/holders/dm-0/dm/uuid:LVM-simulated\n"
+                  : "sda1/start:262144\nsda14/start:2048\nsda15/start:8192\n");
+      return () -> ended;
+    }
+    if (!lvm
+        && guest.unusedDisk() > 0
+        && input.contains("growpart /dev/sda 1 && resize2fs /dev/sda1")) {
       guest.growFileSystem();
     }
     if (input.chars().anyMatch(one -> one > 255)) {
