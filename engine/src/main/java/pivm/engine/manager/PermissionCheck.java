@@ -41,15 +41,7 @@ public final class PermissionCheck {
       return new PermissionCheck(List.of());
     }
     Inventory seen = plan.inventory();
-    var theirs =
-        new Inventory(
-            seen.cluster(),
-            seen.nodes(),
-            seen.guests(),
-            seen.storages(),
-            withReadPrivileges(person),
-            seen.unknown(),
-            seen.uses());
+    var theirs = seen.withRights(withReadPrivileges(person));
     // The user is treated like a commit, and so also needs permissions for everything that PIVM
     // does as root.
     ReviewRequest reviewRequest =

@@ -164,6 +164,12 @@ final class ApiObserver implements Observer {
   }
 
   @Override
+  public Inventory withHosting(
+      Inventory inventory, Collection<ObservedGuest> guests, Collection<String> targets) {
+    return new HostingReading(proxmox, inventory).with(guests, targets);
+  }
+
+  @Override
   public Inventory withAddresses(Inventory inventory) {
     return AddressReading.completed(proxmox, inventory);
   }

@@ -3,6 +3,7 @@ package pivm.engine.observe;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -188,7 +189,8 @@ final class FilesystemObserver implements Observer {
         inventory.storages(),
         inventory.rights(),
         unknown.stream().distinct().toList(),
-        inventory.uses());
+        inventory.uses(),
+        inventory.hosting());
   }
 
   /** The config files of all nodes are available, even those of offline nodes. */
@@ -234,6 +236,13 @@ final class FilesystemObserver implements Observer {
   /** Returns the latest tasks in the cluster log. */
   RecentTasks recentTasks() {
     return RecentTasks.logged(files.log());
+  }
+
+  /** Only the API has these facts. */
+  @Override
+  public Inventory withHosting(
+      Inventory inventory, Collection<ObservedGuest> guests, Collection<String> targets) {
+    return inventory;
   }
 
   @Override

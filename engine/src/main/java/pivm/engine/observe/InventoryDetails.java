@@ -2,10 +2,12 @@ package pivm.engine.observe;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Processor;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
@@ -59,6 +62,25 @@ final class InventoryDetails {
     powers(needs.fresh(), reads);
     needs.volumes().forEach((node, ids) -> storages(node, ids, reads));
     needs.nodes().forEach(node -> node(node, reads));
+    return read(reads, needs.fresh());
+  }
+
+  /** Adds the bridges and the CPU of those nodes for which they weren't read yet. */
+  Inventory withHardware(Collection<String> names) {
+    List<Runnable> reads = new ArrayList<>();
+    for (String name : names) {
+      Node node = inventory.node(name);
+      if (node != null && node.bridges() == null) {
+        reads.add(() -> bridges(name, "/nodes/" + name));
+      }
+      if (node != null && node.processor() == null) {
+        reads.add(() -> status(name, "/nodes/" + name));
+      }
+    }
+    return read(reads, Set.of());
+  }
+
+  private Inventory read(List<Runnable> reads, Set<Integer> fresh) {
     ParallelReads.mapSlow(
         reads,
         read -> {
@@ -66,13 +88,14 @@ final class InventoryDetails {
           return true;
         });
     return new Inventory(
-        ReplicationReading.withStatus(proxmox, inventory, needs.fresh(), unknown),
+        ReplicationReading.withStatus(proxmox, inventory, fresh, unknown),
         nodes,
         guests,
         storages,
         inventory.rights(),
         unknown.stream().distinct().toList(),
-        inventory.uses());
+        inventory.uses(),
+        inventory.hosting());
   }
 
   private interface GuestRead {
@@ -298,7 +321,7 @@ final class InventoryDetails {
     if (inventory.online(name)) {
       String path = "/nodes/" + name;
       reads.add(() -> bridges(name, path));
-      reads.add(() -> memory(name, path));
+      reads.add(() -> status(name, path));
       reads.add(() -> statistics(name, path));
     }
   }
@@ -319,21 +342,27 @@ final class InventoryDetails {
     }
   }
 
-  private void memory(String name, String path) {
-    Json.Obj memory =
-        ask(
-            ApiCall.get(path + "/status"),
-            "memory of " + name,
-            data -> data.asObject().get("memory").asObject());
-    if (memory != null) {
+  private void status(String name, String path) {
+    Json.Obj status = ask(ApiCall.get(path + "/status"), "memory of " + name, Json::asObject);
+    if (status != null) {
+      Json.Obj memory = status.get("memory").asObject();
       Long total = memory.integer("total");
       Long available = memory.integer("available");
       Long used =
           total != null && available != null
               ? Long.valueOf(total - available)
               : memory.integer("used");
-      replaceNode(name, now -> now.withMemory(total, used));
+      replaceNode(name, now -> now.withMemory(total, used).withProcessor(processor(status)));
     }
+  }
+
+  private static Processor processor(Json.Obj status) {
+    Json.Obj cpu = status.get("cpuinfo").asObject();
+    String flags = cpu.text("flags", "").strip();
+    return new Processor(
+        cpu.text("vendor", ""),
+        cpu.text("model", ""),
+        flags.isEmpty() ? Set.of() : Set.copyOf(List.of(flags.split("\\s+", -1))));
   }
 
   /** Reads the size of the ZFS ARC, and checks whether the node is overloaded. */

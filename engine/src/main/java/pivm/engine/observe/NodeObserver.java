@@ -82,6 +82,12 @@ final class NodeObserver implements Observer {
   }
 
   @Override
+  public Inventory withHosting(
+      Inventory inventory, Collection<ObservedGuest> guests, Collection<String> targets) {
+    return api.withHosting(inventory, guests, targets);
+  }
+
+  @Override
   public Inventory withAddresses(Inventory inventory) {
     return files.withAddresses(inventory);
   }

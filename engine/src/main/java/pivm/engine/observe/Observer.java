@@ -71,6 +71,16 @@ public interface Observer {
   Inventory withAddresses(Inventory inventory);
 
   /**
+   * Adds the facts that determine whether some guests can start on their nodes and on the given
+   * targets, and what happens to them if their node fails. Facts that can't be read stay unknown.
+   *
+   * @param guests guests with their configurations, as they are or as a plan leaves them
+   * @throws ProxmoxException as {@link #observe}
+   */
+  Inventory withHosting(
+      Inventory inventory, Collection<ObservedGuest> guests, Collection<String> targets);
+
+  /**
    * Returns the current node of a guest; null if it doesn't exist, or the token lacks the
    * permission to see it.
    *

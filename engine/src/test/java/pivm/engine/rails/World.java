@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -324,7 +325,8 @@ public final class World {
         storages,
         rights,
         List.of(),
-        uses);
+        uses,
+        HostingFacts.UNREAD);
   }
 
   Plan plan() {

@@ -129,6 +129,14 @@ public record Cluster(
         : replication.stream().filter(job -> job.vmid() == vmid).toList();
   }
 
+  /** Returns the job that replicates a guest to a node; null if none is known. */
+  public @Nullable ReplicationJob replicationTo(int vmid, String node) {
+    return replicationOf(vmid).stream()
+        .filter(job -> job.target().equals(node))
+        .findFirst()
+        .orElse(null);
+  }
+
   /** True if PIVM has verified that neither HA nor replication refers to the VMID. */
   public boolean withoutHaAndReplication(int vmid) {
     return haSeen && !withHaOrReplication.contains(vmid);

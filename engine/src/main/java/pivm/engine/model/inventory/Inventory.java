@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     unknown, not as missing
  * @param uses volumes used by each guest; null if they weren't read; they are only needed when
  *     volumes are removed
+ * @param hosting the facts that determine where guests can run, as far as they were read
  */
 public record Inventory(
     Cluster cluster,
@@ -22,7 +23,8 @@ public record Inventory(
     SortedMap<String, Storage> storages,
     AccessRights rights,
     List<UnreadPart> unknown,
-    @Nullable VolumeUses uses) {
+    @Nullable VolumeUses uses,
+    HostingFacts hosting) {
   public Inventory {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
@@ -37,7 +39,7 @@ public record Inventory(
       SortedMap<String, Storage> storages,
       AccessRights rights,
       List<UnreadPart> unknown) {
-    this(cluster, nodes, guests, storages, rights, unknown, null);
+    this(cluster, nodes, guests, storages, rights, unknown, null, HostingFacts.UNREAD);
   }
 
   public @Nullable ObservedGuest guest(int vmid) {
@@ -58,27 +60,35 @@ public record Inventory(
   }
 
   public Inventory withCluster(Cluster other) {
-    return new Inventory(other, nodes, guests, storages, rights, unknown, uses);
+    return new Inventory(other, nodes, guests, storages, rights, unknown, uses, hosting);
   }
 
   public Inventory withNodes(SortedMap<String, Node> others) {
-    return new Inventory(cluster, others, guests, storages, rights, unknown, uses);
+    return new Inventory(cluster, others, guests, storages, rights, unknown, uses, hosting);
   }
 
   public Inventory withStorages(SortedMap<String, Storage> read) {
-    return new Inventory(cluster, nodes, guests, read, rights, unknown, uses);
+    return new Inventory(cluster, nodes, guests, read, rights, unknown, uses, hosting);
   }
 
   public Inventory withGuests(SortedMap<Integer, ObservedGuest> read) {
-    return new Inventory(cluster, nodes, read, storages, rights, unknown, uses);
+    return new Inventory(cluster, nodes, read, storages, rights, unknown, uses, hosting);
   }
 
   public Inventory withUnknown(List<UnreadPart> unseen) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unseen, uses);
+    return new Inventory(cluster, nodes, guests, storages, rights, unseen, uses, hosting);
   }
 
   public Inventory withUses(@Nullable VolumeUses read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, read);
+    return new Inventory(cluster, nodes, guests, storages, rights, unknown, read, hosting);
+  }
+
+  public Inventory withHosting(HostingFacts read) {
+    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, read);
+  }
+
+  public Inventory withRights(AccessRights others) {
+    return new Inventory(cluster, nodes, guests, storages, others, unknown, uses, hosting);
   }
 
   /** Returns true if the node exists and is online, which means that its data is current. */

@@ -20,6 +20,7 @@ import pivm.engine.model.load.Shortage;
  * @param bridges names of the bridges available to guests; null if not read
  * @param shortage the resource that the node is currently short of; null if there is none, or it
  *     wasn't read
+ * @param processor null if not read
  */
 public record Node(
     String name,
@@ -32,7 +33,8 @@ public record Node(
     @Nullable Integer cores,
     long uptime,
     @Nullable SortedSet<String> bridges,
-    @Nullable Shortage shortage) {
+    @Nullable Shortage shortage,
+    @Nullable Processor processor) {
   public Node {
     bridges = bridges == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(bridges));
   }
@@ -47,7 +49,7 @@ public record Node(
       @Nullable Integer cores,
       long uptime,
       @Nullable SortedSet<String> bridges) {
-    this(name, online, memoryTotal, memoryUsed, arc, null, cpu, cores, uptime, bridges, null);
+    this(name, online, memoryTotal, memoryUsed, arc, null, cpu, cores, uptime, bridges, null, null);
   }
 
   /**
@@ -60,12 +62,34 @@ public record Node(
 
   public Node withBridges(@Nullable SortedSet<String> read) {
     return new Node(
-        name, online, memoryTotal, memoryUsed, arc, arcMinimum, cpu, cores, uptime, read, shortage);
+        name,
+        online,
+        memoryTotal,
+        memoryUsed,
+        arc,
+        arcMinimum,
+        cpu,
+        cores,
+        uptime,
+        read,
+        shortage,
+        processor);
   }
 
   public Node withMemory(@Nullable Long total, @Nullable Long used) {
     return new Node(
-        name, online, total, used, arc, arcMinimum, cpu, cores, uptime, bridges, shortage);
+        name,
+        online,
+        total,
+        used,
+        arc,
+        arcMinimum,
+        cpu,
+        cores,
+        uptime,
+        bridges,
+        shortage,
+        processor);
   }
 
   public Node withArc(@Nullable Long size, @Nullable Long minimum) {
@@ -80,11 +104,39 @@ public record Node(
         cores,
         uptime,
         bridges,
-        shortage);
+        shortage,
+        processor);
   }
 
   public Node withShortage(@Nullable Shortage now) {
     return new Node(
-        name, online, memoryTotal, memoryUsed, arc, arcMinimum, cpu, cores, uptime, bridges, now);
+        name,
+        online,
+        memoryTotal,
+        memoryUsed,
+        arc,
+        arcMinimum,
+        cpu,
+        cores,
+        uptime,
+        bridges,
+        now,
+        processor);
+  }
+
+  public Node withProcessor(Processor read) {
+    return new Node(
+        name,
+        online,
+        memoryTotal,
+        memoryUsed,
+        arc,
+        arcMinimum,
+        cpu,
+        cores,
+        uptime,
+        bridges,
+        shortage,
+        read);
   }
 }

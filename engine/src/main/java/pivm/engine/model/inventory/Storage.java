@@ -155,6 +155,12 @@ public record Storage(
     return enabled && (nodes.isEmpty() || nodes.contains(node));
   }
 
+  /** True if the node has this storage, and it isn't known to be inactive there. */
+  public boolean usableOn(String node) {
+    Use there = use.get(node);
+    return onNode(node) && (there == null || there.active());
+  }
+
   public Storage withVolumes(SortedMap<String, SortedMap<String, Volume>> read) {
     return new Storage(id, type, content, shared, enabled, nodes, use, read, fields);
   }

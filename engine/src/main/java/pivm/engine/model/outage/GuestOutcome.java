@@ -45,6 +45,8 @@ public record GuestOutcome(
     LOCAL_DISK,
     STORAGE,
     ISO,
+    /** A hook script or cloud-init file is missing. */
+    SNIPPET,
     BRIDGE,
     DEVICE,
     CPUS,

@@ -1,12 +1,14 @@
 package pivm.engine.model.outage;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.Inventory;
 
 /**
  * The HA rules as they apply to each service. Services that must stay together share all their
@@ -20,8 +22,13 @@ final class HaAffinity {
   private final Map<String, Set<String>> antiAffinity = new HashMap<>();
   private final Map<String, HaRule> nodeRules = new HashMap<>();
 
-  HaAffinity(Collection<HaRule> all) {
-    List<HaRule> rules = all.stream().filter(HaRule::enabled).toList();
+  HaAffinity(Inventory inventory) {
+    var all = new TreeMap<>(inventory.cluster().haRules());
+    HaManager manager = inventory.hosting().ha();
+    if (manager != null) {
+      all.keySet().removeAll(manager.droppedRules());
+    }
+    List<HaRule> rules = all.values().stream().filter(HaRule::enabled).toList();
     for (HaRule rule : rules) {
       if (rule.type().equals(HaRule.RESOURCE_AFFINITY) && !rule.apart()) {
         Set<String> group = withCompanions(rule.services());

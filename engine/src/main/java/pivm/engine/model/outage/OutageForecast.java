@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
@@ -20,16 +21,16 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
     unread = List.copyOf(unread);
   }
 
-  public static OutageForecast of(OutageFacts facts) {
-    var prediction = new OutagePrediction(facts);
-    boolean partial = !facts.unread().isEmpty();
+  public static OutageForecast of(Inventory inventory, List<UnreadPart> unread) {
+    var prediction = new OutagePrediction(inventory);
+    boolean partial = !unread.isEmpty();
     return new OutageForecast(
-        facts.inventory().nodes().values().stream()
+        inventory.nodes().values().stream()
             .filter(Node::online)
             .map(node -> prediction.failure(node.name()).withPartial(partial))
             .toList(),
         prediction.powerCut().withPartial(partial),
-        facts.unread());
+        unread);
   }
 
   /** Returns the prediction for each node's failure, followed by the prediction for a power cut. */

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Result;
-import pivm.engine.model.outage.OutageFacts.HaManager;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
@@ -47,9 +47,10 @@ final class OutagePrediction {
   private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
 
   /** Failures after which HA can try another node. Migrations fail too if a volume is missing. */
-  private static final Set<Cause> RELOCATED = Set.of(Cause.BRIDGE, Cause.DEVICE, Cause.CPUS);
+  private static final Set<Cause> RELOCATED =
+      Set.of(Cause.BRIDGE, Cause.DEVICE, Cause.CPUS, Cause.SNIPPET);
 
-  private final OutageFacts facts;
+  private final HostingFacts facts;
   private final Inventory inventory;
   private final HaManager manager;
   private final HaAffinity affinity;
@@ -59,14 +60,12 @@ final class OutagePrediction {
   /** The guests, excluding templates, in the order in which HA processes them. */
   private final List<ObservedGuest> guests;
 
-  OutagePrediction(OutageFacts facts) {
-    this.facts = facts;
-    this.inventory = facts.inventory();
+  OutagePrediction(Inventory inventory) {
+    this.facts = inventory.hosting();
+    this.inventory = inventory;
     this.manager = Objects.requireNonNullElse(facts.ha(), HaManager.IDLE);
-    var rules = new TreeMap<>(inventory.cluster().haRules());
-    rules.keySet().removeAll(manager.droppedRules());
-    this.affinity = new HaAffinity(rules.values());
-    this.servers = new StorageServers(facts);
+    this.affinity = new HaAffinity(inventory);
+    this.servers = new StorageServers(inventory);
     this.memory = new MemoryFit(inventory);
     this.guests =
         inventory.guests().values().stream()
@@ -196,6 +195,31 @@ final class OutagePrediction {
     return outcomes;
   }
 
+  /**
+   * @param harmless the locks that don't prevent this start
+   */
+  private GuestOutcome start(ObservedGuest guest, String node, Set<String> harmless) {
+    String lock = guest.lock();
+    if (lock != null && !harmless.contains(lock)) {
+      return new GuestOutcome(
+          guest, Result.STAYS_DOWN, node, Cause.LOCK, "it is locked (" + lock + ")", null);
+    }
+    StartCheck check = StartCheck.on(inventory, guest, node);
+    if (check.answer() != StartCheck.Answer.YES) {
+      Result fate = check.answer() == StartCheck.Answer.NO ? Result.STAYS_DOWN : Result.UNKNOWN;
+      return new GuestOutcome(
+          guest, fate, node, check.findings().getFirst().cause(), check.reason(), null);
+    }
+    Set<String> pending = Objects.requireNonNull(guest.config()).pending().keySet();
+    return new GuestOutcome(
+        guest,
+        Result.STARTS,
+        node,
+        pending.isEmpty() ? Cause.NONE : Cause.PENDING,
+        pending.isEmpty() ? "" : "pending changes take effect: " + String.join(", ", pending),
+        check.dataFrom());
+  }
+
   /** After a failed start, HA tries up to {@code max_relocate} other nodes. */
   private static boolean isRelocated(GuestOutcome outcome, List<String> tried) {
     Integer most = Objects.requireNonNull(outcome.guest().ha()).maxRelocate();
@@ -206,7 +230,7 @@ final class OutagePrediction {
 
   private GuestOutcome startByHa(ObservedGuest guest, String first, HaPlacement placement) {
     List<String> tried = new ArrayList<>(List.of(first));
-    GuestOutcome outcome = StartAttempt.on(facts, guest, first, RECOVERED_LOCKS);
+    GuestOutcome outcome = start(guest, first, RECOVERED_LOCKS);
     while (isRelocated(outcome, tried)) {
       String next = placement.choose(guest, tried);
       if (next == null) {
@@ -214,7 +238,7 @@ final class OutagePrediction {
       }
       tried.add(next);
       placement.put(guest, next);
-      outcome = StartAttempt.on(facts, guest, next, RECOVERED_LOCKS);
+      outcome = start(guest, next, RECOVERED_LOCKS);
     }
     return outcome;
   }
@@ -296,7 +320,7 @@ final class OutagePrediction {
       return GuestOutcome.unknown(guest, "its configuration could not be read");
     }
     if (BooleanText.isOn(config.value("onboot"))) {
-      return StartAttempt.on(facts, guest, guest.node(), BOOT_LOCKS);
+      return start(guest, guest.node(), BOOT_LOCKS);
     }
     return inventory.cluster().haSeen()
         ? GuestOutcome.down(guest, Cause.NO_ONBOOT, "onboot is not set")
@@ -305,7 +329,7 @@ final class OutagePrediction {
 
   /** The node that HA tries after a failure depends on which guests have started by then. */
   private GuestOutcome bootByHa(ObservedGuest guest, HaPlacement placement) {
-    GuestOutcome home = StartAttempt.on(facts, guest, guest.node(), BOOT_LOCKS);
+    GuestOutcome home = start(guest, guest.node(), BOOT_LOCKS);
     List<String> tried = List.of(guest.node());
     if (!isRelocated(home, tried) || placement.choose(guest, tried) == null) {
       return home;

@@ -2,80 +2,104 @@ package pivm.engine.model.outage;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.HostingFacts;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Processor;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.outage.GuestOutcome.Cause;
-import pivm.engine.model.outage.GuestOutcome.Result;
+import pivm.engine.model.outage.StartCheck.Answer;
+import pivm.engine.model.outage.StartCheck.Finding;
 import pivm.engine.model.outage.StartNeeds.Item;
 import pivm.engine.model.outage.StartNeeds.Kind;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Predicts whether a guest starts on a node (qemu-server, src/PVE/QemuServer.pm {@code vm_start};
- * pve-container, src/PVE/API2/LXC/Status.pm).
+ * Compares what a guest needs with what a node has (qemu-server, src/PVE/QemuServer.pm {@code
+ * vm_start} and {@code config_to_command}; pve-container, src/PVE/LXC.pm {@code vm_start}).
  */
 final class StartAttempt {
-  private final OutageFacts facts;
-  private final ObservedGuest guest;
+
+  private final Inventory inventory;
+  private final @Nullable ObservedGuest guest;
   private final String node;
-  private final List<GuestOutcome> findings = new ArrayList<>();
+  private final boolean disksArrive;
+  private final List<Finding> findings = new ArrayList<>();
   private @Nullable Instant dataFrom;
 
-  private StartAttempt(OutageFacts facts, ObservedGuest guest, String node) {
-    this.facts = facts;
+  StartAttempt(
+      Inventory inventory, @Nullable ObservedGuest guest, String node, boolean disksArrive) {
+    this.inventory = inventory;
     this.guest = guest;
     this.node = node;
+    this.disksArrive = disksArrive;
   }
 
-  /**
-   * @param harmless the locks that don't prevent this start
-   */
-  static GuestOutcome on(
-      OutageFacts facts, ObservedGuest guest, String node, Set<String> harmless) {
-    var attempt = new StartAttempt(facts, guest, node);
-    String lock = guest.lock();
-    if (lock != null && !harmless.contains(lock)) {
-      attempt.fails(Cause.LOCK, "it is locked (" + lock + ")");
-    }
-    GuestConfig config = guest.config();
-    if (config == null) {
-      attempt.unread("its configuration");
-    } else {
-      attempt.check(config);
-    }
-    return attempt.findings.stream()
-        .min(Comparator.comparing(GuestOutcome::fate).thenComparing(GuestOutcome::cause))
-        .orElseGet(() -> attempt.outcome(Result.STARTS, Cause.NONE, ""));
-  }
-
-  private void check(GuestConfig config) {
-    StartNeeds needs = StartNeeds.of(config);
+  StartCheck check(StartNeeds needs) {
     for (Item item : needs.items()) {
       switch (item.sort()) {
-        case DISK, UNREPLICATED_DISK -> disk(item);
+        case DISK, UNREPLICATED_DISK -> disk(item, needs.content());
         case STORAGE -> storage(item);
-        case ISO -> image(item);
+        case ISO, SNIPPET -> file(item);
         case BRIDGE -> bridge(item);
         case MAPPING -> mapping(item);
         case HOST_DEVICE -> hostDevice(item);
       }
     }
-    Node host = facts.inventory().node(node);
-    Integer cores = host == null ? null : host.cores();
-    if (cores != null && needs.cpus() > cores) {
-      fails(Cause.CPUS, "it has " + needs.cpus() + " CPUs, but " + node + " has only " + cores);
+    Node host = inventory.node(node);
+    if (host != null) {
+      size(needs, host);
+      model(needs.cpuType(), host.processor());
     }
-    if (!config.pending().isEmpty()) {
-      String keys = String.join(", ", config.pending().keySet());
-      findings.add(outcome(Result.STARTS, Cause.PENDING, "pending changes take effect: " + keys));
+    return new StartCheck(findings, dataFrom);
+  }
+
+  private boolean atHome() {
+    return guest != null && guest.node().equals(node);
+  }
+
+  private void size(StartNeeds needs, Node host) {
+    Integer cores = host.cores();
+    if (cores != null && cores > 0 && needs.cpus() > cores) {
+      fails(
+          Cause.CPUS,
+          "cores",
+          "it has " + needs.cpus() + " CPUs, but " + node + " has only " + cores,
+          "give it fewer cores, or choose another node");
     }
+  }
+
+  private void model(String type, @Nullable Processor cpu) {
+    if (!CpuTypes.isDemanding(type) || runsOn(type, cpu)) {
+      return;
+    }
+    if (cpu == null) {
+      findings.add(unread("cpu", "the CPU of " + node));
+    } else if (CpuTypes.exceeds(type, cpu)) {
+      fails(
+          Cause.CPUS,
+          "cpu",
+          "the CPU of " + node + " (" + cpu.model() + ") can't provide its CPU type " + type,
+          "choose a CPU type that it provides, such as " + CpuTypes.COMMON);
+    }
+  }
+
+  /** A VM that is running with this type on such a CPU has shown that the two fit. */
+  private boolean runsOn(String type, @Nullable Processor cpu) {
+    if (guest == null || !guest.running()) {
+      return false;
+    }
+    GuestConfig config = guest.config();
+    Node home = inventory.node(guest.node());
+    return config != null
+        && type.equals(CpuTypes.of(config.values()))
+        && (atHome() || (cpu != null && home != null && cpu.equals(home.processor())));
   }
 
   /**
@@ -84,94 +108,150 @@ final class StartAttempt {
    */
   private @Nullable Storage storage(Item item) {
     String id = item.storage();
-    Storage storage = facts.inventory().storage(id);
-    if (storage == null && !facts.inventory().rights().has("/storage/" + id, "Datastore.Audit")) {
-      unread("storage " + id);
+    Storage storage = inventory.storage(id);
+    if (storage == null && !inventory.rights().has("/storage/" + id, "Datastore.Audit")) {
+      findings.add(unread(item.key(), "storage " + id));
       return null;
     }
-    Storage.Use use = storage == null ? null : storage.use().get(node);
-    if (storage == null || !storage.onNode(node) || (use != null && !use.active())) {
-      fails(Cause.STORAGE, "storage " + id + " is not available on " + node);
+    if (storage == null || !storage.usableOn(node)) {
+      fails(
+          Cause.STORAGE,
+          item.key(),
+          "storage " + id + " is not available on " + node,
+          storage != null && storage.onNode(node)
+              ? "find out why it isn't active there"
+              : "put " + item.key() + " on a storage that " + node + " has");
       return null;
     }
     return storage;
   }
 
-  private void disk(Item item) {
+  private void disk(Item item, String content) {
     Storage storage = storage(item);
-    if (storage == null || storage.shared() || node.equals(guest.node())) {
+    if (storage == null) {
       return;
     }
-    boolean replicable = item.sort() == Kind.DISK && storage.type().equals("zfspool");
-    Map<Integer, Map<String, Instant>> replicas = facts.replicas();
-    if (!replicable) {
-      fails(Cause.LOCAL_DISK, "its disk is on the local storage " + storage.id());
-    } else if (replicas == null) {
-      unread("its replication");
-    } else {
-      dataFrom = replicas.getOrDefault(guest.vmid(), Map.of()).get(node);
-      if (dataFrom == null) {
-        fails(Cause.LOCAL_DISK, "its disk on " + storage.id() + " has no replica on " + node);
+    if (!storage.content().isEmpty() && !storage.content().contains(content)) {
+      fails(
+          Cause.STORAGE,
+          item.key(),
+          "storage " + storage.id() + " doesn't allow the content type " + content,
+          "allow it, or put " + item.key() + " on another storage");
+    } else if (guest != null && !disksArrive && !storage.shared() && !atHome()) {
+      replica(guest, item, storage);
+    }
+  }
+
+  private void replica(ObservedGuest of, Item item, Storage storage) {
+    if (item.sort() != Kind.DISK || !storage.type().equals("zfspool")) {
+      fails(
+          Cause.LOCAL_DISK,
+          item.key(),
+          "its disk is on the local storage " + storage.id(),
+          "put " + item.key() + " on shared or replicated storage");
+      return;
+    }
+    ReplicationJob job = inventory.cluster().replicationTo(of.vmid(), node);
+    ReplicationJob.Status status = job == null ? null : job.status();
+    dataFrom = status == null ? null : status.lastSync();
+    if (inventory.cluster().replication() == null || (job != null && status == null)) {
+      findings.add(unread(item.key(), "its replication"));
+    } else if (dataFrom == null) {
+      fails(
+          Cause.LOCAL_DISK,
+          item.key(),
+          "its disk on " + storage.id() + " has no replica on " + node,
+          "replicate it to " + node);
+    }
+  }
+
+  private void file(Item item) {
+    Storage storage = storage(item);
+    if (storage == null) {
+      return;
+    }
+    boolean iso = item.sort() == Kind.ISO;
+    Set<String> files = files(storage, item);
+    if (files == null) {
+      // Listing snippets takes a privilege that most tokens lack.
+      if (iso || !(atHome() || storage.shared())) {
+        String listing = (iso ? "the ISO images on " : "the snippets on ") + storage.id();
+        findings.add(unread(item.key(), listing));
       }
+    } else if (!files.contains(item.name())) {
+      String role = iso ? " in its drive" : " (" + item.key() + ")";
+      fails(
+          iso ? Cause.ISO : Cause.SNIPPET,
+          item.key(),
+          item.name() + role + " is missing on " + node,
+          "copy the file there, or put it on shared storage");
     }
   }
 
-  private void image(Item item) {
-    if (storage(item) == null) {
-      return;
-    }
-    Set<String> images = facts.images().get(OutageFacts.place(item.storage(), node));
-    if (images == null) {
-      unread("the ISO images on " + item.storage());
-    } else if (!images.contains(item.name())) {
-      fails(Cause.ISO, item.name() + " in its drive is missing on " + node);
-    }
+  private @Nullable Set<String> files(Storage storage, Item item) {
+    return inventory
+        .hosting()
+        .files()
+        .get(new HostingFacts.Listing(storage.id(), node, item.content()));
   }
 
-  /** Proxmox only lists the bridges that the user is allowed to see. */
   private void bridge(Item item) {
-    Node host = facts.inventory().node(node);
+    Node host = inventory.node(node);
     Set<String> bridges = host == null ? null : host.bridges();
     if (bridges != null && bridges.contains(item.name())) {
       return;
     }
-    AccessRights rights = facts.inventory().rights();
-    if (bridges != null
-        && (rights.hasBelow("/sdn/zones", "SDN.Audit")
-            || rights.hasBelow("/sdn/zones", "SDN.Use"))) {
-      fails(Cause.BRIDGE, node + " has no bridge " + item.name());
+    if (bridges != null && wouldShow(item.name())) {
+      fails(
+          Cause.BRIDGE,
+          item.key(),
+          node + " has no bridge " + item.name(),
+          "create it there, or connect " + item.key() + " to another bridge");
     } else {
-      unread("the bridges of " + node);
+      findings.add(unread(item.key(), "the bridges of " + node));
     }
   }
 
+  /** Proxmox only lists the bridges that the user is allowed to see. */
+  private boolean wouldShow(String bridge) {
+    AccessRights rights = inventory.rights();
+    return rights.hasBelow("/sdn/zones", "SDN.Audit")
+        || rights.hasBelow("/sdn/zones", "SDN.Use")
+        || inventory.nodes().values().stream()
+            .map(Node::bridges)
+            .anyMatch(seen -> seen != null && seen.contains(bridge));
+  }
+
   private void mapping(Item item) {
-    Set<String> nodes = facts.mappings().get(item.name());
-    if (nodes == null) {
-      unread("the mapping " + item.name());
-    } else if (!nodes.contains(node)) {
-      fails(Cause.DEVICE, "the mapping " + item.name() + " has no entry for " + node);
+    HostingFacts.Mapping mapping = inventory.hosting().mappings().get(item.name());
+    if (mapping == null) {
+      findings.add(unread(item.key(), "the mapping " + item.name()));
+    } else if (!mapping.nodes().contains(node)) {
+      fails(
+          Cause.DEVICE,
+          item.key(),
+          "the mapping " + item.name() + " has no entry for " + node,
+          "add one, or choose another node");
     }
   }
 
   private void hostDevice(Item item) {
-    if (!node.equals(guest.node())) {
-      String reason =
-          "it needs " + item.name() + " (" + item.key() + "), which " + node + " may not have";
-      findings.add(outcome(Result.UNKNOWN, Cause.DEVICE, reason));
+    if (guest != null && !atHome()) {
+      findings.add(
+          new Finding(
+              Answer.UNKNOWN,
+              Cause.DEVICE,
+              item.key(),
+              "it needs " + item.name() + " (" + item.key() + "), which " + node + " may not have",
+              "check that it does"));
     }
   }
 
-  private void fails(Cause cause, String reason) {
-    findings.add(outcome(Result.STAYS_DOWN, cause, reason));
+  private void fails(Cause cause, String key, String reason, String remedy) {
+    findings.add(new Finding(Answer.NO, cause, key, reason, remedy));
   }
 
-  private void unread(String subject) {
-    findings.add(outcome(Result.UNKNOWN, Cause.UNREAD, subject + " could not be read"));
-  }
-
-  private GuestOutcome outcome(Result result, Cause cause, String reason) {
-    return new GuestOutcome(
-        guest, result, node, cause, reason, result == Result.STARTS ? dataFrom : null);
+  static Finding unread(String key, String subject) {
+    return new Finding(Answer.UNKNOWN, Cause.UNREAD, key, subject + " could not be read", "");
   }
 }

@@ -2,9 +2,9 @@ package pivm.engine.model.outage;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
@@ -21,8 +21,15 @@ import pivm.proxmox.schema.GuestKeys;
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
  *     necessary
+ * @param cpuType the CPU type of a VM; empty if none is set
+ * @param content the content type that the storages of its disks must allow
  */
-public record StartNeeds(List<Item> items, int cpus) {
+public record StartNeeds(List<Item> items, int cpus, String cpuType, String content) {
+
+  /** Devices that every node has. */
+  private static final Pattern EVERYWHERE =
+      Pattern.compile("/dev/(net/tun|fuse|kvm|null|zero|u?random|kmsg|loop-control)");
+
   /** The kinds of things. */
   public enum Kind {
     /** A storage that holds a replicated volume. */
@@ -32,6 +39,8 @@ public record StartNeeds(List<Item> items, int cpus) {
     /** A storage for a cloud-init drive, which is created again if it is missing. */
     STORAGE,
     ISO,
+    /** A hook script, or a file with cloud-init data. */
+    SNIPPET,
     BRIDGE,
     MAPPING,
     /** A device or path, identified by its name on the guest's current node. */
@@ -47,30 +56,68 @@ public record StartNeeds(List<Item> items, int cpus) {
     public String storage() {
       return name.split(":", 2)[0];
     }
+
+    /** Returns the content type of an ISO image or a snippet; empty for other items. */
+    public String content() {
+      return sort == Kind.ISO ? "iso" : sort == Kind.SNIPPET ? "snippets" : "";
+    }
   }
 
   public static StartNeeds of(GuestConfig config) {
-    SortedMap<String, String> values = config.nextValues();
+    return of(config.type(), config.nextValues());
+  }
+
+  /** Returns the needs of a guest with the given config values. */
+  public static StartNeeds of(GuestType type, Map<String, String> values) {
     List<Item> items = new ArrayList<>();
     values.forEach((key, value) -> {
-      Item item =
-          DiskSetting.isDisk(config.type(), key)
-              ? disk(config.type(), key, value)
-              : device(config.type(), key, value);
+      Item item = DiskSetting.isDisk(type, key) ? disk(type, key, value) : device(type, key, value);
       if (item != null) {
         items.add(item);
       }
     });
-    boolean vm = config.type() == GuestType.QEMU;
-    return new StartNeeds(
-        List.copyOf(items), vm ? count(values.get("sockets")) * count(values.get("cores")) : 0);
+    snippets(values, items);
+    return type == GuestType.QEMU
+        ? new StartNeeds(
+            List.copyOf(items),
+            count(values.get("sockets")) * count(values.get("cores")),
+            CpuTypes.of(values),
+            "images")
+        : new StartNeeds(List.copyOf(items), 0, "", "rootdir");
   }
 
-  /** Returns the names of all resources of one type. */
-  public Set<String> names(Kind kind) {
-    var names = new TreeSet<String>();
-    items.stream().filter(item -> item.sort() == kind).forEach(item -> names.add(item.name()));
-    return names;
+  /**
+   * Returns the needs of a VM that is migrated live: those of its current configuration, and those
+   * of its next start.
+   */
+  public static StartNeeds whileRunning(GuestConfig config) {
+    StartNeeds next = of(config);
+    if (config.pending().isEmpty()) {
+      return next;
+    }
+    StartNeeds now = of(config.type(), config.values());
+    return new StartNeeds(
+        Stream.concat(now.items.stream(), next.items.stream()).distinct().toList(),
+        Math.max(now.cpus, next.cpus),
+        CpuTypes.isDemanding(now.cpuType) ? now.cpuType : next.cpuType,
+        now.content);
+  }
+
+  /** Proxmox reads the files in {@code cicustom} at each start of a VM with a cloud-init drive. */
+  private static void snippets(Map<String, String> values, List<Item> items) {
+    String script = values.get("hookscript");
+    if (script != null) {
+      items.add(new Item(Kind.SNIPPET, "hookscript", script));
+    }
+    String custom = values.get("cicustom");
+    if (custom != null
+        && values.values().stream().anyMatch(value -> value.matches("[^,]*[:-]cloudinit\\b.*"))) {
+      for (String part : custom.split(",", -1)) {
+        if (part.contains(":")) {
+          items.add(new Item(Kind.SNIPPET, "cicustom", part.substring(part.indexOf('=') + 1)));
+        }
+      }
+    }
   }
 
   private static int count(@Nullable String text) {
@@ -126,7 +173,12 @@ public record StartNeeds(List<Item> items, int cpus) {
             ? mapped
             : item(Kind.HOST_DEVICE, key, "", part(type, key, value, "host"));
       }
-      case "dev" -> item(Kind.HOST_DEVICE, key, "", part(type, key, value, "path"));
+      case "dev" -> {
+        String path = part(type, key, value, "path");
+        yield path == null || EVERYWHERE.matcher(path).matches()
+            ? null
+            : new Item(Kind.HOST_DEVICE, key, path);
+      }
       case "serial", "parallel" ->
           value.startsWith("/") ? new Item(Kind.HOST_DEVICE, key, value) : null;
       default -> null;

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Result;
@@ -19,9 +21,9 @@ final class StorageServers {
   private final Map<String, Integer> servers;
   private final Map<String, List<ObservedGuest>> users = new HashMap<>();
 
-  StorageServers(OutageFacts facts) {
-    this.servers = facts.servers();
-    for (ObservedGuest guest : facts.inventory().guests().values()) {
+  StorageServers(Inventory inventory) {
+    this.servers = new TreeMap<>(inventory.hosting().servers());
+    for (ObservedGuest guest : inventory.guests().values()) {
       GuestConfig config = guest.config();
       if (config != null && guest.running() && !servers.isEmpty()) {
         StartNeeds.of(config).items().stream()

@@ -122,7 +122,8 @@ final class ClusterHealthTest {
   @Test
   void memoryOfTheArcThatComesBackIsNotUsed() {
     var node =
-        new Node("pve-a", true, 100 * GIB, 95 * GIB, 50 * GIB, 10 * GIB, 0.1, 8, 60, null, null);
+        new Node(
+            "pve-a", true, 100 * GIB, 95 * GIB, 50 * GIB, 10 * GIB, 0.1, 8, 60, null, null, null);
 
     assertThat(health(true, List.of(node), List.of()).risks()).isEmpty();
     assertThat(health(true, List.of(node.withArc(50 * GIB, null)), List.of()).risks()).isNotEmpty();

@@ -49,7 +49,8 @@ final class OutagePropertyTest {
               Cause.PENDING,
               Cause.HA_STATE,
               Cause.STORAGE,
-              Cause.CPUS);
+              Cause.CPUS,
+              Cause.SNIPPET);
     }
   }
 

@@ -174,14 +174,7 @@ public final class RecreationPlanner {
   private Inventory without(int gone) {
     var others = new TreeMap<>(inventory.guests());
     others.remove(gone);
-    return new Inventory(
-        inventory.cluster(),
-        inventory.nodes(),
-        others,
-        inventory.storages(),
-        inventory.rights(),
-        inventory.unknown(),
-        inventory.uses());
+    return inventory.withGuests(others);
   }
 
   private Step add(

@@ -1,0 +1,55 @@
+package pivm.engine.model.inventory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster-wide facts that determine on which nodes a guest can run. Each fact is only read for
+ * guests that depend on it.
+ *
+ * @param ha null if the state of the HA manager wasn't read
+ * @param files the volume IDs of ISO images and snippets; a listing is missing if it wasn't read
+ * @param mappings mapped devices and directories by kind and name ({@code pci/gpu}); missing if not
+ *     read, or hidden from the user
+ * @param servers the VMID of the guest that serves a storage, by storage
+ * @param unread the facts that Proxmox refused to give
+ */
+public record HostingFacts(
+    ClusterVotes votes,
+    @Nullable HaManager ha,
+    Map<Listing, Set<String>> files,
+    Map<String, Mapping> mappings,
+    Map<String, Integer> servers,
+    List<UnreadPart> unread) {
+
+  public static final HostingFacts UNREAD =
+      new HostingFacts(ClusterVotes.UNKNOWN, null, Map.of(), Map.of(), Map.of(), List.of());
+
+  public HostingFacts {
+    files = Map.copyOf(files);
+    mappings = Map.copyOf(mappings);
+    servers = Map.copyOf(servers);
+    unread = List.copyOf(unread);
+  }
+
+  /**
+   * The files of one content type that a node sees on a storage.
+   *
+   * @param content {@code iso} or {@code snippets}
+   */
+  public record Listing(String storage, String node, String content) {}
+
+  /**
+   * A mapped device or directory.
+   *
+   * @param nodes the nodes that have it
+   * @param live true if it is marked {@code live-migration-capable}
+   */
+  public record Mapping(Set<String> nodes, boolean live) {}
+
+  public HostingFacts withVotes(ClusterVotes read) {
+    return new HostingFacts(read, ha, files, mappings, servers, unread);
+  }
+}

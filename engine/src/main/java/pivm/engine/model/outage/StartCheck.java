@@ -1,0 +1,80 @@
+package pivm.engine.model.outage;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Answers whether a guest can start on a node. Placement, migrations and the prediction of outages
+ * all rely on this answer. It doesn't depend on the node's other guests, so it says nothing about
+ * free memory.
+ *
+ * @param findings the reasons against the start, the certain ones first
+ * @param dataFrom the time of the last replication, if the guest would start from a replica
+ */
+public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
+
+  public StartCheck {
+    findings =
+        findings.stream()
+            .distinct()
+            .sorted(Comparator.comparing(Finding::answer).thenComparing(Finding::cause))
+            .toList();
+  }
+
+  /** The possible answers, worst first. */
+  public enum Answer {
+    NO,
+    UNKNOWN,
+    YES
+  }
+
+  /**
+   * A reason why the guest doesn't start, or may not.
+   *
+   * @param key the config key that causes it; empty if there is none
+   * @param reason {@code pve-2 has no bridge vmbr9}
+   * @param remedy what the user can do; empty if a fact could not be read
+   */
+  public record Finding(Answer answer, Cause cause, String key, String reason, String remedy) {}
+
+  /**
+   * Checks a guest whose disks stay where they are. On another node than its own, as after a node
+   * failure, it needs shared storage or a replica.
+   */
+  public static StartCheck on(Inventory inventory, ObservedGuest guest, String node) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? new StartCheck(List.of(StartAttempt.unread("", "its configuration")), null)
+        : new StartAttempt(inventory, guest, node, false).check(StartNeeds.of(config));
+  }
+
+  /**
+   * Checks a guest whose disks are put on the node, because it is created, restored or migrated
+   * there.
+   *
+   * @param guest the guest as it is now; null if it doesn't exist yet
+   */
+  public static StartCheck arriving(
+      Inventory inventory, @Nullable ObservedGuest guest, StartNeeds needs, String node) {
+    return new StartAttempt(inventory, guest, node, true).check(needs);
+  }
+
+  public Answer answer() {
+    return findings.isEmpty() ? Answer.YES : findings.getFirst().answer();
+  }
+
+  /** Returns the most important reason against the start; empty if there is none. */
+  public String reason() {
+    return findings.isEmpty() ? "" : findings.getFirst().reason();
+  }
+
+  public List<Finding> with(Answer answer) {
+    return findings.stream().filter(one -> one.answer() == answer).toList();
+  }
+}

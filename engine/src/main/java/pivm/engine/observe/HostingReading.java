@@ -1,0 +1,217 @@
+package pivm.engine.observe;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.HaManager;
+import pivm.engine.model.inventory.HostingFacts;
+import pivm.engine.model.inventory.HostingFacts.Listing;
+import pivm.engine.model.inventory.HostingFacts.Mapping;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.rails.backup.ServedStorages;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.json.Json;
+
+/**
+ * Reads the facts that determine where some guests can run. Facts that the inventory already has,
+ * or that none of the guests depends on, cause no call.
+ */
+final class HostingReading {
+
+  private final Proxmox proxmox;
+  private final Inventory inventory;
+  private final HostingFacts known;
+  private final List<UnreadPart> unread;
+
+  HostingReading(Proxmox proxmox, Inventory inventory) {
+    this.proxmox = proxmox;
+    this.inventory = inventory;
+    this.known = inventory.hosting();
+    this.unread = Collections.synchronizedList(new ArrayList<>(known.unread()));
+  }
+
+  /** See {@link Observer#withHosting}. */
+  Inventory with(Collection<ObservedGuest> guests, Collection<String> targets) {
+    boolean ha = guests.stream().anyMatch(ObservedGuest::byHa);
+    var nodes = new TreeSet<>(ha ? inventory.nodes().keySet() : targets);
+    guests.forEach(guest -> nodes.add(guest.node()));
+    nodes.removeIf(node -> !inventory.online(node));
+    List<StartNeeds.Item> items = new ArrayList<>();
+    for (ObservedGuest guest : guests) {
+      GuestConfig config = guest.config();
+      if (config != null && !guest.template()) {
+        items.addAll(StartNeeds.whileRunning(config).items());
+      }
+    }
+    Cluster cluster = withReplication(guests);
+    var facts =
+        new HostingFacts(
+            ha && !known.votes().known() ? VoteReader.read(proxmox) : known.votes(),
+            ha && known.ha() == null ? manager() : known.ha(),
+            files(items, nodes),
+            mappings(items),
+            servers(),
+            unread.stream().distinct().toList());
+    return new InventoryDetails(proxmox, inventory.withCluster(cluster).withHosting(facts))
+        .withHardware(nodes);
+  }
+
+  private Cluster withReplication(Collection<ObservedGuest> guests) {
+    Set<Integer> vmids = new HashSet<>();
+    for (ObservedGuest guest : guests) {
+      if (inventory.cluster().replicationOf(guest.vmid()).stream()
+          .anyMatch(job -> job.status() == null)) {
+        vmids.add(guest.vmid());
+      }
+    }
+    return ReplicationReading.withStatus(proxmox, inventory, vmids, unread);
+  }
+
+  private Map<String, Integer> servers() {
+    var served = ServedStorages.of(inventory);
+    var servers = new TreeMap<String, Integer>();
+    for (Storage storage : inventory.storages().values()) {
+      inventory.guests().values().stream()
+          .filter(guest -> guest.running() && served.isBy(guest, storage))
+          .findFirst()
+          .ifPresent(guest -> servers.put(storage.id(), guest.vmid()));
+    }
+    return servers;
+  }
+
+  private @Nullable HaManager manager() {
+    Json.Obj status =
+        ask(
+            ApiCall.get("/cluster/ha/status/manager_status"),
+            "state of HA",
+            answer -> answer.asObject().get("manager_status").asObject());
+    Json crs =
+        ask(ApiCall.get("/cluster/options"), "HA's scheduler", all -> all.asObject().get("crs"));
+    List<Json.Obj> rules = ask(ApiCall.get("/cluster/ha/rules"), "HA rules", Json::objects);
+    if (status == null || crs == null || rules == null) {
+      return null;
+    }
+    String scheduler = crs instanceof Json.Obj parts ? parts.text("ha") : crs.asText();
+    var maintenance = new TreeSet<>(status.get("node_status").asObject().members().keySet());
+    maintenance.removeIf(
+        node -> !"maintenance".equals(status.get("node_status").asObject().text(node)));
+    Json.Obj services = status.get("service_status").asObject();
+    var failed = new TreeSet<>(services.members().keySet());
+    failed.removeIf(service -> !"error".equals(services.get(service).asObject().text("state")));
+    return new HaManager(
+        status.text("master_node"),
+        scheduler == null || !(scheduler.contains("static") || scheduler.contains("dynamic")),
+        status.has("disarm"),
+        maintenance,
+        failed,
+        rules.stream()
+            .filter(rule -> rule.has("errors"))
+            .map(rule -> rule.text("rule", ""))
+            .collect(Collectors.toSet()));
+  }
+
+  private Map<Listing, Set<String>> files(List<StartNeeds.Item> items, Set<String> nodes) {
+    // The listings in one group have the same content, so only the first one is read.
+    Set<List<Listing>> groups = new LinkedHashSet<>();
+    for (StartNeeds.Item item : items) {
+      Storage storage = item.content().isEmpty() ? null : inventory.storage(item.storage());
+      if (storage == null || !mayList(storage, item)) {
+        continue;
+      }
+      List<Listing> listings =
+          nodes.stream()
+              .filter(storage::usableOn)
+              .map(node -> new Listing(storage.id(), node, item.content()))
+              .filter(listing -> !known.files().containsKey(listing))
+              .toList();
+      if (!storage.shared()) {
+        listings.forEach(listing -> groups.add(List.of(listing)));
+      } else if (!listings.isEmpty()) {
+        groups.add(listings);
+      }
+    }
+    Map<Listing, Set<String>> files = new HashMap<>(known.files());
+    ParallelReads.mapSlow(List.copyOf(groups), this::list).forEach(files::putAll);
+    return files;
+  }
+
+  /**
+   * Without Datastore.Allocate, Proxmox silently leaves snippets out of a listing (pve-storage,
+   * src/PVE/Storage.pm {@code check_volume_access}).
+   */
+  private boolean mayList(Storage storage, StartNeeds.Item item) {
+    return item.sort() == StartNeeds.Kind.ISO
+        || inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate");
+  }
+
+  private Map<Listing, Set<String>> list(List<Listing> alike) {
+    Listing first = alike.getFirst();
+    String files = first.content().equals("iso") ? "ISO images" : first.content();
+    Set<String> volumes =
+        ask(
+            ApiCall.get("/nodes/" + first.node() + "/storage/" + first.storage() + "/content")
+                .with("content", first.content()),
+            files + " on " + first.storage() + " of " + first.node(),
+            answer ->
+                answer.objects().stream()
+                    .map(row -> row.text("volid", ""))
+                    .collect(Collectors.toUnmodifiableSet()));
+    Map<Listing, Set<String>> read = new HashMap<>();
+    if (volumes != null) {
+      alike.forEach(listing -> read.put(listing, volumes));
+    }
+    return read;
+  }
+
+  private Map<String, Mapping> mappings(List<StartNeeds.Item> items) {
+    var kinds = new TreeSet<String>();
+    items.stream()
+        .filter(item -> item.sort() == StartNeeds.Kind.MAPPING)
+        .filter(item -> !known.mappings().containsKey(item.name()))
+        .forEach(item -> kinds.add(item.name().split("/", 2)[0]));
+    Map<String, Mapping> mappings = new HashMap<>(known.mappings());
+    for (String kind : kinds) {
+      List<Json.Obj> rows =
+          ask(ApiCall.get("/cluster/mapping/" + kind), kind + " mappings", Json::objects);
+      for (Json.Obj row : rows == null ? List.<Json.Obj>of() : rows) {
+        mappings.put(
+            kind + "/" + row.text("id", ""),
+            new Mapping(mappedNodes(row.get("map")), row.flag("live-migration-capable")));
+      }
+    }
+    return mappings;
+  }
+
+  /** Each entry is a property string: {@code node=pve-1,path=0000:01:00}. */
+  private static Set<String> mappedNodes(Json map) {
+    Set<String> nodes = new HashSet<>();
+    for (Json entry : map instanceof Json.Arr(var entries) ? entries : List.of(map)) {
+      TextSets.of(entry.asText()).stream()
+          .filter(part -> part.startsWith("node="))
+          .forEach(part -> nodes.add(part.substring("node=".length())));
+    }
+    return nodes;
+  }
+
+  private <T> @Nullable T ask(ApiCall call, String subject, Function<Json, T> read) {
+    return ClusterAnswers.tolerate(proxmox, call, subject, unread, read);
+  }
+}
