@@ -177,6 +177,8 @@ final class Commands {
             SimCommand::new,
             "pivm sim",
             "three nodes and 40 guests on port 8006 of this machine",
+            "pivm sim --shape zfs",
+            "two ZFS nodes with replication, a QDevice and months of backups",
             "pivm sim --listen 127.0.0.1:0 --nodes 8 --guests 1000 --json",
             "for tests: use a free port and print one line of JSON when ready"),
         CommandEntry.of(

@@ -13,7 +13,7 @@ import pivm.simulator.state.GuestVolumes;
 import pivm.simulator.state.ReplicationJob;
 
 /** The initial content of a cluster. */
-final class Seeding {
+public final class Seeding {
   private static final long DISK = 250 * Sizes.GIB;
   private static final String DEBIAN = "debian-13-standard_13.1-2_amd64.tar.zst";
 
@@ -25,16 +25,7 @@ final class Seeding {
    */
   static void standardStorages(Cluster cluster) {
     var storages = cluster.storages();
-    var local =
-        storages.define(
-            "local",
-            "dir",
-            Map.of(
-                "path",
-                "/var/lib/vz",
-                "content",
-                "iso,vztmpl,backup,import,snippets,images,rootdir"),
-            DISK);
+    local(cluster, "iso,vztmpl,backup,import,snippets,images,rootdir");
     storages.define(
         "local-lvm",
         "lvmthin",
@@ -47,6 +38,13 @@ final class Seeding {
             "server", "10.213.8.5", "export", "/srv/pve", "content", "images,rootdir,iso,vztmpl"),
         16 * DISK);
     storages.define("ceph", "rbd", Map.of("pool", "rbd", "content", "images,rootdir"), 16 * DISK);
+  }
+
+  /** Creates the storage {@code local}, with a template and some images on each node. */
+  public static void local(Cluster cluster, String content) {
+    var storages = cluster.storages();
+    var local =
+        storages.define("local", "dir", Map.of("path", "/var/lib/vz", "content", content), DISK);
     offer(cluster);
     for (var node : cluster.nodes()) {
       storages.putFile(local, node.name(), "vztmpl", DEBIAN, "tzst", 123 * Sizes.MIB);
@@ -77,7 +75,7 @@ final class Seeding {
   }
 
   /** Adds an existing guest with its volumes. */
-  static void addGuest(
+  public static Guest addGuest(
       Cluster cluster, int vmid, GuestConfig config, String node, boolean running) {
     Guest guest = cluster.addGuest(vmid, config, node);
     makeVolumes(cluster, guest);
@@ -85,6 +83,7 @@ final class Seeding {
     if (running) {
       cluster.startProcess(guest);
     }
+    return guest;
   }
 
   /** Creates the volumes that a guest's configuration specifies. */
@@ -127,7 +126,7 @@ final class Seeding {
   }
 
   /** Adds a replication job, and runs it once. */
-  static ReplicationJob replicate(Cluster cluster, int vmid, String target) {
+  public static ReplicationJob replicate(Cluster cluster, int vmid, String target) {
     var replication = cluster.replication();
     var job = replication.add(vmid + "-" + replication.jobsOf(vmid).size(), target);
     replication.run(job, guest(cluster, vmid), line -> {});

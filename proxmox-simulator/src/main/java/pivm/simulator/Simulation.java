@@ -23,6 +23,7 @@ import pivm.simulator.fault.Rehearsal;
 import pivm.simulator.http.SimulatorServer;
 import pivm.simulator.json.Doc;
 import pivm.simulator.json.JsonOut;
+import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.SimulatedTime;
@@ -111,21 +112,35 @@ public final class Simulation implements AutoCloseable {
     for (int i = 0; i < names.length; i++) {
       names[i] = "pve-" + (i + 1);
     }
-    var start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    var secret = new java.util.UUID(0x5157_4d00_0000_4000L, options.seed()).toString();
     var builder =
-        SimulatedCluster.builder()
-            .name("simulated")
-            .seed(options.seed())
-            .time(SimulatedTime.following(start, options.speed()))
-            .nodes(names)
-            .hardware(16, memory(options))
-            .token(TOKEN, secret)
-            .user("root@pam", "simulated");
+        SimulatedCluster.builder().name("simulated").nodes(names).hardware(16, memory(options));
     for (int i = 0; i < options.guests(); i++) {
       guest(builder, 100 + i, names[i % names.length], i);
     }
-    var cluster = builder.build();
+    return start(options, builder);
+  }
+
+  /**
+   * Starts a simulation of a ready-made cluster. The options' numbers of nodes and guests are
+   * ignored.
+   *
+   * @throws IOException if the address can't be used
+   */
+  public static Simulation start(Options options, Shape shape) throws IOException {
+    return start(options, shape.builder());
+  }
+
+  private static Simulation start(Options options, SimulatedCluster.Builder builder)
+      throws IOException {
+    var start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    var secret = new java.util.UUID(0x5157_4d00_0000_4000L, options.seed()).toString();
+    var cluster =
+        builder
+            .seed(options.seed())
+            .time(SimulatedTime.following(start, options.speed()))
+            .token(TOKEN, secret)
+            .user("root@pam", "simulated")
+            .build();
     var rehearsal = new Rehearsal(cluster, options.seed());
     var server =
         SimulatorServer.start(

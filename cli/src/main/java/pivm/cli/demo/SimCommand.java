@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -19,6 +21,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
+import pivm.simulator.shape.Shape;
 
 /** {@code pivm sim}: runs a simulated cluster until it is stopped. */
 public final class SimCommand implements Command {
@@ -30,6 +33,13 @@ public final class SimCommand implements Command {
             "--listen",
             "HOST:PORT",
             "address to listen on; port 0 picks a free one (default 127.0.0.1:8006)")
+        .value(
+            "--shape",
+            "NAME",
+            "start a ready-made cluster: "
+                + Arrays.stream(Shape.values())
+                    .map(shape -> shape.word() + " (" + shape.description() + ")")
+                    .collect(Collectors.joining(", ")))
         .value("--nodes", "N", "number of nodes (default 3)")
         .value("--guests", "N", "number of guests (default 40)")
         .value(
@@ -58,8 +68,9 @@ public final class SimCommand implements Command {
             parsed.number("--seed", 7, 0, Integer.MAX_VALUE),
             parsed.number("--speed", 1, 1, 10_000),
             Duration.ofSeconds(3));
+    Shape shape = shape(parsed);
     Path folder = Files.createTempDirectory("pivm-sim-");
-    try (Simulation simulation = start(options, listen)) {
+    try (Simulation simulation = start(options, shape, listen)) {
       if (parsed.has("--paced")) {
         simulation.cluster().intercept(new PacedProxmox());
       }
@@ -75,9 +86,34 @@ public final class SimCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static Simulation start(Simulation.Options options, String listen) {
+  private static @Nullable Shape shape(ParsedArguments parsed) {
+    String name = parsed.text("--shape");
+    if (name == null) {
+      return null;
+    }
+    Shape shape = Shape.named(name);
+    if (shape == null) {
+      throw parsed.usage(
+          "--shape is "
+              + name
+              + "; it must be one of "
+              + Arrays.stream(Shape.values()).map(Shape::word).collect(Collectors.joining(", ")));
+    }
+    for (String option : List.of("--nodes", "--guests")) {
+      if (parsed.has(option)) {
+        throw parsed.usage(
+            "--shape can't be used with "
+                + option
+                + ", because a shape has its own nodes and guests");
+      }
+    }
+    return shape;
+  }
+
+  private static Simulation start(
+      Simulation.Options options, @Nullable Shape shape, String listen) {
     try {
-      return Simulation.start(options);
+      return shape == null ? Simulation.start(options) : Simulation.start(options, shape);
     } catch (IOException taken) {
       throw new PivmException(
           ExitCode.FAILED,

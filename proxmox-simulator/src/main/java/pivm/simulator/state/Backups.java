@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
 import pivm.simulator.config.Kind;
 import pivm.simulator.config.Sizes;
 
@@ -93,5 +95,13 @@ public final class Backups {
       case "1", "lzo" -> archive + ".lzo";
       default -> archive;
     };
+  }
+
+  /** Returns the guest's backups on a storage, newest first. */
+  public static List<Volume> of(Guest guest, Storage storage) {
+    return storage.space(guest.node()).ownedBy(guest.vmid()).stream()
+        .filter(v -> v.content.equals("backup") && v.backupKind() == guest.kind())
+        .sorted(Comparator.comparingLong(Volume::created).reversed())
+        .toList();
   }
 }

@@ -131,6 +131,12 @@ public final class Storage {
     return mayPrune;
   }
 
+  /** The backup server's answer to a login that may not remove backups. */
+  public String removalDenied() {
+    return "proxmox-backup-client failed: Error: permission check failed - missing Datastore.Modify|Datastore.Prune on /datastore/"
+        + options.get("datastore");
+  }
+
   public void mayPrune(boolean on) {
     mayPrune = on;
   }

@@ -192,6 +192,14 @@ public final class Storages {
     space.add(volume);
   }
 
+  /** Writes data to a volume until it takes this many bytes, unless it has reserved more. */
+  public void fill(Volume volume, String node, long bytes) {
+    var space = get(volume.storage).space(node);
+    space.remove(volume);
+    volume.used = Math.max(volume.used, bytes);
+    space.add(volume);
+  }
+
   /** Takes a snapshot of a volume. */
   public void snapshot(Volume volume, String name) {
     volume.add(new Volume.Snapshot(name, ++snapshotsTaken, volume.size));

@@ -20,7 +20,7 @@ final class ContentApi {
   private static final String ONE = PATH + "/{volume}";
 
   private static final java.util.regex.Pattern OWNED =
-      java.util.regex.Pattern.compile("(?:vm|base|subvol|vzdump-lxc|vzdump-qemu)-(\\d+)-");
+      java.util.regex.Pattern.compile("(?:vm|ct|base|subvol|vzdump-lxc|vzdump-qemu)[-/](\\d+)[-/]");
 
   private ContentApi() {}
 
@@ -30,7 +30,7 @@ final class ContentApi {
     router.get(ONE, ContentApi::read);
     router.put(ONE, ContentApi::update);
     router.delete(ONE, ContentApi::delete);
-    router.get("/nodes/{node}/storage/{storage}/prunebackups", ContentApi::pruneList);
+    PruneApi.register(router);
   }
 
   private static Storage storage(Call call) {
@@ -202,6 +202,8 @@ final class ContentApi {
     if (volume == null) {
       String name = id.substring(id.indexOf(':') + 1);
       task.log("disk image '" + storage.pathOf(name) + "' does not exist");
+    } else if (storage.isBackupServer() && !storage.mayPrune()) {
+      throw ApiError.die(storage.removalDenied());
     } else if (volume.isProtected()) {
       throw ApiError.die(
           "cannot remove protected volume '" + volume.name() + "' on '" + storage.id() + "'");
@@ -210,21 +212,5 @@ final class ContentApi {
       call.cluster().changed();
     }
     task.log("Removed volume '" + id + "'");
-  }
-
-  private static List<Doc> pruneList(Call call) {
-    List<Doc> found = new ArrayList<>();
-    for (var volume : storage(call).space(call.node()).volumes()) {
-      if (volume.content().equals("backup")) {
-        found.add(
-            new Doc()
-                .put("volid", volume.id())
-                .put("ctime", volume.created())
-                .put("vmid", volume.owner())
-                .put("type", volume.name().contains("vzdump-lxc") ? "lxc" : "qemu")
-                .put("mark", volume.isProtected() ? "protected" : "keep"));
-      }
-    }
-    return found;
   }
 }
