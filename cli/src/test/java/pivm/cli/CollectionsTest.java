@@ -95,7 +95,8 @@ class CollectionsTest extends CollectionsFixture {
     assertThat(pivm("plan"))
         .contains(
             "it holds 2 volumes, such as local-lvm:vm-101-disk-0",
-            "its content on pve-1 can't be read");
+            "it is disabled, so PIVM can't check that it is empty",
+            "pvesm remove ceph");
     here().confirmed("apply", "--yes");
     assertThat(hasStorage("local-lvm") && hasStorage("ceph")).isTrue();
   }
@@ -220,7 +221,7 @@ class CollectionsTest extends CollectionsFixture {
           storages    | {'id': 'shared', 'server': 'other'}                   | server is 10.213.8.5 and can't be changed in Proxmox
           storages    | {'id': 'nas', 'type': 'nfs', 'server': 'a'}           | creating it requires the field export
           storages    | {'id': 'local', 'content': 'iso'}                     | content of the type backup
-          storages    | {'id': 'local', 'nodes': ['pve-1']}                   | volumes unusable on pve-2
+          storages    | {'id': 'local-lvm', 'nodes': ['pve-1']}               | volumes unusable on pve-2
           storages    | {'id': 'local', 'content': ['ISO']}                   | content includes 'ISO', which is not one of
           storages    | {'id': 'local', 'prune_backups': 'keep-last=1'}       | did you mean prune-backups?
           storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be stored in a manifest

@@ -2,6 +2,7 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -44,10 +45,9 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
   ObjectAdoption read(ClusterManager manager) {
     ObjectAdoption found =
         rows().isEmpty()
-            ? new ObjectAdoption(List.of(), List.of())
+            ? new ObjectAdoption(List.of(), List.of(), List.of())
             : ObjectAdoption.of(manager, rows(), named);
-    found
-        .unread()
+    Stream.concat(found.unread().stream(), found.leftOut().stream())
         .forEach(part ->
             call.shell().err().println("left out: " + part.subject() + ": " + part.reason()));
     return found;
@@ -84,7 +84,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
         .flatMap(entry -> entry.members().values().stream())
         .anyMatch(Json.Obj.class::isInstance)) {
       call.printProgress(
-          "note: secrets are written as references. PIVM only reads a secret when it re-creates the object or changes the object's user name.");
+          "note: secrets are written as references. PIVM only needs a secret to re-create the object, to change the object's user name, or to compare an encryption key.");
     }
     return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }

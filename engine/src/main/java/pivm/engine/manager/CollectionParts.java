@@ -10,6 +10,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.live.CollectionKind;
 import pivm.engine.kinds.collection.live.CollectionReading;
 import pivm.engine.kinds.collection.live.ObjectWorker;
+import pivm.engine.kinds.collection.live.SecretComparison;
 import pivm.engine.manager.pipeline.KindObserver;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
@@ -39,9 +40,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
     DesiredObjects objects = declared.of(ResourceKinds.of(row));
     return row.equals(ClusterCollections.BACKUP_JOBS)
         ? jobs(objects, declared.guests(), declared)
-        : objects.isEmpty()
-            ? null
-            : new CollectionKind(new CollectionReading(row, proxmox), objects, NO_GUESTS);
+        : objects.isEmpty() ? null : kind(row, objects, NO_GUESTS);
   }
 
   /**
@@ -65,7 +64,14 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
     }
     ManifestFile.check(
         workspace, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
+    return kind(ClusterCollections.BACKUP_JOBS, jobs, guests);
+  }
+
+  private CollectionKind kind(ClusterCollection row, DesiredObjects objects, DesiredState guests) {
     return new CollectionKind(
-        new CollectionReading(ClusterCollections.BACKUP_JOBS, proxmox), jobs, guests);
+        new CollectionReading(row, proxmox),
+        objects,
+        guests,
+        new SecretComparison(row, secrets, workspace::remark));
   }
 }

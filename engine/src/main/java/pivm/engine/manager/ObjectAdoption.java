@@ -22,8 +22,12 @@ import pivm.proxmox.json.Json;
  * The manifest changes that import existing objects, such as storages and pools.
  *
  * @param unread the collections that could not be read completely
+ * @param leftOut the objects and fields that were read, but that a manifest can't declare
  */
-public record ObjectAdoption(List<ManifestChange.DeclareObjects> changes, List<UnreadPart> unread) {
+public record ObjectAdoption(
+    List<ManifestChange.DeclareObjects> changes,
+    List<UnreadPart> unread,
+    List<UnreadPart> leftOut) {
 
   /**
    * Reads the objects that aren't declared in the manifests yet.
@@ -37,6 +41,7 @@ public record ObjectAdoption(List<ManifestChange.DeclareObjects> changes, List<U
       Collection<ClusterCollection> updated) {
     List<ManifestChange.DeclareObjects> changes = new ArrayList<>();
     List<UnreadPart> unread = new ArrayList<>();
+    List<UnreadPart> leftOut = new ArrayList<>();
     AccessRights rights =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())).rights();
     for (ClusterCollection row : rows) {
@@ -61,11 +66,12 @@ public record ObjectAdoption(List<ManifestChange.DeclareObjects> changes, List<U
       manager.declared().of(ResourceKinds.of(row)).objects().values().stream()
           .filter(object -> object.absent() || !updated.contains(row))
           .forEach(object -> seen.remove(object.id()));
-      List<Json.Obj> entries = CollectionImport.entries(row, seen, manager.declared().guests());
+      List<Json.Obj> entries =
+          CollectionImport.entries(row, seen, manager.declared().guests(), leftOut::add);
       if (!entries.isEmpty()) {
         changes.add(new ManifestChange.DeclareObjects(row.word(), entries, updated.contains(row)));
       }
     }
-    return new ObjectAdoption(changes, unread);
+    return new ObjectAdoption(changes, unread, leftOut);
   }
 }

@@ -126,14 +126,48 @@ final class Formats {
               "(?i:ok|error|warning|unknown)",
               v -> "invalid status '" + v + "'"),
           rule(
-              "pve-calendar-event",
-              "[-a-zA-Z0-9*:/., ]+",
+              "pve-storage-path",
+              "(?s)/[^;()].*",
+              v -> "value does not look like a valid absolute path"),
+          rule(
+              "pve-storage-server",
+              IPV6 + "|(?:" + DNS + "\\.)*" + DNS,
+              v -> "value does not look like a valid server name or IP address"),
+          rule(
+              "pve-storage-vgname",
+              "(?i:[a-z0-9][a-z0-9\\-_.]*[a-z0-9])",
+              v -> "lvm name '" + v + "' contains illegal characters"),
+          rule(
+              "pve-storage-portal-dns",
+              "(?:[\\p{Alnum}.-]+|\\[[\\p{Alnum}.:-]+])(?::\\d+)?|(?=.*:.*:)"
+                  + IPV6
+                  + "(?:\\.\\d+)?",
+              v -> "value does not look like a valid portal address"),
+          rule("pve-storage-options", "\\S+", v -> "invalid options '" + v + "'"),
+          rule(
+              "pve-storage-zfs-blocksize",
+              "(?i:|(?:1|2|4|8|16)m|(?:1|2|4|8|16|32|64|128|256)k|(?:512|1024|2048|4096|8192|16384)k?"
+                  + "|32768|65536|131072|262144|524288|1048576|2097152|4194304|8388608|16777216)",
               v ->
-                  "invalid calendar event '"
-                      + v
-                      + "' - unable to parse calendar event at '"
-                      + v
-                      + "' - parse error\n"));
+                  v.matches("(?i)[1-9]\\d*[km]?")
+                      ? "value '"
+                          + v
+                          + "' is not a valid ZFS blocksize. Must be a power of 2 between 512B and 16MiB (e.g., 4k, 8k, 16k, 64k, 1m)."
+                      : "invalid ZFS blocksize format '"
+                          + v
+                          + "'. Use a positive number (no leading zeros) with an optional 'k' or 'm' suffix."),
+          rule(
+              "pve-dir-override",
+              "(?:" + String.join("|", CONTENT) + ")=(?!.*\\.\\.).*[^.]",
+              v -> "invalid override '" + v + "'"),
+          rule(
+              "graphite-path",
+              "(?:" + DNS + "\\.)*" + DNS,
+              v -> "value does not look like a valid graphite path"),
+          rule(
+              "email-or-username",
+              "[\\w+~-]+(?:\\.[\\w+~-]+)*(?:@[a-zA-Z0-9-]+(?:\\.[a-zA-Z0-9-]+)*)?",
+              v -> "value does not look like a valid email address or user name"));
 
   private Formats() {}
 
@@ -149,6 +183,7 @@ final class Formats {
       if (format.equals("pve-vm-cpu-conf")) {
         cpuType(parts, value);
       }
+      combination(format, new PropertyString(parts).parse(value));
     } else if (format.endsWith("-list")) {
       String single = format.substring(0, format.length() - "-list".length());
       for (String item : value.split("[,;\\s\\x00]+")) {
@@ -168,6 +203,7 @@ final class Formats {
   private static void simple(String format, String value) {
     switch (format) {
       case "pve-storage-id" -> storageId(value);
+      case "pve-calendar-event" -> CalendarEvents.check(value);
       case "pve-storage-content" -> {
         if (!CONTENT.contains(value)) {
           throw new FormatException("invalid content type '" + value + "'\n");
@@ -184,6 +220,18 @@ final class Formats {
           throw new FormatException(rule.message.apply(value) + "\n");
         }
       }
+    }
+  }
+
+  private static void combination(String format, Map<String, String> parts) {
+    if (format.equals("prune-backups")
+        && "1".equals(parts.remove("keep-all"))
+        && parts.values().stream().anyMatch(count -> count.matches(".*[1-9].*"))) {
+      throw new FormatException("keep-all cannot be set together with other options.\n");
+    } else if (format.equals("backup-fleecing")
+        && "1".equals(parts.get("enabled"))
+        && !parts.containsKey("storage")) {
+      throw new FormatException("'storage' parameter is required when 'enabled' is set\n");
     }
   }
 

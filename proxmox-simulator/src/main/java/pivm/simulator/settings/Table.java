@@ -162,6 +162,7 @@ public final class Table {
       throw refusal("exists", request);
     }
     var row = new Doc();
+    checkOptions(request, request.text("type"), true);
     if (!renamed.isEmpty()) {
       var old = rows.remove(renamed);
       if (old == null) {
@@ -197,6 +198,7 @@ public final class Table {
     if (row == null) {
       throw refusal("unchanged", request);
     }
+    checkOptions(request, String.valueOf(row.text("type")), false);
     var stored = valuesToStore(request);
     for (String name : request.names("delete")) {
       if (stored.has(name)) {
@@ -212,6 +214,22 @@ public final class Table {
     if (!renamed.isEmpty() && key != null && !renamed.equals(id)) {
       rows.remove(id);
       insert(request, rows, renamed, row.put(keyName(), renamed));
+    }
+  }
+
+  /** Refuses the options of other types, if the table lists the options of this one. */
+  private void checkOptions(TableRequest request, String type, boolean create) {
+    String listed = rules.get("type-" + type);
+    if (listed == null) {
+      return;
+    }
+    var plugin = Plugin.of("", "", listed);
+    Map<String, String> given = new LinkedHashMap<>();
+    valuesToStore(request).names().forEach(name -> given.put(name, request.text(name)));
+    given.remove("type");
+    plugin.check("", given, create);
+    if (request.has("delete")) {
+      plugin.checkDeleted("", request.names("delete"), given);
     }
   }
 

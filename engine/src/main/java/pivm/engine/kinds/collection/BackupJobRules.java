@@ -46,6 +46,21 @@ final class BackupJobRules implements CollectionRules {
         : List.of();
   }
 
+  /**
+   * The id of a job in vzdump.cron is that file's digest and a number (pve-guest-common, {@code
+   * parse_vzdump_cron_config}).
+   */
+  @Override
+  public List<String> renamed(ObjectDifference change, ObjectFacts facts) {
+    String digest = change.id().replaceFirst("\\d+$", "");
+    return facts.objects().keySet().stream()
+        .filter(id ->
+            id.matches("\\p{XDigit}{40}:\\d+")
+                && !id.equals(change.id())
+                && id.replaceFirst("\\d+$", "").equals(digest))
+        .toList();
+  }
+
   @Override
   public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
     for (DesiredGuest guest : BackupJobMembers.named(guests).getOrDefault(id, List.of())) {
@@ -149,6 +164,10 @@ final class BackupJobRules implements CollectionRules {
         && !inventory.cluster().pools().contains(id)) {
       review.block("there is no pool " + id);
     }
+    if (change.before().containsKey("dumpdir")) {
+      review.block(
+          "only root@pam may change a job that has a dumpdir; change it as root on a node");
+    }
     if (change.written().get("node") instanceof Setting.Value(String node)
         && inventory.node(node) == null) {
       review.block("there is no node " + node);
@@ -175,6 +194,14 @@ final class BackupJobRules implements CollectionRules {
                     "/storage/" + id, "let a backup job use it", "Datastore.Allocate")));
     if (change.written().get("pool") instanceof Setting.Value(String pool)) {
       needs.add(RequiredPrivileges.on("/pool/" + pool, "back up its guests", "VM.Backup"));
+    }
+    String fleecing =
+        CollectionField.parts(Setting.values(change.written()).getOrDefault("fleecing", ""))
+            .get("storage");
+    if (fleecing != null) {
+      needs.add(
+          RequiredPrivileges.on(
+              "/storage/" + fleecing, "use it for fleecing", "Datastore.AllocateSpace"));
     }
     return needs;
   }

@@ -40,7 +40,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * A field that Proxmox never returns.
+   * A field whose value is only referred to in manifests.
    *
    * @param used determines from the other fields whether an object has this secret; used for
    *     imports
@@ -62,7 +62,9 @@ public final class ClusterCollection {
   final SequencedMap<String, String> descriptions = new LinkedHashMap<>();
   final Map<String, Secret> secrets = new TreeMap<>();
   final Map<String, String> firstParts = new TreeMap<>();
-  final Map<String, List<String>> variants = new TreeMap<>();
+  final Map<String, ObjectType> types = new TreeMap<>();
+  final Map<String, FieldFormat> formats = new TreeMap<>();
+  final Set<String> prose = new TreeSet<>();
   final Map<String, ClusterCollection> references = new TreeMap<>();
   final Set<String> alwaysSet = new TreeSet<>();
   final Set<String> needed = new TreeSet<>();
@@ -147,13 +149,22 @@ public final class ClusterCollection {
     return this;
   }
 
-  /**
-   * Lists the fields that are required for objects of the given {@code type} and can't be changed
-   * after creation.
-   */
-  ClusterCollection variant(String type, String... fixed) {
-    variants.put(type, List.of(fixed));
+  /** Lists the values of {@code type} that Proxmox itself provides, with their fields. */
+  ClusterCollection types(List<ObjectType> known) {
+    known.forEach(type -> types.put(type.name(), type));
     return this;
+  }
+
+  /** Sets the format of a field for which the API's schema names none. */
+  ClusterCollection format(String name, FieldFormat format) {
+    formats.put(name, format);
+    return this;
+  }
+
+  /** Marks a field that Proxmox stores encoded, so that it can hold any text. */
+  ClusterCollection prose(String name, FieldFormat format) {
+    prose.add(name);
+    return format(name, format);
   }
 
   /** Lists fields that can't be unset. */
@@ -238,6 +249,16 @@ public final class ClusterCollection {
 
   public boolean isListedBriefly() {
     return listedBriefly;
+  }
+
+  /** Returns an object's type; null if it has none, or if another vendor's plugin provides it. */
+  @Nullable ObjectType type(Map<String, String> values) {
+    return types.get(values.getOrDefault("type", ""));
+  }
+
+  /** True if the API returns a member that isn't part of an object's configuration. */
+  boolean isBookkeeping(String member) {
+    return member.equals(idParameter) || Set.of("type", "digest", "next-run").contains(member);
   }
 
   boolean allowsNew(String id) {
@@ -335,12 +356,14 @@ public final class ClusterCollection {
     return Objects.requireNonNull(fields().get(name), name);
   }
 
-  /** Normalizes the fields that Proxmox returned for an object, and leaves out secrets. */
+  /**
+   * Normalizes the fields that Proxmox returned for an object. Of a {@link ShownSecret}, only its
+   * mark is kept; other secrets are left out.
+   */
   public SortedMap<String, String> values(Json.Obj seen) {
     var values = new TreeMap<String, String>();
     for (CollectionField field : fields().values()) {
-      String value =
-          field.form() == CollectionField.Form.SECRET ? "" : field.normal(seen.get(field.name()));
+      String value = field.normal(seen.get(field.name()));
       if (!value.isEmpty()) {
         values.put(field.name(), value);
       }

@@ -48,17 +48,10 @@ public final class ClusterCollections {
           .parts("prune-backups", "")
           .parts("bwlimit", "")
           .alwaysSet("content")
-          .variant("dir", "path")
-          .variant("btrfs", "path")
-          .variant("nfs", "server", "export")
-          .variant("cifs", "server", "share")
-          .variant("pbs", "server", "datastore")
-          .variant("lvm", "vgname")
-          .variant("lvmthin", "vgname", "thinpool")
-          .variant("zfspool", "pool")
-          .variant("iscsi", "portal", "target")
-          .variant("iscsidirect", "portal", "target")
-          .variant("zfs", "portal", "target", "pool", "blocksize", "iscsiprovider")
+          .format("bwlimit", FieldFormat.BANDWIDTH)
+          .format("is_mountpoint", FieldFormat.MOUNT_POINT)
+          .format("iscsiprovider", FieldFormat.ISCSI_PROVIDER)
+          .types(StorageType.ALL.stream().map(StorageType::object).toList())
           .rules(new StorageRules());
 
   /**
@@ -72,6 +65,7 @@ public final class ClusterCollections {
           .changedWith("/pool/{id}", "Pool.Allocate")
           .newIds("([A-Za-z0-9._-]+/){0,2}[A-Za-z][A-Za-z0-9._-]*")
           .field("comment", "Description")
+          .prose("comment", FieldFormat.COMMENT)
           .rules(new PoolRules());
 
   /** From pve-manager, {@code PVE/API2/Backup.pm}. */
@@ -79,6 +73,8 @@ public final class ClusterCollections {
       new ClusterCollection("backup job", "/cluster/backup", "id")
           .seenWith("/", "Sys.Audit")
           .changedWith("/", "Sys.Modify")
+          // Proxmox creates a job with a longer id, but then refuses to change or remove it.
+          .newIds("[A-Za-z][A-Za-z0-9_-]{1,49}")
           .field("schedule", "Schedule of the job: 02:00, sat 03:00")
           .field("storage", "Storage for the backups")
           .field("all", "true: backs up all guests")
@@ -97,6 +93,9 @@ public final class ClusterCollections {
           .parts("prune-backups", "")
           .parts("performance", "")
           .parts("fleecing", "enabled")
+          .format("pool", FieldFormat.POOL)
+          .format("notes-template", FieldFormat.NOTES)
+          .prose("comment", FieldFormat.JOB_COMMENT)
           .alwaysSet("schedule")
           .needed("schedule")
           .without("dow", "starttime")
@@ -105,7 +104,10 @@ public final class ClusterCollections {
           .refers("pool", POOLS)
           .rules(new BackupJobRules());
 
-  /** From pve-manager, {@code PVE/API2/Cluster/MetricServer.pm}. */
+  /**
+   * From pve-manager, {@code PVE/API2/Cluster/MetricServer.pm} and the plugins in {@code
+   * PVE/Status}.
+   */
   public static final ClusterCollection METRIC_SERVERS =
       new ClusterCollection("metric server", "/cluster/metrics/server", "id")
           .addressed(ClusterCollection.Addressing.PATH_ALWAYS)
@@ -120,7 +122,18 @@ public final class ClusterCollections {
               seen -> seen.text("influxdbproto", "").startsWith("http"),
               "organization")
           .secret(
-              "otel-headers", "HTTP headers for OpenTelemetry", seen -> seen.has("otel-headers"));
+              "otel-headers", "HTTP headers for OpenTelemetry", seen -> seen.has("otel-headers"))
+          .types(
+              List.of(
+                  ObjectType.of("graphite", "server* port* disable mtu proto timeout path"),
+                  ObjectType.of(
+                      "influxdb",
+                      "server* port* disable mtu organization bucket token influxdbproto timeout"
+                          + " max-body-size api-path-prefix verify-certificate"),
+                  ObjectType.of(
+                      "opentelemetry",
+                      "server* port* disable otel-protocol otel-path otel-timeout otel-headers"
+                          + " otel-verify-ssl otel-max-body-size otel-resource-attributes otel-compression")));
 
   public static final List<ClusterCollection> ALL =
       List.of(STORAGES, POOLS, BACKUP_JOBS, METRIC_SERVERS);

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.Retention;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.ValueCheck;
@@ -30,15 +31,18 @@ import pivm.proxmox.schema.ValueKind;
  * @param firstPart the part of a property string that may be written without its name
  * @param fixed true if it can't change after the object's creation
  * @param needed true if a new object must have it
+ * @param requires another field that must be set with this one; null if there is none
  * @param description empty if the row has none
  */
 public record CollectionField(
     String name,
     Form form,
     ValueConstraint constraint,
+    FieldFormat format,
     String firstPart,
     boolean fixed,
     boolean needed,
+    @Nullable String requires,
     String description) {
 
   /** The types of values. */
@@ -46,6 +50,8 @@ public record CollectionField(
     FLAG,
     WHOLE,
     TEXT,
+    /** Text that Proxmox stores encoded, so that any character survives. */
+    PROSE,
     /** Words whose order doesn't matter. */
     SET,
     /** An ordered list of strings, each sent as a separate parameter. */
@@ -76,9 +82,11 @@ public record CollectionField(
               name,
               form(row, parameter),
               parameter.constraint(),
+              row.formats.getOrDefault(name, FieldFormat.named(parameter.constraint().format())),
               row.firstParts.getOrDefault(name, ""),
               !changed.contains(name),
               parameter.required() || row.needed.contains(name),
+              parameter.requires(),
               row.descriptions.getOrDefault(name, "")));
     }
     return fields;
@@ -88,6 +96,8 @@ public record CollectionField(
     String format = parameter.constraint().format();
     if (row.secrets.containsKey(parameter.name())) {
       return Form.SECRET;
+    } else if (row.prose.contains(parameter.name())) {
+      return Form.PROSE;
     } else if (row.firstParts.containsKey(parameter.name())) {
       return Form.PARTS;
     } else if (ApiCall.isRepeated(parameter.name())) {
@@ -103,16 +113,45 @@ public record CollectionField(
 
   /** Returns the normalized form of a value, whether it comes from a manifest or from Proxmox. */
   String normal(Json value) {
-    List<Json> all = value instanceof Json.Arr list ? list.values() : List.of(value);
-    Stream<String> texts =
-        all.stream().map(Json::asText).filter(Objects::nonNull).map(String::strip);
+    String text =
+        items(value)
+            .map(one -> form == Form.PROSE ? one : StoredText.read(one))
+            .map(String::strip)
+            .collect(Collectors.joining(form == Form.LINES ? "\n" : ","));
     return switch (form) {
-      case FLAG -> flag(texts.collect(Collectors.joining(",")));
-      case WHOLE -> texts.collect(Collectors.joining(",")).replaceFirst("^\\+?0*(?=\\d)", "");
-      case TEXT, SECRET -> texts.collect(Collectors.joining(","));
-      case LINES -> texts.collect(Collectors.joining("\n"));
-      case SET -> set(words(texts.collect(Collectors.joining(","))));
-      case PARTS -> normalParts(value);
+      case FLAG -> flag(text);
+      case WHOLE -> text.replaceFirst("^(?:\\+|(-))?0*(?=\\d)", "$1").replaceFirst("^-0$", "0");
+      case TEXT, PROSE -> text;
+      case SECRET -> {
+        ShownSecret shown = ShownSecret.of(name);
+        yield shown == null ? "" : shown.mark(text);
+      }
+      case LINES ->
+          text.lines()
+              .map(String::strip)
+              .filter(line -> !line.isEmpty())
+              .collect(Collectors.joining("\n"));
+      case SET -> set(words(text));
+      case PARTS -> normalParts(text);
+    };
+  }
+
+  /** Proxmox returns some property strings and lists as objects; their members become parts. */
+  private static Stream<String> items(Json value) {
+    if (value instanceof Json.Obj object) {
+      return object.members().entrySet().stream()
+          .map(one -> one.getKey() + "=" + one.getValue().asText());
+    }
+    List<Json> all = value instanceof Json.Arr list ? list.values() : List.of(value);
+    return all.stream().map(Json::asText).filter(Objects::nonNull);
+  }
+
+  /** Returns a normalized value as it is sent to Proxmox. */
+  String sent(String value) {
+    return switch (form) {
+      case PROSE -> value;
+      case LINES -> value.lines().map(StoredText::stored).collect(Collectors.joining("\n"));
+      case FLAG, WHOLE, TEXT, SET, PARTS, SECRET -> StoredText.stored(value);
     };
   }
 
@@ -121,22 +160,26 @@ public record CollectionField(
     return on == null ? text : on ? "1" : "0";
   }
 
-  private String normalParts(Json value) {
-    var parts = new TreeMap<String, String>();
-    value
-        .asObject()
-        .members()
-        .forEach((part, one) -> parts.put(part, String.valueOf(one.asText())));
-    parts(Objects.requireNonNullElse(value.asText(), ""))
-        .forEach((part, one) -> parts.put(part.isEmpty() ? firstPart : part, one));
-    return parts.entrySet().stream()
-        .map(one -> one.getKey() + "=" + part(one.getKey(), one.getValue()))
-        .collect(Collectors.joining(","));
+  /** Keeps a part that is given twice, so that {@link #problem} finds it. */
+  private String normalParts(String text) {
+    String sorted =
+        Stream.of(text.split(",", -1))
+            .filter(part -> !part.isBlank())
+            .map(this::normalPart)
+            .sorted()
+            .collect(Collectors.joining(","));
+    if (!name.equals("prune-backups") || sorted.isEmpty() || format.check().apply(sorted) != null) {
+      return sorted;
+    }
+    // Proxmox rewrites a job's retention: it drops keep-all=0, and turns all zeros into keep-all=1.
+    return set(words(Retention.parse(sorted).toString()));
   }
 
-  /** A storage name may look like a boolean, but must not be converted to one. */
-  private static String part(String name, String value) {
-    return name.equals("storage") ? value : flag(value);
+  private String normalPart(String part) {
+    int equals = part.indexOf('=');
+    String key = equals < 0 ? firstPart : part.substring(0, equals).strip();
+    String value = part.substring(equals + 1).strip();
+    return key + "=" + (key.equals("enabled") || key.equals("keep-all") ? flag(value) : value);
   }
 
   /** Splits a property string; a part without a name is stored under an empty key. */
@@ -171,7 +214,7 @@ public record CollectionField(
       case FLAG -> BooleanText.isOn(text) ? "1" : "0";
       case WHOLE -> text.matches("-?\\d+") ? text : "";
       case TEXT -> constraint.words().contains(text) ? text : "";
-      case SET, LINES, PARTS, SECRET -> "";
+      case PROSE, SET, LINES, PARTS, SECRET -> "";
     };
   }
 
@@ -180,24 +223,53 @@ public record CollectionField(
    * to be appended to the field's name.
    */
   @Nullable String problem(String value) {
-    if (value
-        .chars()
-        .anyMatch(one -> Character.isISOControl(one) && (one != '\n' || form != Form.LINES))) {
+    if (value.indexOf('\n') >= 0 && !hasLines()) {
       return "must be one line";
+    } else if (value.codePoints().anyMatch(this::isUnwritable)) {
+      return "has a control character or damaged text; write it again";
+    }
+    String problem =
+        switch (form) {
+          case PARTS -> partsProblem(value);
+          case WHOLE ->
+              value.matches("-?\\d{19,}") ? "is too large" : ValueCheck.problem(constraint, value);
+          case FLAG, TEXT, PROSE -> ValueCheck.problem(constraint, sent(value));
+          case SET, LINES, SECRET -> null;
+        };
+    return problem == null ? format.check().apply(value) : problem;
+  }
+
+  /** A job's comment, the only prose with a length limit, must be one line. */
+  private boolean hasLines() {
+    return form == Form.LINES || (form == Form.PROSE && constraint.maxLength() == null);
+  }
+
+  private boolean isUnwritable(int character) {
+    return Character.getType(character) == Character.SURROGATE
+        || (Character.isISOControl(character) && character != '\n' && character != '\t');
+  }
+
+  private @Nullable String partsProblem(String value) {
+    if (parts(value).containsKey("")) {
+      return "has a value without a name; write " + valid();
+    }
+    return parts(value).size() < value.split(",", -1).length
+        ? "has the same part twice; remove one"
+        : null;
+  }
+
+  /** Describes the valid values, to follow the word "write". */
+  String valid() {
+    if (!format.valid().isEmpty()) {
+      return format.valid();
+    } else if (!constraint.words().isEmpty()) {
+      return "one of " + String.join(", ", constraint.words());
     }
     return switch (form) {
-      case SET ->
-          words(value).stream()
-              .filter(word -> isVmids() && !word.matches("[1-9]\\d{2,8}"))
-              .map(word -> "has '" + word + "', which is not a VMID")
-              .findFirst()
-              .orElse(null);
-      case PARTS ->
-          parts(value).containsKey("")
-              ? "has a value without a name; use the form NAME=VALUE,NAME=VALUE"
-              : null;
-      case FLAG, WHOLE, TEXT -> ValueCheck.problem(constraint, value);
-      case LINES, SECRET -> null;
+      case FLAG -> "true or false";
+      case WHOLE -> "a whole number";
+      case SET, LINES -> "a list of texts";
+      case TEXT, PROSE, PARTS, SECRET -> "text in quotes";
     };
   }
 
@@ -214,7 +286,7 @@ public record CollectionField(
           Json.array(
               words(value).stream().map(word -> isVmids() ? number(word) : Json.of(word)).toList());
       case LINES -> Json.array(value.lines().map(Json::of).toList());
-      case TEXT, PARTS, SECRET -> Json.of(value);
+      case TEXT, PROSE, PARTS, SECRET -> Json.of(value);
     };
   }
 
@@ -224,8 +296,14 @@ public record CollectionField(
 
   /** Formats a normalized value for display in plans; null if it isn't set. */
   public @Nullable String shown(String value) {
-    return value.isEmpty()
-        ? null
-        : form == Form.FLAG ? Boolean.toString(value.equals("1")) : value.replace('\n', ',');
+    if (value.isEmpty()) {
+      return null;
+    }
+    return switch (form) {
+      case FLAG -> Boolean.toString(value.equals("1"));
+      case SECRET -> value.equals(ShownSecret.SET) ? "set" : value.substring(0, 23);
+      case PROSE -> value.replace("\n", "\\n");
+      case WHOLE, TEXT, SET, LINES, PARTS -> value.replace('\n', ',');
+    };
   }
 }

@@ -3,9 +3,14 @@ package pivm.engine.kinds.collection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
@@ -33,22 +38,55 @@ public final class CollectionImport {
    * @param seen the objects as Proxmox returns them, by id
    * @param guests the declared guests; a guest whose entry names the object isn't listed again as a
    *     member
+   * @param leftOut is told about each object and field that a manifest can't declare
    */
   public static List<Json.Obj> entries(
-      ClusterCollection row, SortedMap<String, Json.Obj> seen, DesiredState guests) {
+      ClusterCollection row,
+      SortedMap<String, Json.Obj> seen,
+      DesiredState guests,
+      Consumer<UnreadPart> leftOut) {
     List<Json.Obj> entries = new ArrayList<>();
     seen.forEach((id, object) -> {
-      if (!row.rules().isOwn(id) && id.matches(row.ids())) {
-        entries.add(entry(row, id, object, guests));
+      if (!id.matches(row.ids())) {
+        leftOut.accept(new UnreadPart(row.subject(id), "a manifest can't use this id"));
+      } else if (!row.rules().isOwn(id)) {
+        entries.add(
+            entry(
+                row,
+                id,
+                object,
+                guests,
+                reason -> leftOut.accept(new UnreadPart(row.subject(id), reason))));
       }
     });
     return entries;
   }
 
   private static Json.Obj entry(
-      ClusterCollection row, String id, Json.Obj object, DesiredState guests) {
+      ClusterCollection row,
+      String id,
+      Json.Obj object,
+      DesiredState guests,
+      Consumer<String> leftOut) {
     SortedMap<String, String> values = row.values(object);
+    values.keySet().removeAll(row.secrets.keySet());
     row.rules().dropDerived(id, values, guests);
+    SortedMap<String, String> invalid = dropInvalid(row, id, values);
+    if (invalid.remove("type") != null) {
+      leftOut.accept(
+          "its type "
+              + object.text("type")
+              + " comes from a plugin that PIVM doesn't know, so the entry is incomplete and can't re-create it");
+    }
+    invalid.forEach((name, problem) -> leftOut.accept("its " + name + ", which " + problem));
+    List<String> unknown =
+        object.members().keySet().stream()
+            .filter(name -> !row.fields().containsKey(name) && !row.isBookkeeping(name))
+            .sorted()
+            .toList();
+    if (!unknown.isEmpty()) {
+      leftOut.accept("fields that PIVM doesn't know: " + String.join(", ", unknown));
+    }
     Json.Builder entry = Json.object().put("id", id);
     for (CollectionField field : row.fields().values()) {
       String value = values.get(field.name());
@@ -59,13 +97,32 @@ public final class CollectionImport {
                 .toUpperCase(Locale.ROOT)
                 .replaceAll("[^A-Z0-9]", "_");
         entry.put(field.name(), Json.object().put("secret", "env:" + variable).build());
-      } else if (value != null && field.problem(value) == null) {
-        // Invalid values are left out, such as an option that only a newer Proxmox version
-        // supports.
+      } else if (value != null) {
         entry.put(field.name(), field.written(value));
       }
     }
     return entry.build();
+  }
+
+  /**
+   * Removes the values that a manifest can't declare, such as those that only a newer Proxmox
+   * accepts, and returns their problems by field.
+   */
+  static SortedMap<String, String> dropInvalid(
+      ClusterCollection row, String id, SortedMap<String, String> values) {
+    var problems = new TreeMap<String, String>();
+    var settings = new TreeMap<String, Setting>();
+    values.forEach((name, value) -> {
+      String problem = row.field(name).problem(value);
+      if (problem == null) {
+        settings.put(name, Setting.of(value));
+      } else {
+        problems.put(name, problem);
+      }
+    });
+    problems.putAll(EntryCheck.problems(row, id, settings, Map.of()));
+    values.keySet().removeAll(problems.keySet());
+    return problems;
   }
 
   /**
@@ -95,13 +152,19 @@ public final class CollectionImport {
     }
     // The manifest's defaults also apply to new entries, and may differ from the objects' actual
     // values.
-    DesiredObjects now = read(row, edited);
+    DesiredObjects now = CollectionReader.read(row, row.manifest(), edited).value();
     for (Json.Obj entry : update ? entries : added) {
       DesiredObject object = Objects.requireNonNull(now.objects().get(entry.text("id", "")));
       SortedMap<String, String> values = row.values(entry);
+      values.putAll(row.rules().implied(object.id(), values));
       for (var setting : object.settings().entrySet()) {
         if (!ObjectDifference.isMet(row.field(setting.getKey()), setting.getValue(), values)) {
-          edited = set(row, edited, object.id(), setting.getKey(), entry.get(setting.getKey()));
+          String value = values.get(setting.getKey());
+          Json written =
+              value == null || entry.has(setting.getKey())
+                  ? entry.get(setting.getKey())
+                  : row.field(setting.getKey()).written(value);
+          edited = set(row, edited, object.id(), setting.getKey(), written);
         }
       }
     }

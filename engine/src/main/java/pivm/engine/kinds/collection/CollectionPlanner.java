@@ -85,6 +85,7 @@ public record CollectionPlanner(
     // A nested object has a longer id than its parent.
     found.sort(
         Comparator.comparing(ObjectDifference::action)
+            .thenComparingInt(row.rules()::rank)
             .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
             .thenComparing(one ->
                 one.action() == ChangeAction.CHANGE
@@ -159,6 +160,7 @@ public record CollectionPlanner(
     ObjectFacts then = now;
     for (ObjectDifference difference : differences(now)) {
       ObjectReview review = ObjectReview.of(row, difference, then);
+      keepIds(difference, then, review);
       if (!review.obstacles().isEmpty()) {
         obstacles.add(
             new Obstacle(null, row.subject(difference.id()), describeObstacle(difference, review)));
@@ -195,6 +197,23 @@ public record CollectionPlanner(
     }
     return new Fragment(
         changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
+  }
+
+  /** An entry would lose its object if Proxmox gave the object another id. */
+  private void keepIds(ObjectDifference difference, ObjectFacts facts, ObjectReview review) {
+    List<String> renamed =
+        row.rules().renamed(difference, facts).stream()
+            .filter(id ->
+                declared.others() == DesiredGuest.Others.REMOVE || wanted(facts).containsKey(id))
+            .toList();
+    if (!renamed.isEmpty()) {
+      review.block(
+          "Proxmox would give "
+              + row.subject(renamed.getFirst())
+              + " another id, because both are in the old file vzdump.cron; edit and save each of"
+              + " these jobs once in Proxmox, delete their entries, and run: pivm import "
+              + row.word());
+    }
   }
 
   private static String describeObstacle(ObjectDifference difference, ObjectReview review) {

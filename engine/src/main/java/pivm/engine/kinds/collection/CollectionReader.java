@@ -130,6 +130,18 @@ public final class CollectionReader {
       found.error(entry.start(), "PIVM uses this name itself; choose another");
     }
     row.rules().faults(object).forEach(fault -> found.error(entry.start(), fault));
+    // Proxmox can't even read a storage or a metric server with another id.
+    if (!absent && !row.types.isEmpty() && !row.allowsNew(id)) {
+      found.error(
+          entry.start(),
+          "Proxmox doesn't accept this id; use a letter followed by letters, digits or dashes");
+    }
+    EntryCheck.problems(row, id, object.settings(), Map.of())
+        .forEach((name, problem) -> {
+          JsonTree.Member member = members.get(name);
+          found.error(
+              member == null ? entry.start() : member.value().start(), name + " " + problem);
+        });
     DesiredObject first = objects.putIfAbsent(id, object);
     if (first != null) {
       found.error(
@@ -146,7 +158,7 @@ public final class CollectionReader {
           field == null
               ? null
               : field.form() == CollectionField.Form.SECRET
-                  ? secret(member)
+                  ? secret(field, member)
                   : setting(field, member.value());
       if (setting != null) {
         settings.put(name, setting);
@@ -155,7 +167,10 @@ public final class CollectionReader {
     return settings;
   }
 
-  private @Nullable Setting secret(JsonTree.Member member) {
+  private @Nullable Setting secret(CollectionField field, JsonTree.Member member) {
+    if (member.value() instanceof JsonTree.Null && CollectionSchema.isNullable(row, field)) {
+      return new Setting.Unset();
+    }
     Json.Obj written = json(member.value()).asObject();
     SecretReference reference =
         written.members().size() == 1 ? SecretReference.parse(written.text("secret", "")) : null;
@@ -174,7 +189,10 @@ public final class CollectionReader {
     String text = field.normal(json(value));
     String problem =
         !fits(field, value)
-            ? "is " + value.describe() + ", which is not valid for this field"
+            ? "is "
+                + value.describe()
+                + ", which is not valid for this field; write "
+                + field.valid()
             : !text.isEmpty()
                 ? field.problem(text)
                 : CollectionSchema.isNullable(row, field)
@@ -193,7 +211,7 @@ public final class CollectionReader {
           (field.form() == CollectionField.Form.SET || field.form() == CollectionField.Form.LINES)
               && list.elements().stream().allMatch(one -> one.scalar() != null);
       case JsonTree.Obj object ->
-          field.form() == CollectionField.Form.PARTS
+          (field.form() == CollectionField.Form.PARTS || field.name().equals("content-dirs"))
               && json(object).asObject().members().values().stream()
                   .allMatch(one -> one.asText() != null);
       case JsonTree.Flag _ -> field.form() == CollectionField.Form.FLAG;

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
@@ -24,6 +25,29 @@ public interface CollectionRules {
   /** Returns the errors in an entry that validating each field on its own doesn't catch. */
   default List<String> faults(DesiredObject entry) {
     return List.of();
+  }
+
+  /**
+   * Returns the values that Proxmox would refuse or drop, given the other fields. Each problem is
+   * worded to follow its field's name.
+   */
+  default Map<String, String> problems(String id, Map<String, String> values) {
+    return Map.of();
+  }
+
+  /** Returns the values that an object has without being given them, and that can't be changed. */
+  default Map<String, String> implied(String id, Map<String, String> values) {
+    return Map.of();
+  }
+
+  /** Returns the other objects whose ids Proxmox changes when it makes this change. */
+  default List<String> renamed(ObjectDifference change, ObjectFacts facts) {
+    return List.of();
+  }
+
+  /** Orders the changes that have the same action: those with a lower rank come first. */
+  default int rank(ObjectDifference change) {
+    return 0;
   }
 
   /**

@@ -49,7 +49,7 @@ public final class CollectionSchema {
 
   static boolean isNullable(ClusterCollection row, CollectionField field) {
     return !field.needed()
-        && field.form() != CollectionField.Form.SECRET
+        && (field.form() != CollectionField.Form.SECRET || ShownSecret.of(field.name()) != null)
         && !row.alwaysSet.contains(field.name());
   }
 
@@ -72,6 +72,7 @@ public final class CollectionSchema {
       case SET, LINES -> new FieldShape.Names();
       case SECRET -> new FieldShape.Secret();
       case PARTS -> new FieldShape.Pattern(".*", "NAME=VALUE,NAME=VALUE");
+      case PROSE -> new FieldShape.Pattern("[\\s\\S]*", "text");
       case TEXT ->
           limits.words().isEmpty()
               ? new FieldShape.Pattern(".*", "text")
@@ -92,9 +93,12 @@ public final class CollectionSchema {
     for (CollectionField field : row.fields().values()) {
       Json.Obj wider =
           switch (field.form()) {
-            case SET -> types("array", "string", "integer", "null");
+            case SET ->
+                field.name().equals("content-dirs")
+                    ? types("array", "object", "string", "null")
+                    : types("array", "string", "integer", "null");
             case PARTS -> types("object", "string", "null");
-            case FLAG, WHOLE, TEXT, LINES, SECRET -> null;
+            case FLAG, WHOLE, TEXT, PROSE, LINES, SECRET -> null;
           };
       if (wider != null) {
         properties.put(field.name(), wider.with("description", Json.of(description(row, field))));

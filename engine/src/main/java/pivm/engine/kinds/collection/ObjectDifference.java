@@ -28,6 +28,7 @@ public record ObjectDifference(
   /**
    * Compares an object with its entry.
    *
+   * @param wanted has a {@link ShownSecret} only if it must be sent
    * @param seen null if it doesn't exist
    * @return null if they are the same
    */
@@ -41,9 +42,18 @@ public record ObjectDifference(
     var written = new TreeMap<>(wanted.settings());
     if (seen == null) {
       written.values().removeIf(Setting.Unset.class::isInstance);
+      SortedMap<String, String> values = Setting.values(written);
+      written
+          .entrySet()
+          .removeIf(
+              one -> EntryCheck.isNeedless(row, wanted.id(), one.getKey(), one.getValue(), values));
       return new ObjectDifference(wanted.id(), ChangeAction.CREATE, new TreeMap<>(), written);
     }
-    written.entrySet().removeIf(one -> isMet(row.field(one.getKey()), one.getValue(), seen));
+    written
+        .entrySet()
+        .removeIf(one ->
+            !isShownSecret(one.getKey(), one.getValue())
+                && isMet(row.field(one.getKey()), one.getValue(), seen));
     // Proxmox can't unset every flag, but setting the default value has the same effect.
     written.replaceAll((name, setting) ->
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
@@ -60,6 +70,11 @@ public record ObjectDifference(
         : new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written);
   }
 
+  private static boolean isShownSecret(String name, Setting setting) {
+    return setting instanceof Setting.Secret && ShownSecret.of(name) != null;
+  }
+
+  /** Secrets count as met, because they can't be compared without reading them. */
   static boolean isMet(CollectionField field, Setting setting, Map<String, String> seen) {
     String present = seen.getOrDefault(field.name(), field.unset());
     return switch (setting) {
@@ -74,10 +89,15 @@ public record ObjectDifference(
     var after = new TreeMap<>(before);
     after.keySet().removeIf(name -> removes() || written.containsKey(name));
     after.putAll(Setting.values(written));
+    written.forEach((name, setting) -> {
+      if (isShownSecret(name, setting)) {
+        after.put(name, ShownSecret.SET);
+      }
+    });
     return after;
   }
 
-  /** True if the object already has all the values to be written. */
+  /** True if the object already has all the values to be written, apart from secrets. */
   public boolean isApplied(ClusterCollection row) {
     return written.entrySet().stream()
         .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));
@@ -115,6 +135,7 @@ public record ObjectDifference(
                 : written.get(one.name()) instanceof Setting.Value ? one.requires() : null)
         .filter(name -> name != null && after().containsKey(name))
         .forEach(name -> values.put(name, after().get(name)));
+    values.replaceAll((name, value) -> row.field(name).sent(value));
     List<String> unset =
         written.keySet().stream()
             .filter(name -> written.get(name) instanceof Setting.Unset)

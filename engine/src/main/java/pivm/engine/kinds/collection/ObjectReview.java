@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.proxmox.ApiCall;
@@ -70,7 +71,9 @@ public record ObjectReview(
 
   private void fields(ClusterCollection row, ObjectDifference change) {
     SortedMap<String, String> values = change.after();
-    List<String> ofType = row.variants.getOrDefault(values.getOrDefault("type", ""), List.of());
+    ObjectType type = row.type(values);
+    SortedMap<String, String> problems =
+        EntryCheck.problems(row, change.id(), change.written(), change.before());
     boolean created = change.action() == ChangeAction.CREATE;
     if (created && !row.allowsNew(change.id())) {
       block(
@@ -82,9 +85,21 @@ public record ObjectReview(
       String name = field.name();
       if (created
           && !change.written().containsKey(name)
-          && (field.needed() || ofType.contains(name))) {
+          && (field.needed() || (type != null && type.needed().contains(name)))) {
         block("it doesn't exist, and creating it requires the field " + name);
-      } else if (change.changes(name) && (field.fixed() || ofType.contains(name))) {
+      } else if (problems.containsKey(name)) {
+        block(name + " " + problems.get(name));
+      } else if (change.written().get(name) instanceof Setting.Value
+          && field.requires() != null
+          && !values.containsKey(field.requires())) {
+        block(
+            "Proxmox only accepts "
+                + name
+                + " together with "
+                + field.requires()
+                + "; declare that field too");
+      } else if (change.changes(name)
+          && (field.fixed() || (type != null && type.fixed().contains(name)))) {
         block(
             name
                 + " is "

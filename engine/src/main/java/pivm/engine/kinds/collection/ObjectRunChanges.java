@@ -13,8 +13,8 @@ import pivm.engine.model.plan.FieldChange;
 /**
  * The changes that a run made to an object of a collection.
  *
- * @param fields the changed fields in normalized form, without secrets; {@link #ID} if the object
- *     was created or removed
+ * @param fields the changed fields in normalized form, with only the marks of secrets; {@link #ID}
+ *     if the object was created or removed
  */
 public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChange> fields) {
   private static final String ID = "id";
@@ -54,8 +54,15 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
     return fields.stream().anyMatch(one -> one.path().equals(ID) && one.to() == null);
   }
 
-  /** Returns only the changes to fields that the collection defines. */
+  /** Returns only the changes to fields that the collection defines, apart from secrets. */
   List<FieldChange> values() {
-    return fields.stream().filter(one -> row.fields().containsKey(one.path())).toList();
+    return fields.stream()
+        .filter(one -> row.fields().containsKey(one.path()) && !row.secrets.containsKey(one.path()))
+        .toList();
+  }
+
+  /** Returns the names of the secrets that were visibly set, replaced or removed. */
+  List<String> secrets() {
+    return fields.stream().map(FieldChange::path).filter(row.secrets::containsKey).toList();
   }
 }

@@ -77,7 +77,8 @@ public final class ObjectUndo {
     done.values().forEach(one -> former.put(one.path(), Objects.requireNonNull(one.from())));
     Json.Obj fields = former.build();
     if (now == null
-        && row.secrets.values().stream().anyMatch(secret -> secret.used().test(fields))) {
+        && (!done.secrets().isEmpty()
+            || row.secrets.values().stream().anyMatch(secret -> secret.used().test(fields)))) {
       remain(
           "it can't be restored, because its secret isn't stored in the history",
           "declare it again, then run: pivm apply " + row.word());
@@ -91,6 +92,9 @@ public final class ObjectUndo {
     planned = true;
     SortedMap<String, String> values = row.values(fields);
     row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
+    CollectionImport.dropInvalid(row, done.id(), values)
+        .forEach(
+            (name, problem) -> remain("it is restored without " + name + ", which " + problem, ""));
     values.forEach((name, value) -> settings.put(name, Setting.of(value)));
     if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
       edits.add("state=present");
@@ -105,6 +109,12 @@ public final class ObjectUndo {
     // Declaring one field can clear others. For example, setting "all" on a backup job clears its
     // "vmid".
     List<String> displaced = new ArrayList<>();
+    done.secrets()
+        .forEach(name ->
+            remain(
+                name + " is not reverted, because secrets aren't stored in the history",
+                "declare the earlier secret, or null if there was none, then run: pivm apply "
+                    + row.word()));
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from())) {
@@ -116,6 +126,11 @@ public final class ObjectUndo {
         remain(
             name + " is not reverted, because its previous secret isn't stored in the history",
             "declare the field and the secret again, then run: pivm apply " + row.word());
+        continue;
+      }
+      String problem = one.from() == null ? null : row.field(name).problem(one.from());
+      if (problem != null) {
+        remain(name + " is not reverted, because its previous value " + problem, "");
         continue;
       }
       planned = true;

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredState;
@@ -21,12 +23,12 @@ import pivm.proxmox.json.Json;
 
 /** Protects the volumes on storages, and lets new guests use a storage created by the same plan. */
 final class StorageRules implements CollectionRules {
-  private static final Set<String> CONTENT =
-      Set.of("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none");
+  private static final String CHAINS = "snapshot-as-volume-chain";
 
-  /** The types that are always shared (pve-storage, {@code SHARED_STORAGE} in Plugin.pm). */
-  private static final Set<String> SHARED =
-      Set.of("iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "pbs");
+  private static final String LOCAL_STAYS =
+      "Proxmox always has the storage local; to stop using it, declare it with \"disable\": true";
+  private static final String MASTER_KEY_ALONE =
+      "master-pubkey only works together with encryption-key; declare both, or neither";
 
   /** The changeable fields that determine where the volumes are stored. */
   private static final List<String> LOCATION =
@@ -47,31 +49,62 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public List<String> faults(DesiredObject entry) {
-    return CollectionField.words(entry.value("content")).stream()
-        .filter(word -> !CONTENT.contains(word))
-        .map(word ->
-            "content includes '"
-                + word
-                + "', which is not one of "
-                + String.join(", ", new TreeSet<>(CONTENT)))
-        .toList();
+    if (entry.absent() && entry.id().equals(StorageValues.LOCAL)) {
+      return List.of(LOCAL_STAYS);
+    }
+    return entry.settings().get("master-pubkey") instanceof Setting.Secret
+            && entry.settings().get("encryption-key") instanceof Setting.Unset
+        ? List.of(MASTER_KEY_ALONE)
+        : List.of();
+  }
+
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    return StorageValues.problems(id, values);
+  }
+
+  @Override
+  public Map<String, String> implied(String id, Map<String, String> values) {
+    if (id.equals(StorageValues.LOCAL)) {
+      return Map.of("type", "dir");
+    }
+    return isAlwaysShared(values) ? Map.of("shared", "1") : Map.of();
+  }
+
+  private static boolean isAlwaysShared(Map<String, String> values) {
+    StorageType type = StorageType.find(values.get("type"));
+    return type != null && type.shared();
+  }
+
+  /** A volume group on an iSCSI storage is created after that storage, and removed before it. */
+  @Override
+  public int rank(ObjectDifference change) {
+    return change.written().containsKey("base")
+        ? 1
+        : change.removes() && change.before().containsKey("base") ? -1 : 0;
   }
 
   @Override
   public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
-    if (SHARED.contains(values.getOrDefault("type", ""))) {
+    if (isAlwaysShared(values)) {
       values.remove("shared");
     }
   }
 
   @Override
   public List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
-    return change.removes()
+    return change.removes() || endsChains(change)
         ? holders(change, inventory).stream()
             .filter(inventory::online)
             .map(node -> content(change, node))
             .toList()
         : List.of();
+  }
+
+  private static boolean endsChains(ObjectDifference change) {
+    return "lvm".equals(change.before().get("type"))
+        && "1".equals(change.before().get(CHAINS))
+        && !"1".equals(change.after().get(CHAINS));
   }
 
   private static ApiCall content(ObjectDifference change, String node) {
@@ -94,14 +127,27 @@ final class StorageRules implements CollectionRules {
   }
 
   private static boolean isShared(Map<String, String> values) {
-    return "1".equals(values.get("shared")) || SHARED.contains(values.getOrDefault("type", ""));
+    return "1".equals(values.get("shared")) || isAlwaysShared(values);
   }
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
-      volumes(change, facts, review);
+      removal(change, facts, review);
       return;
+    }
+    keys(change, review);
+    String lun = change.after().get("base");
+    if (change.action() == ChangeAction.CREATE && lun != null) {
+      base(lun, facts, review);
+    }
+    if (endsChains(change)) {
+      // pve-storage, on_update_hook_full in LVMPlugin.pm
+      volumes(change, facts, review).stream()
+          .filter(volume -> volume.endsWith(".qcow2"))
+          .findFirst()
+          .ifPresent(volume ->
+              review.block(CHAINS + " can't be turned off while the storage holds " + volume));
     }
     if (change.written().containsKey("nodes")) {
       CollectionField.words(change.after().get("nodes")).stream()
@@ -114,7 +160,69 @@ final class StorageRules implements CollectionRules {
     }
   }
 
-  private static void volumes(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+  /** Proxmox keeps no copy of a key that is replaced or removed. */
+  private static void keys(ObjectDifference change, ObjectReview review) {
+    String key = change.before().get("encryption-key");
+    if (change.changes("encryption-key") && key != null) {
+      review.risk(
+          "delete the cluster's copy of {}, without which the backups that it encrypts can't be restored",
+          key.equals(ShownSecret.SET)
+              ? "the encryption key"
+              : "the key " + ClusterCollections.STORAGES.field("encryption-key").shown(key));
+    }
+    if (change.changes("master-pubkey") && !change.after().containsKey("master-pubkey")) {
+      review.risk("make new backups unrecoverable with the {}", "master key");
+    }
+    if (change.written().get("master-pubkey") instanceof Setting.Secret
+        && !change.after().containsKey("encryption-key")) {
+      review.block(MASTER_KEY_ALONE);
+    }
+  }
+
+  /** From pve-storage, {@code on_add_hook} in LVMPlugin.pm. */
+  private static void base(String lun, ObjectFacts facts, ObjectReview review) {
+    String id = lun.substring(0, lun.indexOf(':'));
+    if (!"iscsi".equals(facts.objects().getOrDefault(id, new TreeMap<>()).get("type"))
+        && ClusterCollections.STORAGES.toSee(id).holds(facts.inventory().rights())) {
+      review.block("base must be a LUN of an iscsi storage, and there is no iscsi storage " + id);
+    }
+    review.risk(
+        "erase the data on {} (Proxmox formats it, unless it is in this volume group)", lun);
+  }
+
+  private static void removal(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.id().equals(StorageValues.LOCAL)) {
+      review.block(LOCAL_STAYS);
+      return;
+    }
+    facts
+        .objects()
+        .forEach((id, other) -> {
+          if (other.getOrDefault("base", "").startsWith(change.id() + ":")) {
+            review.block("it is the base of the storage " + id);
+          }
+        });
+    if ("1".equals(change.before().get("disable"))) {
+      review.block(
+          "it is disabled, so PIVM can't check that it is empty; apply \"disable\": false first, or remove it on a node, which deletes no volumes: pvesm remove "
+              + change.id());
+      return;
+    }
+    SortedSet<String> volumes = volumes(change, facts, review);
+    if (!volumes.isEmpty()) {
+      review.block(
+          "it holds "
+              + (volumes.size() == 1 ? "" : volumes.size() + " volumes, such as ")
+              + volumes.first());
+    }
+    if ("pbs".equals(change.before().get("type"))) {
+      // pve-storage, on_delete_hook in PBSPlugin.pm
+      review.risk("delete the cluster's copy of its {}", "password and encryption key");
+    }
+  }
+
+  private static SortedSet<String> volumes(
+      ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     var volumes = new TreeSet<String>();
     for (String node : holders(change, facts.inventory())) {
       if (facts.inventory().online(node)) {
@@ -126,16 +234,7 @@ final class StorageRules implements CollectionRules {
         review.block(node + " is offline and may have volumes on it");
       }
     }
-    if (!volumes.isEmpty()) {
-      review.block(
-          "it holds "
-              + (volumes.size() == 1 ? "" : volumes.size() + " volumes, such as ")
-              + volumes.first());
-    }
-    if ("pbs".equals(change.before().get("type"))) {
-      // pve-storage, on_delete_hook in PBSPlugin.pm
-      review.risk("delete the cluster's copy of its {}", "password and encryption key");
-    }
+    return volumes;
   }
 
   /** Without this privilege, Proxmox leaves the volumes of some guests out of the list. */
@@ -168,8 +267,8 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public Inventory provide(ObjectDifference change, Inventory inventory) {
-    SortedMap<String, String> values = change.after();
     Storage known = inventory.storage(change.id());
+    SortedMap<String, String> values = definition(change, known);
     var use = new TreeMap<String, Storage.Use>();
     nodes(values, inventory).forEach(node -> use.put(node, new Storage.Use(true, null, null)));
     if (known != null) {
@@ -185,9 +284,7 @@ final class StorageRules implements CollectionRules {
         new Storage(
             change.id(),
             type,
-            new TreeSet<>(
-                List.copyOf(
-                    CollectionField.words(values.getOrDefault("content", usualContent(type))))),
+            new TreeSet<>(List.copyOf(CollectionField.words(values.get("content")))),
             isShared(values),
             !"1".equals(values.get("disable")),
             new TreeSet<>(List.copyOf(CollectionField.words(values.get("nodes")))),
@@ -197,14 +294,24 @@ final class StorageRules implements CollectionRules {
     return inventory.withStorages(storages);
   }
 
-  /** From {@code plugindata} of each plugin in pve-storage. */
-  private static String usualContent(String type) {
-    return switch (type) {
-      case "dir", "btrfs", "lvmthin", "zfspool" -> "images,rootdir";
-      case "pbs", "cephfs" -> "backup";
-      case "esxi" -> "import";
-      default -> "images";
-    };
+  /** Returns the fields that Proxmox will show, including those that it adds itself. */
+  private static SortedMap<String, String> definition(
+      ObjectDifference change, @Nullable Storage known) {
+    var values = new TreeMap<String, String>(known == null ? Map.of() : known.fields());
+    values.keySet().removeAll(change.written().keySet());
+    values.putAll(change.after());
+    values.put("storage", change.id());
+    StorageType type = StorageType.find(values.get("type"));
+    if (type != null) {
+      values.putIfAbsent("content", type.usualContent());
+      if (type.shared()) {
+        values.put("shared", "1");
+      }
+      if (type.object().fields().contains("path")) {
+        values.putIfAbsent("path", "/mnt/pve/" + change.id());
+      }
+    }
+    return values;
   }
 
   @Override

@@ -3,8 +3,6 @@ package pivm.simulator.api.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.config.Drive;
@@ -21,11 +19,11 @@ final class BackupApi {
   static void register(Router router) {
     router.get("/cluster/backup-info/not-backed-up", BackupApi::notBackedUp);
     router.get("/cluster/backup", BackupApi::list);
-    router.post("/cluster/backup", BackupApi::create);
+    router.post("/cluster/backup", BackupJobs::create);
     router.get("/cluster/backup/{id}", c -> shown(c.need("id"), existing(c)));
     router.get("/cluster/backup/{id}/included_volumes", BackupApi::included);
-    router.put("/cluster/backup/{id}", BackupApi::update);
-    router.delete("/cluster/backup/{id}", BackupApi::delete);
+    router.put("/cluster/backup/{id}", BackupJobs::update);
+    router.delete("/cluster/backup/{id}", BackupJobs::delete);
   }
 
   /**
@@ -33,8 +31,9 @@ final class BackupApi {
    * JSON numbers.
    */
   private static Doc shown(String id, Map<String, String> job) {
-    var doc = new Doc().put("id", id).put("type", "vzdump");
-    job.forEach((name, value) -> doc.put(name, shownValue(name, value)));
+    var doc =
+        new Doc().put("id", id).putIfPresent("type", BackupJobs.isInCron(job) ? null : "vzdump");
+    BackupJobs.scheduled(job).forEach((name, value) -> doc.put(name, shownValue(name, value)));
     return doc;
   }
 
@@ -43,7 +42,7 @@ final class BackupApi {
     return switch (name) {
       case "performance", "fleecing", "prune-backups" ->
           table.propertyStringOf("POST", "/cluster/backup", name).read(value);
-      case "exclude-path" -> List.of(value.split("[,\n]"));
+      case "exclude-path" -> value.lines().toList();
       default -> {
         var method = table.method("POST", "/cluster/backup");
         yield method == null ? value : method.typed(name, value);
@@ -135,41 +134,5 @@ final class BackupApi {
       }
     }
     return found;
-  }
-
-  private static @Nullable Void create(Call call) {
-    var id = call.take("id");
-    call.cluster().checkWritable("", "jobs_cfg");
-    String name = id == null ? call.cluster().random().uuid() : id;
-    if (call.cluster().backupJobs().containsKey(name)) {
-      throw ApiError.die("Job '" + name + "' already exists");
-    }
-    var job = new TreeMap<>(call.rest());
-    job.putIfAbsent("enabled", "1");
-    call.cluster().backupJobs().put(name, job);
-    call.cluster().changed();
-    return null;
-  }
-
-  private static @Nullable Void update(Call call) {
-    var job = existing(call);
-    for (String name : Call.list(call.take("delete"))) {
-      if (name.equals("enabled")) {
-        throw ApiError.die(
-            "400 Parameter verification failed.\ndelete: unknown option '" + name + "'");
-      }
-      job.remove(name);
-    }
-    call.take("id");
-    job.putAll(call.rest());
-    call.cluster().changed();
-    return null;
-  }
-
-  private static @Nullable Void delete(Call call) {
-    existing(call);
-    call.cluster().backupJobs().remove(call.need("id"));
-    call.cluster().changed();
-    return null;
   }
 }

@@ -5,7 +5,6 @@ import java.util.SortedMap;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
-import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.manager.pipeline.KindObserver;
 import pivm.engine.manager.pipeline.UnreadableKind;
 import pivm.engine.model.inventory.Inventory;
@@ -22,7 +21,10 @@ import pivm.proxmox.json.Json;
  * @param guests the guests whose entries may name objects
  */
 public record CollectionKind(
-    CollectionReading reading, DesiredObjects declared, DesiredState guests)
+    CollectionReading reading,
+    DesiredObjects declared,
+    DesiredState guests,
+    SecretComparison secrets)
     implements KindObserver {
 
   @Override
@@ -41,16 +43,20 @@ public record CollectionKind(
       }
       return new UnreadableKind(kind(), String.valueOf(refused.getMessage()).strip());
     }
-    return planner(inventory, objects);
+    return planner(reading, secrets.withoutMet(declared, objects), guests, inventory, objects);
   }
 
-  CollectionPlanner planner(Inventory inventory, SortedMap<String, Json.Obj> objects) {
+  static CollectionPlanner planner(
+      CollectionReading reading,
+      DesiredObjects wanted,
+      DesiredState guests,
+      Inventory inventory,
+      SortedMap<String, Json.Obj> objects) {
     List<ObjectDifference> differences =
-        planner(reading.facts(inventory, objects, List.of())).differences();
-    return planner(reading.facts(inventory, objects, differences));
-  }
-
-  private CollectionPlanner planner(ObjectFacts facts) {
-    return new CollectionPlanner(reading.row(), declared, guests, facts);
+        new CollectionPlanner(
+                reading.row(), wanted, guests, reading.facts(inventory, objects, List.of()))
+            .differences();
+    return new CollectionPlanner(
+        reading.row(), wanted, guests, reading.facts(inventory, objects, differences));
   }
 }

@@ -70,9 +70,12 @@ public record CollectionsUndo(
         Optional.ofNullable(undo.edit()).ifPresent(edits::add);
       }
       planners.add(
-          new CollectionKind(
-                  reading, new DesiredObjects(wanted, DesiredGuest.Others.IGNORE), NO_GUESTS)
-              .planner(inventory, objects));
+          CollectionKind.planner(
+              reading,
+              new DesiredObjects(wanted, DesiredGuest.Others.IGNORE),
+              NO_GUESTS,
+              inventory,
+              objects));
     }
     Inventory then = inventory;
     for (CollectionPlanner planner : planners) {

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.collection.live;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,6 +10,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.collection.ShownSecret;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
@@ -60,6 +62,10 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
               + " showed; plan again");
     }
     try {
+      String unusable = unusableSecret(write);
+      if (unusable != null) {
+        return WorkEnd.refused(write.subject() + " was left unchanged: " + unusable);
+      }
       ApiCall call = call(write, seen);
       context.changing(ObjectRunChanges.fields(change));
       context.proxmox().call(call);
@@ -68,7 +74,9 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
       return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());
     } catch (ProxmoxException.DigestMismatch changed) {
       return overtaken(write);
-    } catch (ProxmoxException.InvalidParameters | ProxmoxException.NotFound refused) {
+    } catch (ProxmoxException.InvalidParameters
+        | ProxmoxException.NotFound
+        | ProxmoxException.Refused refused) {
       // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same
       // run.
       if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
@@ -83,11 +91,26 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         write.subject() + " was changed by someone else after the plan was made; plan again");
   }
 
+  private @Nullable String unusableSecret(ObjectOperation write) {
+    for (var value : write.values().entrySet()) {
+      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
+        ShownSecret kind = ShownSecret.of(value.getKey());
+        String problem = kind == null ? null : kind.problem(secrets.read(reference));
+        if (problem != null) {
+          return "the secret " + reference.shown() + " " + problem;
+        }
+      }
+    }
+    return null;
+  }
+
   private ApiCall call(ObjectOperation write, Json.@Nullable Obj seen) {
     ApiCall call = write.call();
     for (var value : write.values().entrySet()) {
       if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
-        call = call.with(value.getKey(), secrets.read(reference));
+        String secret = secrets.read(reference);
+        ShownSecret kind = ShownSecret.of(value.getKey());
+        call = call.with(value.getKey(), kind == null ? secret : kind.sent(secret));
       }
     }
     String digest = seen == null ? null : seen.text("digest");
@@ -112,7 +135,20 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
   private boolean isDone(ObjectOperation write, Json.@Nullable Obj seen) {
     return write.action() == ChangeAction.DESTROY
         ? seen == null
-        : seen != null && difference(write, seen).isApplied(row);
+        : seen != null && difference(write, seen).isApplied(row) && hasSecrets(write, seen);
+  }
+
+  /**
+   * A secret that can't be compared only counts as sent if the object has changed since the plan.
+   */
+  private boolean hasSecrets(ObjectOperation write, Json.Obj seen) {
+    List<String> uncompared = new ArrayList<>();
+    var comparison = new SecretComparison(row, secrets, uncompared::add);
+    return write.values().entrySet().stream()
+            .filter(one ->
+                one.getValue() instanceof Setting.Secret && ShownSecret.of(one.getKey()) != null)
+            .allMatch(one -> comparison.isMet(write.id(), one.getKey(), one.getValue(), seen))
+        && (uncompared.isEmpty() || !isUntouched(write, seen));
   }
 
   @Override
