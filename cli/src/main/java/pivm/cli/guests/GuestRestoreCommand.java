@@ -42,7 +42,8 @@ public final class GuestRestoreCommand implements Command {
         .value(
             "--storage",
             "ID",
-            "storage for the restored disks (default: each disk's original storage)");
+            "storage for the restored disks (default: each disk's original storage)")
+        .flag("--dry-run", "only show what would be done");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -52,6 +53,10 @@ public final class GuestRestoreCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       var flow = new ApplyFlow(call, manager, new Request.Restore(vmid, options));
+      if (call.parsed().has("--dry-run")) {
+        flow.show();
+        return flow.shown();
+      }
       ExitCode exit = flow.apply();
       boolean runs =
           options.isLive()

@@ -1,6 +1,7 @@
 package pivm.engine.manager;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,6 +14,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.kinds.network.live.NetworkWorker;
@@ -281,12 +283,27 @@ public final class ClusterManager implements AutoCloseable {
     return new ChangeAuthors(access, context().store()).of(seen, context().time().now());
   }
 
+  /** Returns the guests whose restore or re-creation has not been finished. */
+  public List<Integer> unfinishedRestores() {
+    return parts().unfinishedRestores().all().stream().map(UnfinishedRestore::vmid).toList();
+  }
+
+  /** Gives up an unfinished restore, unless it has already harmed the guest. */
+  public void abandonRestore(int vmid) {
+    UnfinishedRestores restores = parts().unfinishedRestores();
+    UnfinishedRestore open = restores.of(vmid);
+    if (open != null && !open.made() && !restores.isTouched(open)) {
+      restores.forget(vmid);
+    }
+  }
+
   /**
-   * Lists the containers that were shut down for a restart, unless a run in progress is going to
-   * start them again.
+   * Lists the containers that were shut down for a restart and the restores that were begun, unless
+   * a run in progress is going to finish them.
    */
   public List<String> openRestarts() {
-    List<String> open = new History(context().store()).openRestarts();
+    List<String> open = new ArrayList<>(new History(context().store()).openRestarts());
+    open.addAll(parts().unfinishedRestores().sentences());
     return open.isEmpty() || changing() != null ? List.of() : open;
   }
 

@@ -22,6 +22,7 @@ import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.kinds.nodeupdate.NodeMaintenance;
 import pivm.engine.kinds.power.ClusterPower;
+import pivm.engine.kinds.reattach.ReattachWorker;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.kinds.rehearsal.RehearsalWorker;
@@ -38,6 +39,7 @@ import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
+import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.settings.GitKeys;
@@ -160,6 +162,7 @@ final class ClusterParts {
             shell,
             new GuestRoles(null, machine)::runsPivm);
     workers.put(PowerOperation.KIND, power.worker(store));
+    workers.put(ReattachOperation.KIND, new ReattachWorker());
     workers.put(
         MaintenanceOperation.KIND,
         maintenance.worker(declared::relations, caller.actor().displayName()));
@@ -277,6 +280,10 @@ final class ClusterParts {
       }
     }
     return kinds.stream().filter(kind -> wanted.contains(kind.kind())).toList();
+  }
+
+  UnfinishedRestores unfinishedRestores() {
+    return new UnfinishedRestores(context.store(), context.time());
   }
 
   CollectionParts collections() {

@@ -10,15 +10,19 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.live.CollectionsUndo;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
+import pivm.engine.kinds.guest.restore.FormerTies;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -35,6 +39,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.Actor;
@@ -62,7 +67,36 @@ record RecoveryRequests(
         named,
         answers,
         (inventory, all) ->
-            new RecreationPlanner(vmid, all, inventory, pipeline.options(), spare).plan());
+            new RecreationPlanner(vmid, all, inventory, pipeline.options(), spare)
+                .plan(ties(vmid)));
+  }
+
+  /**
+   * Until the new guest exists, the request is planned again, so a guest that may have changed is
+   * backed up and asked about again.
+   */
+  PlanningResult resume(int vmid, PlanApprovals answers) throws InterruptedException {
+    UnfinishedRestore open = parts.unfinishedRestores().of(vmid);
+    if (open == null) {
+      throw new PivmException(ExitCode.FAILED, "Guest " + vmid + " has no unfinished restore.");
+    }
+    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    if (open.made() && seen.guest(vmid) != null && DiskKeeper.of(vmid, seen) == null) {
+      return directly(
+          new TreeSet<>(List.of(vmid)),
+          answers,
+          (inventory, _) -> open.finish(NamedGuest.in(inventory, vmid), inventory));
+    }
+    RestoreOptions options = open.options();
+    return options == null
+        ? recreate(vmid, answers)
+        : restore(new Request.Restore(open.source(), options), answers);
+  }
+
+  private FormerTies ties(int vmid) {
+    return new FormerTies(
+        guest -> AttachmentReader.of(parts.context().proxmox(), guest),
+        parts.unfinishedRestores().of(vmid));
   }
 
   /**
@@ -117,7 +151,7 @@ record RecoveryRequests(
       RestorePlanner.BackupConfigReader reader,
       PlanApprovals answers)
       throws InterruptedException {
-    var planning = new RestorePlanner(request.vmid(), request.options());
+    var planning = new RestorePlanner(request.vmid(), request.options(), ties(request.vmid()));
     return directly(
         named,
         answers,
@@ -153,7 +187,9 @@ record RecoveryRequests(
                             then,
                             all,
                             pipeline.options(),
-                            NewerKeys.of(workspace)));
+                            NewerKeys.of(workspace),
+                            (backup, type, node) ->
+                                SavedConfig.in(parts.context().proxmox(), backup, type, node)));
                     return new RunOptionSteps(
                             new RunOptions(changes.wentOneByOne(), false), all, then)
                         .in(undone.get().plan());

@@ -37,6 +37,7 @@ import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
@@ -159,7 +160,12 @@ public record RehearsalPlanning(
           .ifPresent(at -> latest.put(vmid, Instant.ofEpochSecond(at)));
     }
     return new RehearsalPlanner(
-        desired, seen, CreationTimes.read(context.proxmox(), seen, latest), settings, trials);
+        desired,
+        seen,
+        CreationTimes.read(context.proxmox(), seen, latest),
+        settings,
+        trials,
+        (backup, type, node) -> SavedConfig.in(context.proxmox(), backup, type, node));
   }
 
   private PreparedPlan preparePlan(

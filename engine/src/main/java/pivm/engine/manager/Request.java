@@ -35,6 +35,7 @@ public sealed interface Request {
           TryOut _,
           Recreate _,
           Restore _,
+          Resume _,
           UpdateContainers _,
           UpdateVms _,
           UpdateAll _,
@@ -74,7 +75,7 @@ public sealed interface Request {
   /** True if the request must be carried out completely or not at all. */
   default boolean atomic() {
     return switch (this) {
-      case Recreate _, Restore _, RevertNetwork _, Maintenance _ -> true;
+      case Recreate _, Restore _, Resume _, RevertNetwork _, Maintenance _ -> true;
       case Reconcile _,
           Act _,
           BackUp _,
@@ -197,6 +198,9 @@ public sealed interface Request {
 
   /** Restores a guest from a backup, either replacing the existing guest or creating a new one. */
   record Restore(int vmid, RestoreOptions options) implements Request {}
+
+  /** Finishes the restore or re-creation of a guest that was interrupted or has failed. */
+  record Resume(int vmid) implements Request {}
 
   /**
    * Backs up guests now.

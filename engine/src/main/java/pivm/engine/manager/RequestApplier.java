@@ -1,17 +1,21 @@
 package pivm.engine.manager;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.DriftLog;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.Workspace;
 
@@ -56,6 +60,9 @@ record RequestApplier(
           run.application().remember(approved.planned(), approved.planned());
         }
         edits.follow(approved, null);
+        if (request instanceof Request.Resume(int vmid)) {
+          parts.unfinishedRestores().forget(vmid);
+        }
         looked(request, prepared.planned());
         switchedBack(prepared, approved).after(request, null);
         return new ApplyOutcome(approved, null, null);
@@ -64,16 +71,45 @@ record RequestApplier(
         new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
       }
       rollback().before(approved);
+      Integer replaced = parts.unfinishedRestores().begin(approved);
       RunResult result = run.run(approved, answers);
-      edits.follow(approved, result);
-      switchedBack(prepared, approved).after(request, result);
-      rollback().after(back -> run.run(back, unanswered()));
-      @Nullable PlanningResult left = left(run.application(), approved, answers);
-      if (left != null) {
-        looked(request, left);
+      if (replaced != null) {
+        parts.unfinishedRestores().end(replaced, approved, result);
       }
-      return new ApplyOutcome(approved, result, left);
+      try {
+        edits.follow(approved, result);
+        switchedBack(prepared, approved).after(request, result);
+        rollback().after(back -> run.run(back, unanswered()));
+        @Nullable PlanningResult left = left(run.application(), approved, answers);
+        if (left != null) {
+          looked(request, left);
+        }
+        return new ApplyOutcome(approved, result, left);
+      } catch (PivmException failure) {
+        throw afterChanges(failure, result);
+      }
     }
+  }
+
+  /**
+   * Errors in manifests say that nothing was changed, because they are usually found before a run.
+   */
+  private static PivmException afterChanges(PivmException failure, RunResult result) {
+    if (result.count(StepStatus.DONE) == 0) {
+      return failure;
+    }
+    List<String> lines = new ArrayList<>();
+    for (String line : failure.lines()) {
+      String rest = line.replaceFirst("Nothing was changed[.:;]", "").strip();
+      if (!rest.isEmpty()) {
+        lines.add(rest);
+      }
+    }
+    lines.add(
+        "The cluster was changed before this error; pivm history "
+            + Run.shortId(result.run())
+            + " shows what was done.");
+    return new PivmException(failure.exit(), lines, failure);
   }
 
   /**

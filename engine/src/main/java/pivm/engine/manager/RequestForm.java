@@ -72,6 +72,7 @@ final class RequestForm {
               Map.entry("change", Request.ChangeOnce.class),
               Map.entry("recreate", Request.Recreate.class),
               Map.entry("restore", Request.Restore.class),
+              Map.entry("resume", Request.Resume.class),
               Map.entry("back-up", Request.BackUp.class),
               Map.entry("rehearse", Request.Rehearse.class),
               Map.entry("try", Request.TryOut.class),

@@ -298,21 +298,7 @@ final class InventoryDetails {
   private static SortedMap<String, Storage.Volume> volumes(Json data) {
     var volumes = new TreeMap<String, Storage.Volume>();
     for (Json.Obj row : data.objects()) {
-      String id = row.text("volid", "");
-      volumes.put(
-          id,
-          new Storage.Volume(
-              id,
-              row.text("content", ""),
-              TextSets.vmid(row.text("vmid")),
-              row.integer("size", row.integer("approximate-size", 0)),
-              row.text("format", ""),
-              row.integer("ctime", 0),
-              row.text("parent"),
-              row.text("notes"),
-              row.flag("protected"),
-              "failed".equals(row.get("verification").asObject().text("state")),
-              row.text("encrypted")));
+      volumes.put(row.text("volid", ""), VolumeReading.of(row));
     }
     return volumes;
   }

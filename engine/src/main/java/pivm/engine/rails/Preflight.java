@@ -2,11 +2,16 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.ReattachOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -79,8 +84,14 @@ public record Preflight(
    * A backup that has the guest's VMID and doesn't predate the guest.
    *
    * @param certain false if it may belong to an earlier guest
+   * @param problem why this user couldn't restore it as it is; null if they could, or if that
+   *     wasn't checked
    */
-  public record Backup(String volume, Instant taken, boolean certain) {}
+  public record Backup(String volume, Instant taken, boolean certain, @Nullable String problem) {
+    public Backup(String volume, Instant taken, boolean certain) {
+      this(volume, taken, certain, null);
+    }
+  }
 
   /** The result of an attempt to read one piece of information. */
   public sealed interface Reading<T> {
@@ -131,25 +142,33 @@ public record Preflight(
     return with(lastDown, duty, last, goesToo);
   }
 
-  /**
-   * Returns the facts that apply if the guest is destroyed but its VMID stays in its backup jobs.
-   */
-  public Preflight keepingJobs() {
-    return goesToo instanceof Reading.Known(var all)
-        ? with(
-            lastDown,
-            duty,
-            rehearsal,
-            Reading.of(all.stream().filter(one -> !jobPlaces.contains(one)).toList()))
-        : this;
+  /** Returns the entry of {@code goesToo} for a pool. */
+  public static String membership(String pool) {
+    return "its membership in the pool " + pool;
   }
 
   /**
-   * Returns the facts that apply when a restore overwrites the guest. Such a restore keeps all
-   * references to the guest.
+   * Returns the facts that apply to a plan, which may keep or put back what goes with the guest.
    */
-  public Preflight keepingAll() {
-    return with(lastDown, duty, rehearsal, Reading.of(List.of()));
+  public Preflight after(List<Step> steps) {
+    if (!(goesToo instanceof Reading.Known(var all))) {
+      return this;
+    }
+    List<String> lost = new ArrayList<>(all);
+    for (Step step : steps.stream().filter(one -> one.vmid() == vmid).toList()) {
+      if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
+        lost.removeAll(jobPlaces);
+      } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
+        lost.clear();
+      } else if (step.operation() instanceof ReattachOperation back) {
+        back.attachments().forEach(one -> lost.remove(one.description(vmid)));
+      }
+    }
+    String pool = RightsAfterDestruction.pool(vmid, steps);
+    if (pool != null) {
+      lost.remove(membership(pool));
+    }
+    return with(lastDown, duty, rehearsal, Reading.of(List.copyOf(lost)));
   }
 
   private Preflight with(

@@ -124,7 +124,9 @@ final class LossText {
                 + check.vmid()
                 + ".")
         + " "
-        + proof(last);
+        + (last.problem() == null
+            ? proof(last)
+            : "It can't be restored as it is: " + last.problem() + ".");
   }
 
   private String proof(Preflight.Backup backup) {

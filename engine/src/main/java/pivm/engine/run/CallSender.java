@@ -351,7 +351,9 @@ final class CallSender {
       if (Postcondition.holdsAlready(operation, null) && location == null) {
         return StepAttempt.done("it was already gone", log);
       }
+      // A guest that is being created has no node to leave, so what is missing is something else.
       if (!operation.followsGuest()
+          || (operation instanceof Operation.Create && location == null)
           || (location != null && location.node().equals(pendingCall.flight().node()))) {
         return StepAttempt.failed(message, log);
       }

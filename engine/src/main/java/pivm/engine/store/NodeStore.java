@@ -35,6 +35,7 @@ public final class NodeStore implements Store {
           "plans",
           "power",
           "rehearsals",
+          "restores",
           "secret-key",
           "setups",
           "source",

@@ -189,7 +189,8 @@ final class PageRequests {
           Request.ShutDownCluster _,
           Request.StartCluster _,
           Request.ChangeOnce _,
-          Request.Recreate _ ->
+          Request.Recreate _,
+          Request.Resume _ ->
           throw new AccessRefused(false, "This action isn't available on the web page.");
     }
   }

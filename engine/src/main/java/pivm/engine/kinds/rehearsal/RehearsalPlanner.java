@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.FoundBackup;
+import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -32,6 +34,7 @@ import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans rehearsals. The plan first removes any copies that earlier rehearsals left behind. Free of
@@ -46,6 +49,7 @@ public final class RehearsalPlanner {
   private final Map<Integer, Instant> creationTimes;
   private final RehearsalSettings settings;
   private final StartOrder order;
+  private final RestorePlanner.BackupConfigReader reader;
   private final Map<Integer, RehearsalOperation.Trial> trials;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
@@ -64,7 +68,9 @@ public final class RehearsalPlanner {
       Inventory seen,
       Map<Integer, Instant> creationTimes,
       RehearsalSettings settings,
-      Map<Integer, RehearsalOperation.Trial> trials) {
+      Map<Integer, RehearsalOperation.Trial> trials,
+      RestorePlanner.BackupConfigReader reader) {
+    this.reader = reader;
     this.trials = trials;
     this.desired = desired;
     this.seen = seen;
@@ -218,11 +224,21 @@ public final class RehearsalPlanner {
               + SpelledNumbers.list(unread)
               + " couldn't be read");
     }
-    if (backup(guest) == null) {
+    FoundBackup found = backup(guest);
+    if (found == null) {
       return obstacle(vmid, "no backup of it was found")
           .advising(Advice.command("create one", "pivm guest backup " + vmid));
     }
-    String problem = RestoreProblems.of(guest, seen);
+    if (guest.config() == null) {
+      return obstacle(vmid, "its configuration can't be read");
+    }
+    // If the backup can't be read, the rehearsal goes ahead and records that as a failure.
+    GuestConfig saved =
+        seen.rights().everything()
+            ? null
+            : reader.in(found.volume().id(), guest.type(), found.node());
+    String problem =
+        saved == null ? null : new GuestCopy(saved, settings.storage()).notPermitted(seen.rights());
     return problem == null ? null : obstacle(vmid, problem);
   }
 

@@ -8,6 +8,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -44,6 +45,7 @@ final class FormerGuests {
   /** Returns the last successful step on the guest; null if there is none. */
   private static @Nullable FormerGuestRecord fromRun(Run run, int vmid) {
     FormerGuestRecord last = null;
+    boolean restoring = false;
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       if (outcome == null || !outcome.result().equals("done") || step.intents().isEmpty()) {
@@ -52,7 +54,11 @@ final class FormerGuests {
       Operation operation = step.intents().getLast().operation();
       if (operation.vmid() == vmid) {
         Instant at = outcome.at();
-        last = new FormerGuestRecord(at, operation instanceof Operation.Destroy ? at : null);
+        // A guest that was destroyed for a restore is still wanted, with its data.
+        restoring |= BackupPurpose.of(operation) == BackupPurpose.BEFORE_RESTORE;
+        last =
+            new FormerGuestRecord(
+                at, operation instanceof Operation.Destroy && !restoring ? at : null);
       }
     }
     return last;

@@ -27,7 +27,6 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.NeedsOrdering;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -370,13 +369,7 @@ public final class Pipeline {
         preflights.put(vmid, context.preflights().of(guest, inventory));
       }
     }
-    for (Step step : request.plan().steps()) {
-      if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
-        preflights.computeIfPresent(destroy.vmid(), (_, known) -> known.keepingJobs());
-      } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
-        preflights.computeIfPresent(create.vmid(), (_, known) -> known.keepingAll());
-      }
-    }
+    preflights.replaceAll((_, known) -> known.after(request.plan().steps()));
     if (!preflights.isEmpty()) {
       RestartTimes.last(new History(context.store()), new TreeSet<>(preflights.keySet()))
           .forEach((vmid, last) ->

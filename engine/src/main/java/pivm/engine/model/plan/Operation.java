@@ -105,6 +105,12 @@ public sealed interface Operation permits Operation.Call, Work {
       return parameters.containsKey("archive") || parameters.containsKey("restore");
     }
 
+    /** Returns the volume that the guest is made from: its backup, if it is restored. */
+    public String backup() {
+      Map<String, String> values = Setting.values(parameters);
+      return values.getOrDefault("archive", values.getOrDefault("ostemplate", ""));
+    }
+
     /**
      * True if the backup replaces the disks, snapshots and configuration of an existing guest. The
      * guest keeps its HA and replication settings, jobs and permissions.

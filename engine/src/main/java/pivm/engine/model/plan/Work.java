@@ -19,6 +19,7 @@ public sealed interface Work extends Operation
         NetworkOperation,
         ObjectOperation,
         PatchOperation,
+        ReattachOperation,
         RehearsalOperation,
         PowerOperation,
         SetupHandOver,
@@ -87,6 +88,7 @@ public sealed interface Work extends Operation
     words.putAll(NetworkOperation.JOURNAL_WORDS);
     words.putAll(ObjectOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
+    words.putAll(ReattachOperation.JOURNAL_WORDS);
     words.putAll(RehearsalOperation.JOURNAL_WORDS);
     words.putAll(PowerOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);

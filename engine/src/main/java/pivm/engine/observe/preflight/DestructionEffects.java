@@ -11,13 +11,20 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
-import pivm.engine.model.plan.OperationCalls;
+import pivm.engine.model.plan.GuestAttachment;
+import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.SavedConfig;
+import pivm.engine.observe.VolumeReading;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.move.DependentGuests;
+import pivm.engine.rails.restore.IntendedRestore;
+import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /** Determines what remains after a guest is destroyed, and what is removed with it. */
@@ -25,16 +32,19 @@ final class DestructionEffects {
   private final Function<ApiCall, PreflightReader.Reply> ask;
   private final ObservedGuest guest;
   private PreflightReader.@Nullable Reply jobs;
+  private final Proxmox proxmox;
   private List<String> jobPlaces = List.of();
 
-  DestructionEffects(Function<ApiCall, PreflightReader.Reply> ask, ObservedGuest guest) {
+  DestructionEffects(
+      Proxmox proxmox, Function<ApiCall, PreflightReader.Reply> ask, ObservedGuest guest) {
+    this.proxmox = proxmox;
     this.ask = ask;
     this.guest = guest;
   }
 
   /**
-   * Returns the guest's backups on all storages of its node, newest first, excluding backups of an
-   * earlier guest with the same VMID.
+   * Returns the guest's usable backups on all storages of its node, newest first, excluding backups
+   * of an earlier guest with the same VMID.
    */
   Reading<List<Preflight.Backup>> backups(Inventory inventory) {
     List<Preflight.Backup> backups = new ArrayList<>();
@@ -52,7 +62,9 @@ final class DestructionEffects {
       if (answer.refusal() != null) {
         refused.add(storage.id() + " (" + answer.refusal() + ")");
       }
-      answer.data().objects().stream().filter(one -> !isOfAnother(one)).forEach(listed::add);
+      answer.data().objects().stream()
+          .filter(one -> !isOfAnother(one) && UsableBackups.flaw(VolumeReading.of(one)) == null)
+          .forEach(listed::add);
     }
     Instant createdAt = listed.isEmpty() ? null : CreationTimes.of(guest, this::tasks);
     for (Json.Obj one : listed) {
@@ -62,9 +74,32 @@ final class DestructionEffects {
       }
     }
     backups.sort(Comparator.comparing(Preflight.Backup::taken).reversed());
+    if (!backups.isEmpty() && inventory.uses() != null) {
+      Preflight.Backup last = backups.getFirst();
+      Json.Obj row =
+          listed.stream()
+              .filter(one -> last.volume().equals(one.text("volid")))
+              .findFirst()
+              .orElseThrow();
+      backups.set(
+          0,
+          new Preflight.Backup(
+              last.volume(),
+              last.taken(),
+              last.certain(),
+              problem(VolumeReading.of(row), inventory)));
+    }
     return backups.isEmpty() && !refused.isEmpty()
         ? Reading.unreadable("backups can't be read on " + String.join(", ", refused))
         : Reading.of(List.copyOf(backups));
+  }
+
+  /** Returns why the user couldn't restore a backup once the guest is gone; null if they could. */
+  private @Nullable String problem(Storage.Volume backup, Inventory inventory) {
+    GuestConfig saved = SavedConfig.in(proxmox, backup.id(), guest.type(), guest.node());
+    return saved == null
+        ? IntendedRestore.unusable(backup, null, inventory)
+        : IntendedRestore.afterLoss(saved, guest.node(), guest).check(inventory).problem();
   }
 
   /**
@@ -145,86 +180,23 @@ final class DestructionEffects {
     if (inventory.uses() == null) {
       return Reading.of(List.of());
     }
+    GuestAttachment.Found found = AttachmentReader.of(proxmox, guest);
     List<String> all = new ArrayList<>();
-    List<String> refused = new ArrayList<>();
-    note(
-        all,
-        refused,
-        "backup jobs",
-        ask.apply(ApiCall.get("/cluster/backup")),
-        job ->
-            Arrays.asList(job.text("vmid", "").split(",", -1))
-                    .contains(Integer.toString(guest.vmid()))
-                ? "its membership in the backup job " + job.text("id", "")
-                : "");
-    jobPlaces = List.copyOf(all);
-    note(
-        all,
-        refused,
-        "replication jobs",
-        jobs(),
-        job ->
-            job.integer("guest", 0) == guest.vmid()
-                ? "the replication job " + job.text("id", "")
-                : "");
-    note(
-        all,
-        refused,
-        "access rules",
-        ask.apply(ApiCall.get("/access/acl")),
-        rule ->
-            ("/vms/" + guest.vmid()).equals(rule.text("path"))
-                ? "the access rule of "
-                    + rule.text("ugid", "")
-                    + " ("
-                    + rule.text("roleid", "")
-                    + ")"
-                : "");
-    note(
-        all,
-        refused,
-        "firewall rules",
-        ask.apply(ApiCall.get(PreflightReader.path(guest) + "/firewall/rules")),
-        rule ->
-            "the firewall rule "
-                + rule.text("pos", "")
-                + " ("
-                + rule.text("type", "")
-                + " "
-                + rule.text("action", "")
-                + ")");
-    if (guest.ha() != null) {
-      all.add("its HA resource");
-    }
-    inventory
-        .cluster()
-        .haRulesOf(OperationCalls.serviceId(guest.type(), guest.vmid()))
-        .forEach(rule -> all.add("its membership in the HA rule " + rule));
+    found.all().forEach(one -> all.add(one.description(guest.vmid())));
+    jobPlaces =
+        found.all().stream()
+            .filter(one -> one.kind() == GuestAttachment.Kind.BACKUP_JOB)
+            .map(one -> one.description(guest.vmid()))
+            .toList();
     if (guest.pool() != null) {
-      all.add("its membership in the pool " + guest.pool());
+      all.add(Preflight.membership(guest.pool()));
     }
-    all.addAll(refused);
+    all.addAll(found.unread());
     return Reading.of(List.copyOf(all));
   }
 
   /** Returns the guest's backup job memberships, as found by {@link #alsoRemoved}. */
   List<String> jobPlaces() {
     return jobPlaces;
-  }
-
-  private static void note(
-      List<String> all,
-      List<String> refused,
-      String description,
-      PreflightReader.Reply answer,
-      Function<Json.Obj, String> words) {
-    if (answer.refusal() != null) {
-      refused.add(description + ", which can't be read (" + answer.refusal() + ")");
-    }
-    answer.data().objects().stream()
-        .map(words)
-        .filter(text -> !text.isEmpty())
-        .sorted()
-        .forEach(all::add);
   }
 }

@@ -62,7 +62,7 @@ public final class PreflightReader {
     PowerState power = known ? power(now) : guest.power();
     boolean running = power == PowerState.RUNNING;
     Services services = running ? services(guest) : Services.NONE;
-    var effects = new DestructionEffects(this::ask, guest);
+    var effects = new DestructionEffects(proxmox, this::ask, guest);
     Reading<List<String>> addresses = running ? addresses(guest) : Reading.of(List.of());
     Set<String> reported =
         addresses instanceof Reading.Known(var knownAddresses)

@@ -101,6 +101,9 @@ public final class PreflightText {
                 + ", "
                 + SpelledNumbers.age(Duration.between(last.taken(), now))
                 + " old"
+                + (last.problem() == null
+                    ? ""
+                    : "; it can't be restored as it is: " + last.problem())
                 + (last.certain()
                     ? ""
                     : "; this guest's creation time is unknown, so the backup may belong to an"

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
@@ -244,6 +245,7 @@ public final class DestructiveRail implements RailRule {
             : Stream.of();
     Stream<Instant> seen =
         KnownBackups.of(vmid, request.inventory())
+            .filter(Storage.Volume::usableBackup)
             .map(volume -> Instant.ofEpochSecond(volume.created()));
     return Stream.concat(read, seen)
         .map(taken -> Duration.between(taken, request.now()))

@@ -3,7 +3,6 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
@@ -11,12 +10,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
+import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Rail;
@@ -109,7 +108,7 @@ public final class ExistenceRail implements RailRule {
           .advising(Advice.inline(". Use another VMID, or " + adopt, adopt));
     }
     String claim = before.inventory().cluster().claims().get(step.vmid());
-    if (claim != null && !returnsToItsJobs(step)) {
+    if (claim != null && !returnsToItsJobs(step, before)) {
       return blocked(step, step.vmid() + " is not free: " + claim + " refers to it")
           .advising("remove that reference or choose another id");
     }
@@ -130,16 +129,19 @@ public final class ExistenceRail implements RailRule {
   }
 
   /**
-   * A guest that is restored from its own backup is still the same guest, so jobs and HA may refer
-   * to its VMID.
+   * A guest that is restored from its own backup, or that takes the place of one that PIVM
+   * destroyed for it, is still the same guest, so jobs and HA may refer to its VMID.
    */
-  private static boolean returnsToItsJobs(Step step) {
-    if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
-      return false;
-    }
-    Map<String, String> values = Setting.values(create.parameters());
-    String backup = values.getOrDefault("archive", values.getOrDefault("ostemplate", ""));
-    return Objects.equals(BackupName.owner(backup), step.vmid());
+  private static boolean returnsToItsJobs(Step step, ProjectedCluster before) {
+    int vmid = step.vmid();
+    FormerGuestRecord former =
+        before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
+    return (former.destroyed() != null && before.request().named().contains(vmid))
+        || before.plan().steps().stream()
+            .anyMatch(one -> one.vmid() == vmid && one.operation().destroysGuest())
+        || (step.operation() instanceof Operation.Create create
+            && create.restores()
+            && Objects.equals(BackupName.owner(create.backup()), vmid));
   }
 
   private static Verdict storages(Step step, String node, ProjectedCluster before) {

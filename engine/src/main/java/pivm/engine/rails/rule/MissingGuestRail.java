@@ -90,7 +90,9 @@ public final class MissingGuestRail implements RailRule {
     return KnownBackups.of(vmid, before.inventory())
         .filter(volume -> BackupName.mayHold(type, volume.id()))
         .filter(volume -> destroyed == null || volume.created() > destroyed.getEpochSecond())
-        .max(Comparator.comparingLong(Storage.Volume::created))
+        .max(
+            Comparator.comparing(Storage.Volume::usableBackup)
+                .thenComparingLong(Storage.Volume::created))
         .orElse(null);
   }
 }

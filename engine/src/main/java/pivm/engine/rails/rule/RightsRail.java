@@ -26,6 +26,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.restore.RightsAfterDestruction;
 
 /**
  * Reports missing privileges before anything is changed, and shows the command that grants them.
@@ -67,10 +68,16 @@ public final class RightsRail implements RailRule {
                   "needs a root shell on " + node + ", which isn't available from here")
               .advising("run this as root on a node of the cluster"));
     }
-    AccessRights rights = before.inventory().rights();
-    if (rights.everything()) {
+    AccessRights seen = before.inventory().rights();
+    if (seen.everything()) {
       return verdicts;
     }
+    int vmid = step.vmid();
+    AccessRights rights =
+        before.wasDestroyed(vmid)
+            ? RightsAfterDestruction.of(
+                seen, vmid, RightsAfterDestruction.pool(vmid, before.plan().steps()))
+            : seen;
     Set<RequiredPrivileges> missing = new LinkedHashSet<>();
     KeyPrivileges keys = KeyPrivileges.of(step, before);
     List<RequiredPrivileges> all = new ArrayList<>(OperationPrivileges.of(step, before));

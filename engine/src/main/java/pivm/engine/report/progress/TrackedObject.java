@@ -16,6 +16,7 @@ import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PlanItem;
 import pivm.engine.report.PrintableText;
@@ -180,7 +181,17 @@ final class TrackedObject {
         .filter(result -> !result.done())
         .min(Comparator.comparingInt(result -> result.counts() ? 0 : 1))
         .ifPresent(result -> lines.add(left(result)));
+    if (changed()) {
+      lines.addAll(
+          new PartialResult(item.name(), done, destroying, backup)
+              .lines(results.stream().anyMatch(result -> result.status() == StepStatus.UNSETTLED)));
+    }
     return lines;
+  }
+
+  /** True if a step has changed or destroyed something, whether or not the others succeeded. */
+  boolean changed() {
+    return destroying || done.stream().anyMatch(PartialResult::changes);
   }
 
   private RunSummary.Line left(StepResult result) {

@@ -14,7 +14,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /** The JSON format of operations. Secrets are only stored as references. */
-final class OperationForm {
+public final class OperationForm {
 
   private static final RecordVariants<Operation> OPERATIONS =
       new RecordVariants<>(
@@ -49,7 +49,7 @@ final class OperationForm {
     return words;
   }
 
-  static Json.Obj write(Operation operation) {
+  public static Json.Obj write(Operation operation) {
     return OPERATIONS.write(operation);
   }
 
@@ -58,7 +58,7 @@ final class OperationForm {
    *
    * @throws IllegalArgumentException if the operation is unknown
    */
-  static Operation read(Json.Obj form) {
+  public static Operation read(Json.Obj form) {
     Operation known = OPERATIONS.read(form);
     if (known == null) {
       throw new IllegalArgumentException("unknown operation " + form.text("do"));

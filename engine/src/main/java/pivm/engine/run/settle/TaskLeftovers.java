@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -125,7 +126,8 @@ public final class TaskLeftovers {
 
     List<String> cleanUp() {
       return switch (flight.operation()) {
-        case Operation.Create create when create.overwrites() -> halfOverwritten(create.vmid());
+        case Operation.Create create when create.overwrites() ->
+            halfOverwritten(create.vmid(), flight.digest());
         case Operation.Create create -> removeIncomplete(create.vmid());
         case Operation.Clone clone -> {
           List<String> remarks = new ArrayList<>(removeIncomplete(clone.vmid()));
@@ -136,14 +138,29 @@ public final class TaskLeftovers {
       };
     }
 
-    /** The guest stays locked, because its disks may be either intact or only half restored. */
-    private List<String> halfOverwritten(int vmid) {
+    /** Says what is left of the guest. It stays locked if its disks may be half restored. */
+    private List<String> halfOverwritten(int vmid, @Nullable String digestBefore) {
       ObservedGuest guest = guests.find(vmid);
-      return guest == null || !guest.isBeingCreated()
-          ? List.of()
-          : List.of(
-              guest.subject()
-                  + " may be incomplete, so it stays locked; unlock it, then restore it again");
+      if (guest == null) {
+        return List.of("Proxmox has removed guest " + vmid);
+      }
+      GuestConfig config = guest.config();
+      if (guest.isBeingCreated()) {
+        return List.of(
+            guest.subject()
+                + " may be incomplete, so it stays locked; unlock it ("
+                + guest.type().command()
+                + " unlock "
+                + vmid
+                + "), then restore it again");
+      }
+      if (config == null) {
+        return List.of();
+      }
+      return List.of(
+          Objects.equals(config.digest(), digestBefore)
+              ? guest.subject() + " is as it was before"
+              : "Proxmox has deleted the disks of guest " + vmid);
     }
 
     private List<String> removeIncomplete(int vmid) {
@@ -175,8 +192,13 @@ public final class TaskLeftovers {
         return true;
       }
       String lock = guest.lock();
-      return lock != null
-          && CREATION_LOCKS.contains(lock)
+      // After a failed restore, Proxmox leaves an unlocked VM without disks.
+      boolean empty =
+          flight.operation() instanceof Operation.Create create
+              && create.restores()
+              && config != null
+              && Set.of("memory").containsAll(config.values().keySet());
+      return (lock == null ? empty : CREATION_LOCKS.contains(lock))
           && guest.type() == flight.operation().type()
           && guest.node().equals(flight.node())
           && tasks.creationTasks(guest.node(), guest.vmid(), upid.startTime()).stream()

@@ -42,6 +42,8 @@ class PreflightReaderTest {
     }
   }
 
+  private static final String SAVED = "\"rootfs: local:210/a.raw,size=1G\"";
+
   private static final String LISTING =
       """
       == systemd
@@ -87,6 +89,7 @@ class PreflightReaderTest {
     var storages = new TreeMap<String, Storage>();
     var content = new TreeSet<String>();
     content.add("backup");
+    content.add("rootdir");
     storages.put(
         "local",
         new Storage(
@@ -129,6 +132,12 @@ class PreflightReaderTest {
         .answering(
             "/access/acl",
             "[{\"path\":\"/vms/210\",\"ugid\":\"eva@pve\",\"roleid\":\"PVEVMUser\"},{\"path\":\"/\"}]")
+        .answering("/access/roles/PVEVMUser", "{\"VM.Audit\":1}")
+        .answering("/nodes/pve-01/vzdump/extractconfig?volume=local:backup/new", SAVED)
+        .answering("/nodes/pve-01/vzdump/extractconfig?volume=local:backup/odd", SAVED)
+        .answering("/nodes/pve-01/lxc/210/firewall/options", "{}")
+        .answering("/nodes/pve-01/lxc/210/firewall/aliases", "[]")
+        .answering("/nodes/pve-01/lxc/210/firewall/ipset", "[]")
         .answering(
             "/nodes/pve-01/lxc/210/firewall/rules",
             "[{\"pos\":0,\"type\":\"in\",\"action\":\"ACCEPT\"}]");

@@ -165,4 +165,13 @@ public final class Destruction {
           });
     }
   }
+
+  /** Leaves only the lock in the configuration of a guest that a restore overwrites. */
+  public static void emptyConfig(Guest guest) {
+    var config = guest.config();
+    List.copyOf(config.snapshotNames()).forEach(config::removeSnapshot);
+    List.copyOf(config.pending().keySet()).forEach(config::removePending);
+    List.copyOf(config.pendingDelete().keySet()).forEach(config::keep);
+    config.replaceWith(Map.of("lock", "create"));
+  }
 }

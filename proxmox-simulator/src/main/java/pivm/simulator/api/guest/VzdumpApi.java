@@ -53,6 +53,7 @@ public final class VzdumpApi {
   }
 
   private static String extract(Call call) {
+    RestoreChecks.access(call, 0, call.need("volume"));
     var saved = Volumes.need(call.cluster(), call.node(), call.need("volume")).savedConfig();
     return saved == null ? "" : saved;
   }
@@ -200,6 +201,7 @@ public final class VzdumpApi {
           volume.savedConfig(guest.config().copyOfValues().text());
           volume.notes(notes(call.get("notes-template", "{{guestname}}"), guest));
           volume.savedSystem(guest.system());
+          RestoreChecks.saveFirewall(call.cluster(), guest, volume.id());
           volume.protect(call.flag("protected"));
           call.cluster().changed();
           t.log("INFO: archive file size: " + size / Sizes.MIB + "MB");

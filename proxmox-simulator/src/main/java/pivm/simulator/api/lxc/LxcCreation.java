@@ -15,6 +15,7 @@ import pivm.simulator.api.guest.Destruction;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.api.guest.LxcVolumes;
 import pivm.simulator.api.guest.Power;
+import pivm.simulator.api.guest.RestoreChecks;
 import pivm.simulator.api.qemu.Credentials;
 import pivm.simulator.config.ConfigText;
 import pivm.simulator.config.Drive;
@@ -151,7 +152,9 @@ final class LxcCreation {
 
   private void checkStorages() {
     int colon = archive.indexOf(':');
-    if (colon > 0) {
+    if (restore) {
+      RestoreChecks.access(call, vmid, archive);
+    } else if (colon > 0) {
       cluster.storages().get(archive.substring(0, colon));
     }
     for (String value : mounts.values()) {
@@ -193,19 +196,22 @@ final class LxcCreation {
     boolean isNew = guest.config().values().size() == 1;
     List<String> created = new ArrayList<>();
     boolean[] done = {false};
+    // Once Proxmox starts to allocate, a failure removes even a container that existed before.
+    boolean[] removes = {isNew};
     task.onEnd(() -> {
       if (!done[0]) {
-        undo(guest, created, isNew);
+        undo(guest, created, removes[0]);
       }
     });
     Volume source;
     try {
       if (restore) {
         task.log("recovering backed-up configuration from '" + archive + "'");
-        recover(config);
+        recover(task, config, isNew || "1".equals(guest.config().get("unprivileged")));
       } else if (mounts.isEmpty()) {
         mounts.put("rootfs", storage + ":4");
       }
+      removes[0] = true;
       for (var entry : mounts.entrySet()) {
         String value =
             LxcVolumes.create(cluster, node, vmid, entry.getKey(), entry.getValue(), task);
@@ -213,6 +219,10 @@ final class LxcCreation {
         if (Drive.parse(entry.getValue()).isRequest()) {
           created.add(Drive.parse(value).volume());
         }
+      }
+      if (!isNew) {
+        Destruction.freeVolumes(cluster, guest, created);
+        Destruction.emptyConfig(guest);
       }
       source = source(task);
       if (source.isDamaged()) {
@@ -229,13 +239,13 @@ final class LxcCreation {
             : Pace.CREATE_CT,
         t -> {
           done[0] = true;
-          if (!isNew) {
-            Destruction.freeVolumes(cluster, guest, created);
-          }
           config.remove("lock");
           guest.config().replaceWith(config.values());
           if (restore) {
             guest.restored(source);
+            if (call.permissions().may("/vms/" + vmid, "VM.Allocate") || pool != null) {
+              RestoreChecks.restoreFirewall(cluster, vmid, archive);
+            }
           }
           finish(t, guest);
         });
@@ -320,10 +330,28 @@ final class LxcCreation {
     return name.contains("rocky") || name.contains("alma") ? "centos" : "unmanaged";
   }
 
-  private void recover(GuestConfig config) {
+  /**
+   * @param wasUnprivileged false if a privileged container is overwritten
+   */
+  private void recover(Task task, GuestConfig config, boolean wasUnprivileged) {
     var saved = Volumes.need(cluster, node, archive).savedConfig();
     var original = ConfigText.read(Kind.LXC, saved == null ? "" : saved);
     boolean wantsMounts = mounts.isEmpty();
+    original
+        .values()
+        .forEach((key, value) -> {
+          if (Keys.isNet(key) && !keys.containsKey(key)) {
+            RestoreChecks.bridge(call, value);
+          }
+        });
+    if (wasUnprivileged
+        && !(unprivilegedGiven ? unprivileged : "1".equals(original.get("unprivileged")))) {
+      call.permissions().check("/", "Sys.Modify");
+    }
+    if (!call.isRoot()
+        && original.values().keySet().stream().anyMatch(key -> key.startsWith("lxc."))) {
+      task.log("WARN: skipping custom lxc options, restore manually as root:");
+    }
     original
         .values()
         .forEach((key, value) -> {
@@ -332,6 +360,12 @@ final class LxcCreation {
             if (wantsMounts && drive.storage() != null) {
               double size = (double) drive.size() / Sizes.GIB;
               mounts.put(key, drive.on(storage + ":" + plain(size)).without("size").print());
+            } else if (wantsMounts && !call.isRoot()) {
+              String type = drive.volume().startsWith("/dev/") ? "device" : "bind";
+              throw ApiError.die(
+                  "restoring '" + key + "' to " + type + " mount is only possible for root");
+            } else if (wantsMounts) {
+              config.put(key, value);
             }
           } else if (unique && Keys.isNet(key)) {
             // Network cards passed in the call are ignored (src/PVE/LXC/Create.pm
@@ -341,6 +375,8 @@ final class LxcCreation {
             config.putAll(card);
           } else if (!Keys.isUnused(key)
               && !config.has(key)
+              && !key.equals("parent")
+              && (call.isRoot() || !key.startsWith("lxc."))
               && !(key.equals("unprivileged") && unprivilegedGiven)) {
             config.put(key, value);
           }
@@ -355,10 +391,14 @@ final class LxcCreation {
     return size == Math.rint(size) ? Long.toString((long) size) : Double.toString(size);
   }
 
-  private void undo(Guest guest, List<String> created, boolean isNew) {
+  private void undo(Guest guest, List<String> created, boolean removes) {
     created.forEach(volume -> Volumes.free(cluster, guest, volume));
-    if (isNew) {
+    if (removes) {
+      // Unlike a destruction, this leaves the VMID in its pool.
+      var pools =
+          cluster.pools().values().stream().filter(one -> one.guests().contains(vmid)).toList();
       cluster.removeGuest(guest);
+      pools.forEach(one -> one.guests().add(vmid));
     } else {
       guest.config().remove("lock");
     }

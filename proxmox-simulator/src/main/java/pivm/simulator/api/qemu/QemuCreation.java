@@ -9,15 +9,13 @@ import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Figures;
 import pivm.simulator.api.call.Pace;
 import pivm.simulator.api.call.Volumes;
-import pivm.simulator.api.guest.Destruction;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.api.guest.Power;
-import pivm.simulator.config.ConfigText;
+import pivm.simulator.api.guest.RestoreChecks;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Keys;
 import pivm.simulator.config.Kind;
-import pivm.simulator.config.Sizes;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
@@ -67,6 +65,14 @@ final class QemuCreation {
       throw ApiError.denied("pool '" + pool + "' does not exist");
     }
     checkRights();
+    if (archive != null) {
+      for (String key : keys.keySet()) {
+        if (Keys.isDrive(Kind.QEMU, key)) {
+          throw ApiError.parameter(key, "option conflicts with option 'archive'");
+        }
+      }
+      RestoreChecks.access(call, vmid, archive);
+    }
     if (keys.containsKey("cdrom")) {
       keys.put("ide2", keys.remove("cdrom"));
     }
@@ -109,11 +115,8 @@ final class QemuCreation {
     var cluster = call.cluster();
     var old = cluster.findGuest(vmid);
     if (old != null && archive != null && force && old.kind() == Kind.QEMU) {
-      old.checkProtection(prefix.substring(0, prefix.length() - 3));
-      if (old.isRunning()) {
-        throw ApiError.die(prefix + "vm is running");
-      }
-      cluster.replication().forgetRuns(vmid);
+      old.checkLock();
+      old.config().put("lock", "create");
       return old;
     }
     cluster.checkFree(vmid, prefix);
@@ -124,19 +127,25 @@ final class QemuCreation {
   }
 
   private void work(Task task, Guest guest, Map<String, String> keys, String prefix) {
-    boolean isNew = guest.config().values().size() == 1;
+
     List<String> created = new ArrayList<>();
     boolean[] done = {false};
     task.onEnd(() -> {
       if (!done[0]) {
-        undo(guest, created, isNew);
+        undo(guest, created);
       }
     });
     GuestConfig config;
     try {
-      config = archive == null ? build(task, keys, created) : restore(task, guest, keys, created);
+      config =
+          archive == null
+              ? build(task, keys, created)
+              : new QemuRestore(call, guest, archive, storage, live).run(task, keys, created);
     } catch (ApiError e) {
-      throw ApiError.die(prefix + e.text());
+      throw archive == null ? ApiError.die(prefix + e.text()) : e;
+    }
+    if (unique) {
+      QemuClone.renew(call.cluster(), config);
     }
     task.after(
         archive == null ? Pace.CREATE_VM : Pace.copy(size(config), 0),
@@ -154,9 +163,10 @@ final class QemuCreation {
         .sum();
   }
 
-  private void undo(Guest guest, List<String> created, boolean isNew) {
+  /** After a failed restore, Proxmox leaves the VM behind, even if it has nothing but its VMID. */
+  private void undo(Guest guest, List<String> created) {
     created.forEach(volume -> Volumes.free(call.cluster(), guest, volume));
-    if (isNew) {
+    if (archive == null) {
       call.cluster().removeGuest(guest);
     } else {
       guest.config().remove("lock");
@@ -231,51 +241,6 @@ final class QemuCreation {
         }
       }
     }
-  }
-
-  private GuestConfig restore(
-      Task task, Guest guest, Map<String, String> keys, List<String> created) {
-    var cluster = call.cluster();
-    String id = archive == null ? "" : archive;
-    var backup = Volumes.need(cluster, node, id);
-    if (live && !Volumes.storageOf(cluster, backup).type().equals("pbs")) {
-      throw ApiError.die(
-          "live-restore is only compatible with backup images from a Proxmox Backup Server");
-    }
-    if (backup.isDamaged()) {
-      throw ApiError.die("command 'vma extract' failed: exit code 133");
-    }
-    guest.restored(backup);
-    var saved = backup.savedConfig();
-    task.log("restore vma archive: " + id);
-    if (guest.config().values().size() > 1) {
-      Destruction.freeVolumes(cluster, guest, List.of());
-      List.copyOf(guest.config().snapshotNames()).forEach(guest.config()::removeSnapshot);
-    }
-    var config = ConfigText.read(Kind.QEMU, saved == null ? "" : saved);
-    for (String key : List.copyOf(config.values().keySet())) {
-      var drive = Drive.parse(config.get(key, ""));
-      // If the VM doesn't use OVMF, its EFI disk isn't backed up, so the restored config still
-      // names the old volume.
-      boolean idle = key.equals("efidisk0") && !config.get("bios", "").equals("ovmf");
-      if (Keys.isDrive(Kind.QEMU, key) && !drive.isCdrom() && drive.storage() != null && !idle) {
-        String target = storage != null ? storage : drive.storage();
-        String request =
-            drive.on(target + ":" + Math.max(1, drive.size() / Sizes.GIB)).without("size").print();
-        String value = QemuDrives.create(cluster, node, vmid, key, request, task);
-        created.add(Drive.parse(value).volume());
-        config.put(key, value);
-      } else if (Keys.isUnused(key)) {
-        config.remove(key);
-      }
-    }
-    config.putAll(keys);
-    if (unique) {
-      QemuClone.renew(cluster, config);
-    }
-
-    config.remove("lock");
-    return config;
   }
 
   private void finish(Task task, Guest guest) {

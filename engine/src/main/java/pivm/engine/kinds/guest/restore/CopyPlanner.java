@@ -25,6 +25,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.rule.AutoName;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -52,9 +53,9 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     }
     GuestType type = RestorePlanner.type(known, found);
     GuestConfig config = reader.in(found.volume().id(), type, found.node());
-    if (config == null) {
-      return original.refused(
-          "the configuration in " + found.volume().id() + " can't be read", desired, inventory);
+    String unusable = IntendedRestore.unusable(found.volume(), config, inventory);
+    if (unusable != null || config == null) {
+      return original.refused(Objects.requireNonNull(unusable), desired, inventory);
     }
     var guestCopy = new GuestCopy(config, choices.storage());
     SortedSet<String> shared = GuestCopy.hostKeys(config);
@@ -118,7 +119,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
             ChangeAction.CREATE,
             "asked",
             List.of(new FieldChange("backup", null, backup, ChangeEffect.NONE, "")),
-            notes(guestCopy, shared, backup));
+            notes(guestCopy, shared, found, inventory));
     return Planner.assemble(
         List.of(change),
         chain.steps(),
@@ -137,8 +138,11 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     return given != null ? given : old + "-copy-" + copy;
   }
 
-  private List<String> notes(GuestCopy guestCopy, SortedSet<String> shared, String backup) {
-    List<String> notes = new ArrayList<>(List.of("from " + backup));
+  private List<String> notes(
+      GuestCopy guestCopy, SortedSet<String> shared, FoundBackup found, Inventory inventory) {
+    List<String> notes = new ArrayList<>(List.of("from " + found.volume().id()));
+    notes.addAll(found.passedOver(vmid, choices, inventory));
+    notes.addAll(guestCopy.restore(found.node()).check(inventory).warnings());
     notes.add(
         "a copy of "
             + vmid
@@ -150,6 +154,11 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     }
     var without = new TreeSet<>(shared);
     without.addAll(guestCopy.lacking());
+    List<String> empty = guestCopy.empty();
+    empty.forEach(without::remove);
+    if (!empty.isEmpty()) {
+      notes.add("it gets an empty " + SpelledNumbers.list(empty) + ", which backups don't include");
+    }
     if (!without.isEmpty()) {
       notes.add("it is created without the original's " + SpelledNumbers.list(without));
     }

@@ -9,7 +9,9 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.GuestType;
 
 /**
@@ -20,7 +22,7 @@ import pivm.proxmox.GuestType;
 public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
 
   /**
-   * Finds the latest backup that matches the options. A safety backup that was made before a
+   * Finds the latest usable backup that matches the options. A safety backup that was made before a
    * restore is only used if the user selects it by its volume or its minute, so that repeating the
    * restore doesn't bring back the state that the first restore replaced.
    *
@@ -43,9 +45,12 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
                   .forEach(volume ->
                       all.add(new FoundBackup(volume, at == null ? node : at, one.shared()))));
     }
+    all.removeIf(found -> !inventory.online(found.node()));
+    // A backup that the user names is found in any state, so that its flaw can be reported.
+    Storage.Volume newest = UsableBackups.newest(all.stream().map(FoundBackup::volume));
     return all.stream()
-        .filter(found -> inventory.online(found.node()))
-        .max(Comparator.comparing(FoundBackup::at))
+        .filter(found -> options.backup() != null || found.volume().equals(newest))
+        .findFirst()
         .orElse(null);
   }
 
@@ -64,13 +69,14 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
             : named.equals(volume.id()));
   }
 
-  /**
-   * Returns a note if a later safety backup was passed over in favor of this backup; otherwise
-   * returns an empty list.
-   */
+  /** Returns notes on later backups that were passed over in favor of this one. */
   List<String> passedOver(int vmid, RestoreOptions options, Inventory inventory) {
     Instant until = options.until();
-    return LastBackup.findAll(vmid, inventory).reversed().stream()
+    List<String> notes = new ArrayList<>();
+    flawed(vmid, options, volume.created(), inventory).stream()
+        .limit(1)
+        .forEach(one -> notes.add("the newer backup " + one));
+    LastBackup.findAll(vmid, inventory).reversed().stream()
         .filter(later -> options.backup() == null && later.created() > volume.created())
         .filter(later -> until == null || later.created() <= until.getEpochSecond())
         .filter(later -> BackupPurpose.of(later.notes()) == BackupPurpose.BEFORE_RESTORE)
@@ -78,6 +84,17 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         .map(later ->
             "a newer backup, made before an earlier restore, is only used if you name it: "
                 + later.id())
+        .forEach(notes::add);
+    return notes;
+  }
+
+  /** Describes the matching backups after a time that are damaged or unfinished, newest first. */
+  static List<String> flawed(int vmid, RestoreOptions options, long after, Inventory inventory) {
+    return KnownBackups.of(vmid, inventory)
+        .filter(one -> options.backup() == null && isWanted(one, vmid, null, options))
+        .filter(one -> one.created() > after && !one.usableBackup())
+        .sorted(Comparator.comparingLong(Storage.Volume::created).reversed())
+        .map(one -> one.id() + " " + UsableBackups.flaw(one))
         .toList();
   }
 

@@ -10,15 +10,20 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.DiskParameter;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.GuestMemory;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.KeyPermissions;
 import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
@@ -73,7 +78,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   public SortedMap<String, Setting> parameters(String backup, UnaryOperator<PropertyString> card) {
     var parameters = new TreeMap<String, Setting>();
     if (saved.type() == GuestType.LXC) {
-      for (GuestDisk disk : disks()) {
+      for (GuestDisk disk : IntendedRestore.disks(saved)) {
         DiskSetting old = Objects.requireNonNull(disk.setting());
         var allocation = new DiskSetting.Allocate(place(disk), old.bytes(), old.options());
         parameters.put(disk.key(), Setting.of(DiskParameter.text(allocation, null, 0)));
@@ -147,6 +152,17 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
+  /**
+   * Returns the mount points that the copy gets as empty volumes, because they are excluded from
+   * backups.
+   */
+  List<String> empty() {
+    return IntendedRestore.disks(saved).stream()
+        .filter(disk -> !disk.inBackup())
+        .map(GuestDisk::key)
+        .toList();
+  }
+
   /** Returns the bind mounts, devices and disks whose data is not in the backup. */
   public List<String> lacking() {
     return GuestDisk.of(saved).stream()
@@ -157,9 +173,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
   /** Returns the size of the copy's disks by storage, in bytes. */
   public SortedMap<String, Long> sizes() {
-    var sizes = new TreeMap<String, Long>();
-    disks().forEach(disk -> sizes.merge(place(disk), size(disk), Long::sum));
-    return sizes;
+    return restore("").sizes();
   }
 
   /** Returns the amount of memory that the copy needs while it is running, in bytes. */
@@ -175,39 +189,37 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
           + raw
           + "\" with the original, and Proxmox can't leave that line out of the restore";
     }
-    if (saved.type() == GuestType.LXC) {
-      if (disks().stream().noneMatch(disk -> disk.key().equals("rootfs"))) {
-        return "its root file system is not a storage volume";
-      }
-      for (GuestDisk disk : disks()) {
-        if (disk.size() == null) {
-          return "its backup doesn't record the size of " + disk.key();
-        }
-      }
-    }
-    String content = saved.type() == GuestType.QEMU ? "images" : "rootdir";
-    for (String id : sizes().keySet()) {
-      Storage target = inventory.storage(id);
-      if (target == null || !target.onNode(node) || !target.content().contains(content)) {
-        return node + " has no storage " + id + " for its disks; choose one with --storage";
-      }
-    }
-    return null;
+    String problem = restore(node).check(inventory).problem();
+    return problem != null ? problem : notRemovable(inventory.rights());
   }
 
-  /**
-   * If a disk is missing from the backup, a container gets an empty volume in its place, but a VM
-   * gets none.
-   */
-  private List<GuestDisk> disks() {
-    return GuestDisk.of(saved).stream()
-        .filter(disk -> disk.setting() != null)
-        .filter(disk -> saved.type() == GuestType.QEMU ? disk.inBackup() : !disk.isPath())
-        .toList();
+  /** Returns why the user can't create this copy on any node; null if they can. */
+  public @Nullable String notPermitted(AccessRights rights) {
+    String problem = restore("").check(rights).problem();
+    return problem != null ? problem : notRemovable(rights);
   }
 
-  private static long size(GuestDisk disk) {
-    return Objects.requireNonNullElse(disk.size(), 0L);
+  /** Returns the restore that creates this copy on a node. */
+  IntendedRestore restore(String node) {
+    return new IntendedRestore(
+        saved, node, IntendedRestore.allOn(storage, saved), IntendedRestore.Manner.COPY, null);
+  }
+
+  /** Proxmox restores some keys for anyone, but only lets root remove them. */
+  private @Nullable String notRemovable(AccessRights rights) {
+    var permissions =
+        KeyPermissions.of(saved.type(), 0, BooleanText.isOn(saved.value("unprivileged")));
+    SortedSet<String> keys = hostKeys(saved);
+    keys.removeIf(name -> {
+      GuestKey key = GuestKeys.of(saved.type()).find(name);
+      return rights.everything()
+          || (key != null && permissions.toChange(key, saved.value(name), null).rootOnly() == null);
+    });
+    return keys.isEmpty()
+        ? null
+        : "only root can remove "
+            + SpelledNumbers.list(keys)
+            + " from a copy; run pivm as root on a node with --via cli";
   }
 
   /** Proxmox falls back to {@code local} for a disk that was a physical device on the node. */

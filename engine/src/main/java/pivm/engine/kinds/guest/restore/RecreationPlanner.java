@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestPlanner;
@@ -35,9 +36,12 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
@@ -70,6 +74,10 @@ public final class RecreationPlanner {
   }
 
   public Plan plan() {
+    return plan(FormerTies.NONE);
+  }
+
+  public Plan plan(FormerTies ties) {
     DesiredGuest entry = desired.guest(vmid);
     if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {
       return refused(
@@ -129,7 +137,9 @@ public final class RecreationPlanner {
     ObservedGuest diskOwner = old == null ? keeper : old;
     var cards = new KeptMacAddresses(old);
     List<Step> creationSteps =
-        creation.steps().stream().map(step -> step.with(cards.in(step.operation()))).toList();
+        creation.steps().stream()
+            .map(step -> step.with(inPool(cards.in(step.operation()), ties.pool(old))))
+            .toList();
     if (diskOwner != null && !dataDisks.isEmpty()) {
       if (entry.node() != null && !diskOwner.node().equals(entry.node())) {
         return refused(
@@ -144,13 +154,61 @@ public final class RecreationPlanner {
       creationSteps = creationSteps.stream().map(step -> step.on(diskOwner.node())).toList();
     }
     make(entry.type(), creationSteps, before, dataDisks);
+    var carryover = new Carryover(old, successor(creationSteps), ties, inventory);
     return Planner.assemble(
-        List.of(change(entry, creation.changes(), old, dataDisks)),
-        steps,
+        List.of(change(entry, creation.changes(), old, dataDisks, carryover)),
+        carryover.added(vmid, steps),
         List.of(),
         inventory.unknown(),
         basis,
         List.of("recreate " + vmid));
+  }
+
+  /** The guest stays in its pool, unless its entry names another one. */
+  private static Operation inPool(Operation operation, @Nullable String pool) {
+    if (pool != null && operation instanceof Operation.Create create) {
+      var parameters = new TreeMap<>(create.parameters());
+      parameters.putIfAbsent("pool", Setting.of(pool));
+      return new Operation.Create(create.type(), create.vmid(), parameters);
+    }
+    return operation instanceof Operation.Clone clone && clone.pool() == null
+        ? new Operation.Clone(
+            clone.type(),
+            clone.vmid(),
+            clone.source(),
+            clone.full(),
+            clone.name(),
+            clone.target(),
+            clone.storage(),
+            clone.format(),
+            pool)
+        : operation;
+  }
+
+  private Carryover.Successor successor(List<Step> creationSteps) {
+    var storages = new TreeSet<String>();
+    String node = creationSteps.getFirst().node();
+    for (Step step : creationSteps) {
+      if (step.operation() instanceof Operation.Create create) {
+        var config =
+            new GuestConfig(
+                create.type(),
+                new TreeMap<>(Setting.values(create.parameters())),
+                new TreeMap<>(),
+                null);
+        GuestDisk.of(config).stream()
+            .map(GuestDisk::storage)
+            .filter(Objects::nonNull)
+            .forEach(storages::add);
+      } else if (step.operation() instanceof Operation.Clone clone) {
+        node = Objects.requireNonNullElse(clone.target(), node);
+        Stream.ofNullable(clone.storage()).forEach(storages::add);
+      }
+    }
+    boolean runs =
+        creationSteps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);
+    return new Carryover.Successor(
+        node, RightsAfterDestruction.pool(vmid, creationSteps), storages, false, runs);
   }
 
   private Plan refused(String why) {
@@ -244,7 +302,7 @@ public final class RecreationPlanner {
         last = add(vmid, "keep-" + disk, reassign, node, 0, List.of(last)).id();
       }
     }
-    add(vmid, "destroy", new Operation.Destroy(type, vmid), node, 0, List.of(last));
+    add(vmid, "destroy", Carryover.destroy(old, inventory), node, 0, List.of(last));
     return null;
   }
 
@@ -327,7 +385,8 @@ public final class RecreationPlanner {
       DesiredGuest entry,
       List<Change> creationChanges,
       @Nullable ObservedGuest old,
-      Map<String, DiskSetting.Attach> dataDisks) {
+      Map<String, DiskSetting.Attach> dataDisks,
+      Carryover carryover) {
     List<FieldChange> fields = new ArrayList<>();
     if (old != null) {
       for (FieldChange disk : GuestRemoval.disks(old)) {
@@ -339,8 +398,9 @@ public final class RecreationPlanner {
     List<String> notes = new ArrayList<>();
     dataDisks.forEach(
         (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
-    if (old != null && inventory.cluster().listedForBackup(old.vmid())) {
-      notes.add(RestorePlanner.LEAVES_JOBS);
+    notes.addAll(carryover.notes());
+    if (old != null) {
+      notes.addAll(SafetyBackup.limits(old, inventory));
     }
     Set<String> shown = Set.copyOf(dataDisks.keySet());
     creationChanges.forEach(change ->

@@ -85,4 +85,9 @@ public record RestoreOptions(
   public RestoreOptions asCopy() {
     return new RestoreOptions(backup, storage, until, as == null ? NEXT : as, node, live);
   }
+
+  /** Returns the same options for a given backup. */
+  public RestoreOptions from(String volume) {
+    return new RestoreOptions(volume, storage, null, as, node, live, start);
+  }
 }

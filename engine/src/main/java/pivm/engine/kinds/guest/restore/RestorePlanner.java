@@ -15,7 +15,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
@@ -29,25 +28,30 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.restore.IntendedRestore;
+import pivm.engine.rails.restore.Restorability;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
- * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being
- * destroyed. Unless the restore is live or a start is requested, the guest is left stopped, and the
- * node's free memory is only checked when the guest is started.
+ * first, and then overwritten. It is only destroyed first if Proxmox can't overwrite it. Unless the
+ * restore is live or a start is requested, the guest is left stopped, and the node's free memory is
+ * only checked when the guest is started.
  */
-public record RestorePlanner(int vmid, RestoreOptions choices) {
-
+public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) {
   static final String LIVE = "live-restore";
-  static final String LEAVES_JOBS =
-      "backup jobs that listed its VMID no longer back it up; add it to those jobs again";
   static final String RUNS_AT_ONCE =
       "it runs while its data is being restored; if the restore fails, anything it has written in the meantime is lost";
+
+  public RestorePlanner(int vmid, RestoreOptions choices) {
+    this(vmid, choices, FormerTies.NONE);
+  }
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
   public interface BackupConfigReader {
@@ -57,117 +61,168 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   public Plan plan(
       DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader reader) {
     ObservedGuest old = inventory.guest(vmid);
-    DesiredGuest entry = desired.guest(vmid);
     GuestType type = type(desired, inventory);
-    String subject = subject(desired, inventory);
     String at = choices.node() != null || old == null ? choices.node() : old.node();
     FoundBackup found = FoundBackup.of(vmid, type, choices, at, inventory);
     if (found == null) {
       return withoutBackup(type, desired, inventory);
     }
+    UnfinishedRestore earlier = ties.unfinished();
+    if (at == null && earlier != null) {
+      found = found.preferring(earlier.home(), inventory);
+    }
     GuestType kind = type(type, found);
-    String backedUp = found.volume().id();
+    GuestConfig saved = reader.in(found.volume().id(), kind, found.node());
+    String problem = IntendedRestore.unusable(found.volume(), saved, inventory);
+    if (problem == null && choices.isLive()) {
+      problem = found.notLive(kind, inventory);
+    }
+    if (problem != null || saved == null) {
+      return refused(Objects.requireNonNull(problem), desired, inventory);
+    }
     RestoredDisks disks =
-        kind == GuestType.QEMU
-            ? ofVm()
-            : ofContainer(reader.in(backedUp, kind, found.node()), old, entry, found, inventory);
-    if (disks == null) {
-      return refused(
-          "the previous storage of its disks is unknown; choose one with --storage",
-          desired,
-          inventory);
-    }
-    GuestConfig config =
-        choices.isLive() || choices.node() != null ? reader.in(backedUp, kind, found.node()) : null;
-    String problem = choices.isLive() ? found.notLive(kind, inventory) : null;
-    if (problem == null && choices.node() != null) {
-      problem = disks.unavailable(kind == GuestType.QEMU ? config : null, found.node(), inventory);
-    }
-    var chain = new StepChain(vmid, old == null ? found.node() : old.node());
-    List<FieldChange> fields = new ArrayList<>();
-    boolean keepJobs =
-        Objects.equals(BackupName.owner(backedUp), vmid)
-            && inventory.cluster().withoutHaAndReplication(vmid);
+        RestoredDisks.of(
+            saved, choices.storage(), old, desired.guest(vmid), found.node(), inventory);
     // Proxmox can only overwrite a guest on the node where it already is, and HA would stop the
     // guest during a live restore.
     boolean overwrite =
-        old != null
-            && inventory.cluster().withHaOrReplication().contains(vmid)
-            && old.node().equals(found.node())
-            && !(choices.isLive() && old.byHa());
+        old != null && old.node().equals(found.node()) && !(choices.isLive() && old.byHa());
+    var restore =
+        new IntendedRestore(
+            saved,
+            found.node(),
+            disks.storages(),
+            overwrite ? IntendedRestore.Manner.OVERWRITE : IntendedRestore.Manner.CREATE,
+            old);
+    Restorability answer = restore.check(inventory);
+    problem = answer.problem();
+    if (problem == null && choices.isLive()) {
+      problem = notStartable(restore, inventory);
+    }
+    var chain = new StepChain(vmid, old == null ? found.node() : old.node());
     if (problem == null && old != null) {
       problem = backUpAndShutDown(old, chain, inventory, options);
-      fields.addAll(GuestRemoval.disks(old));
-      if (!overwrite) {
-        chain.add("destroy", new Operation.Destroy(old.type(), vmid, keepJobs), ChangeEffect.NONE);
-      }
     }
     if (problem != null) {
       return refused(problem, desired, inventory);
     }
-    TreeMap<String, Setting> parameters = parameters(kind, backedUp, disks.parameters());
+    if (old != null && !overwrite) {
+      chain.add("destroy", Carryover.destroy(old, inventory), ChangeEffect.NONE);
+    }
+    List<String> notes = new ArrayList<>(List.of("from " + found.volume().id(), disks.note()));
+    notes.addAll(found.passedOver(vmid, choices, inventory));
+    notes.addAll(answer.warnings());
+    return restoring(
+        restore, found.volume().id(), disks, chain, notes, subject(desired, inventory), inventory);
+  }
+
+  /** A live restore that can't start the VM fails after the old disks are gone. */
+  private static @Nullable String notStartable(IntendedRestore restore, Inventory inventory) {
+    if (BooleanText.isOn(restore.saved().value("template"))) {
+      return "a template can't be started; leave out --live";
+    }
+    List<String> missing = restore.startProblems(inventory);
+    return missing.isEmpty() ? null : missing.getFirst() + "; leave out --live";
+  }
+
+  /** Adds the restore and whatever follows it to the steps that make way for it. */
+  private Plan restoring(
+      IntendedRestore restore,
+      String backup,
+      RestoredDisks disks,
+      StepChain chain,
+      List<String> notes,
+      String subject,
+      Inventory inventory) {
+    ObservedGuest old = restore.replaced();
+    GuestType type = restore.saved().type();
+    boolean overwrite = restore.manner() == IntendedRestore.Manner.OVERWRITE;
+    TreeMap<String, Setting> parameters = parameters(type, backup, disks.parameters());
+    String pool = ties.pool(old);
     if (overwrite) {
       parameters.put("force", Setting.of("1"));
-    } else if (old != null && old.pool() != null) {
-      parameters.put("pool", Setting.of(old.pool()));
     }
-    long memory = 0;
+    if (pool != null && !(overwrite && old != null && pool.equals(old.pool()))) {
+      parameters.put("pool", Setting.of(pool));
+    }
     if (choices.isLive()) {
-      if (config == null) {
-        return refused("the configuration in " + backedUp + " can't be read", desired, inventory);
-      }
       parameters.put(LIVE, Setting.of("1"));
-      memory = new GuestCopy(config, null).memory();
     }
-    chain.moveTo(found.node());
+    long memory = new GuestCopy(restore.saved(), null).memory();
+    chain.moveTo(restore.node());
     chain.add(
         "restore",
-        new Operation.Create(kind, vmid, parameters),
+        new Operation.Create(type, vmid, parameters),
         ChangeEffect.NONE,
-        memory,
+        choices.isLive() ? memory : 0,
         Set.of());
-    String power = choices.isLive() ? RUNS_AT_ONCE : "it is left stopped";
-    if (choices.start() != null && !choices.isLive() && old != null && old.running()) {
-      GuestConfig restored = reader.in(backedUp, kind, found.node());
-      long needed = restored == null ? old.maxMemory() : new GuestCopy(restored, null).memory();
-      chain.add("start", new Operation.Start(kind, vmid), ChangeEffect.NONE, needed, Set.of());
-      power = "it is started again";
+    boolean starts = starts(old);
+    if (starts) {
+      chain.add("start", new Operation.Start(type, vmid), ChangeEffect.NONE, memory, Set.of());
     }
-    fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
-    List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
-    notes.addAll(found.passedOver(vmid, choices, inventory));
-    if (overwrite) {
-      notes.add("it keeps its HA settings, replication jobs and backup jobs");
-    } else if (old != null && !keepJobs) {
-      notes.addAll(purged(old, inventory));
+    var successor =
+        new Carryover.Successor(
+            restore.node(), pool, restore.sizes().keySet(), overwrite, starts || choices.isLive());
+    var carryover = new Carryover(old, successor, ties, inventory);
+    notes.addAll(carryover.notes());
+    List<FieldChange> fields = new ArrayList<>();
+    if (old != null) {
+      fields.addAll(lostDisks(old, restore, notes));
+      notes.addAll(SafetyBackup.limits(old, inventory));
     }
+    fields.add(new FieldChange("backup", null, backup, ChangeEffect.NONE, ""));
+    String power =
+        choices.isLive() ? RUNS_AT_ONCE : starts ? "it is started again" : "it is left stopped";
     notes.add(power + "; the next plan compares it with its manifest");
     var change =
         new Change(
             ObjectKind.GUESTS,
             subject,
             vmid,
-            found.node(),
+            restore.node(),
             old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
             "asked",
             fields,
             notes);
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
     return Planner.assemble(
-        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(backedUp));
+        List.of(change),
+        carryover.added(vmid, chain.steps()),
+        List.of(),
+        inventory.unknown(),
+        basis,
+        List.of(backup));
   }
 
-  /** Returns notes on what is lost when a guest is purged and created again. */
-  private static List<String> purged(ObservedGuest old, Inventory inventory) {
-    List<String> notes = new ArrayList<>();
-    if (inventory.cluster().listedForBackup(old.vmid())) {
-      notes.add(LEAVES_JOBS);
+  /** A guest that is gone, or that an interrupted restore has shut down, counts as running. */
+  private boolean starts(@Nullable ObservedGuest old) {
+    UnfinishedRestore earlier = ties.unfinished();
+    return choices.start() != null
+        && !choices.isLive()
+        && (old == null
+            ? earlier == null || earlier.starts() || !choices.equals(earlier.options())
+            : old.running() || (earlier != null && earlier.starts()));
+  }
+
+  /** When a VM is overwritten, it keeps the volumes that the backup has no disk for. */
+  private static List<FieldChange> lostDisks(
+      ObservedGuest old, IntendedRestore restore, List<String> notes) {
+    List<FieldChange> lost = new ArrayList<>(GuestRemoval.disks(old));
+    if (old.type() == GuestType.QEMU && restore.manner() == IntendedRestore.Manner.OVERWRITE) {
+      List<String> replaced =
+          IntendedRestore.disks(restore.saved()).stream().map(GuestDisk::key).toList();
+      List<String> kept =
+          lost.stream().map(FieldChange::path).filter(key -> !replaced.contains(key)).toList();
+      lost.removeIf(disk -> kept.contains(disk.path()));
+      if (!kept.isEmpty()) {
+        notes.add("it keeps " + SpelledNumbers.list(kept) + " as unused, which the backup lacks");
+      }
     }
-    if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
-      notes.add(
-          "it will be removed from HA and replication; to avoid this, restore it on its current node without --live");
+    List<String> unused = lost.stream().map(FieldChange::path).filter(GuestDisk::isUnused).toList();
+    if (!unused.isEmpty()) {
+      notes.add("it loses " + SpelledNumbers.list(unused) + ", which no backup contains");
     }
-    return notes;
+    return lost;
   }
 
   /** Returns the guest's type; null if it neither exists nor is declared. */
@@ -219,6 +274,10 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
               + "; restore it on "
               + otherBackup.node());
     }
+    List<String> flawed = FoundBackup.flawed(vmid, choices, Long.MIN_VALUE, inventory);
+    if (!flawed.isEmpty()) {
+      return new Obstacle(vmid, subject, "it has no usable backup: " + flawed.getFirst());
+    }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
       return new Obstacle(
@@ -248,40 +307,6 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
   }
 
-  /** Proxmox restores each disk of a VM to its original storage. */
-  private RestoredDisks ofVm() {
-    String storage = choices.storage();
-    return storage == null
-        ? new RestoredDisks(new TreeMap<>(), "its disks are restored to their previous storages")
-        : RestoredDisks.on(storage);
-  }
-
-  /**
-   * Proxmox restores a container's disks to the storage {@code local} unless another storage is
-   * specified.
-   */
-  private @Nullable RestoredDisks ofContainer(
-      @Nullable GuestConfig saved,
-      @Nullable ObservedGuest old,
-      @Nullable DesiredGuest entry,
-      FoundBackup found,
-      Inventory inventory) {
-    String storage = choices.storage();
-    if (storage != null) {
-      return RestoredDisks.on(storage);
-    }
-    String root =
-        old != null && old.config() != null
-            ? old.config().value("rootfs")
-            : entry != null && entry.settings().get("rootfs") instanceof Setting.Value(String text)
-                ? text
-                : null;
-    String place = root == null ? null : DiskSetting.parse(GuestType.LXC, "rootfs", root).storage();
-    RestoredDisks perDisk =
-        saved == null ? null : RestoredDisks.perDisk(saved, old, place, found.node(), inventory);
-    return perDisk != null || place == null ? perDisk : RestoredDisks.on(place);
-  }
-
   static TreeMap<String, Setting> parameters(
       GuestType type, String volume, Map<String, Setting> others) {
     var parameters = new TreeMap<>(others);
@@ -301,10 +326,13 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
    */
   private @Nullable String backUpAndShutDown(
       ObservedGuest old, StepChain chain, Inventory inventory, PlanOptions options) {
-    Map<String, DiskSetting.Attach> left = DataDisks.of(old);
-    left.values().removeIf(disk -> isBackedUp(old.type(), disk));
+    List<String> left =
+        GuestDisk.of(old).stream()
+            .filter(disk -> !disk.isPath() && !disk.inBackup())
+            .map(GuestDisk::key)
+            .toList();
     if (!left.isEmpty()) {
-      return String.join(", ", left.keySet())
+      return String.join(", ", left)
           + " is excluded from backups, so its data would be lost; set backup=1 on it, or move it"
           + " to another guest first";
     }
@@ -318,10 +346,5 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
       chain.add("shutdown", shutdown, ChangeEffect.LIVE, -old.maxMemory(), new TreeSet<>());
     }
     return null;
-  }
-
-  private static boolean isBackedUp(GuestType type, DiskSetting disk) {
-    String backup = disk.options().get("backup");
-    return backup == null ? type == GuestType.QEMU : BooleanText.isOn(backup);
   }
 }

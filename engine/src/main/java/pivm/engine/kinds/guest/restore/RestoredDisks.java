@@ -1,132 +1,140 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.DiskParameter;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The target storages of a restored container's disks. By default, Proxmox puts all disks on one
- * storage. If one disk is specified explicitly, all disks must be specified; otherwise the
- * remaining disks get no volume, and their files end up on the root disk (pve-container,
- * src/PVE/API2/LXC.pm {@code create_vm}).
+ * The target storages of a restored guest's disks. By default, Proxmox returns each disk of a VM to
+ * the storage that the backup names, and puts all disks of a container on one storage. If one disk
+ * is specified explicitly, all disks must be specified; otherwise the remaining disks get no
+ * volume, and their files end up on the root disk (pve-container, src/PVE/API2/LXC.pm {@code
+ * create_vm}).
  *
  * @param parameters parameters of the API call
+ * @param storages the storage of each disk for which one was chosen
  * @param note shown to the user who approves the plan
  */
-record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
+record RestoredDisks(
+    SortedMap<String, Setting> parameters, Map<String, String> storages, String note) {
 
   /**
-   * Returns why the disks can't be stored on a node; null if they can.
+   * Chooses the storages. If none can be found for a disk, the result names its former one, so that
+   * the check of the restore reports it.
    *
-   * @param saved the configuration of a VM, whose disks return to their storages by default
+   * @param chosen the storage that the user has named; null for none
+   * @param old the existing guest; null if there isn't one
    */
-  @Nullable String unavailable(@Nullable GuestConfig saved, String node, Inventory inventory) {
-    var storages = new TreeSet<String>();
-    Setting.values(parameters)
-        .values()
-        .forEach(value -> storages.add(value.replaceFirst(":.*", "")));
-    if (storages.isEmpty() && saved != null) {
-      storages.addAll(new GuestCopy(saved, null).sizes().keySet());
+  static RestoredDisks of(
+      GuestConfig saved,
+      @Nullable String chosen,
+      @Nullable ObservedGuest old,
+      @Nullable DesiredGuest entry,
+      String node,
+      Inventory inventory) {
+    if (chosen != null) {
+      return on(chosen, saved);
     }
-    for (String id : storages) {
-      Storage storage = inventory.storage(id);
-      if (storage == null || !storage.onNode(node)) {
-        return node + " has no storage " + id + " for its disks; choose one with --storage";
-      }
-    }
-    return null;
+    Predicate<String> usable = id -> IntendedRestore.accepts(id, saved.type(), node, inventory);
+    GuestConfig present = old == null ? null : old.config();
+    return saved.type() == GuestType.QEMU
+        ? ofVm(saved, present, usable)
+        : ofContainer(saved, present, entry, usable);
   }
 
-  /** Puts all disks on one storage. */
-  static RestoredDisks on(String storage) {
-    var parameters = new TreeMap<String, Setting>();
-    parameters.put("storage", Setting.of(storage));
-    return new RestoredDisks(parameters, "all its disks are restored to " + storage);
+  /**
+   * A VM can only be given one storage for all disks: its present one, if a former one is unusable.
+   */
+  private static RestoredDisks ofVm(
+      GuestConfig saved, @Nullable GuestConfig present, Predicate<String> usable) {
+    List<String> now = present == null ? List.of() : storages(present);
+    return !storages(saved).stream().allMatch(usable)
+            && now.size() == 1
+            && usable.test(now.getFirst())
+        ? on(now.getFirst(), saved)
+        : new RestoredDisks(
+            new TreeMap<>(), Map.of(), "its disks are restored to their previous storages");
+  }
+
+  private static List<String> storages(GuestConfig config) {
+    return IntendedRestore.disks(config).stream()
+        .map(GuestDisk::storage)
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
   }
 
   /**
    * Puts each disk on its current storage or, failing that, on the storage it was on when the
-   * backup was made.
-   *
-   * @param saved the configuration in the backup
-   * @param old the existing guest; null if there isn't one
-   * @param otherwise storage for disks whose own storage no longer exists; null for no fallback
-   * @return null if the storage of any disk can't be determined
+   * backup was made, or on that of the root disk.
    */
-  static @Nullable RestoredDisks perDisk(
+  private static RestoredDisks ofContainer(
       GuestConfig saved,
-      @Nullable ObservedGuest old,
-      @Nullable String otherwise,
-      String node,
-      Inventory inventory) {
-    SequencedMap<String, DiskSetting.Allocate> disks = new LinkedHashMap<>();
-    for (var entry : saved.values().entrySet()) {
-      String key = entry.getKey();
-      if (!DiskSetting.isDisk(GuestType.LXC, key) || key.startsWith("unused")) {
-        continue;
-      }
-      // Proxmox restores bind mounts and devices of the host only if no disk is set explicitly.
-      if (!(parsed(key, entry.getValue()) instanceof DiskSetting.Attach disk)
-          || disk.bytes() == null) {
-        return null;
-      }
-      GuestConfig present = old == null ? null : old.config();
-      String storage = storage(present == null ? null : present.value(key), key, node, inventory);
-      storage = storage == null ? storage(entry.getValue(), key, node, inventory) : storage;
-      storage = storage == null ? otherwise : storage;
-      if (storage == null) {
-        return null;
-      }
-      disks.put(key, new DiskSetting.Allocate(storage, disk.bytes(), disk.options()));
-    }
-    return disks.containsKey("rootfs") ? of(disks) : null;
-  }
-
-  private static RestoredDisks of(SequencedMap<String, DiskSetting.Allocate> disks) {
-    Map<String, List<String>> byStorage = new TreeMap<>();
-    disks.forEach(
-        (key, disk) -> byStorage.computeIfAbsent(disk.storage(), _ -> new ArrayList<>()).add(key));
-    if (byStorage.size() == 1) {
-      return on(byStorage.keySet().iterator().next());
-    }
+      @Nullable GuestConfig present,
+      @Nullable DesiredGuest entry,
+      Predicate<String> usable) {
+    String root =
+        present != null
+            ? present.value("rootfs")
+            : entry != null && entry.settings().get("rootfs") instanceof Setting.Value(String text)
+                ? text
+                : null;
+    var storages = new TreeMap<String, String>();
     var parameters = new TreeMap<String, Setting>();
-    disks.forEach(
-        (key, disk) -> parameters.put(key, Setting.of(DiskParameter.text(disk, null, 0))));
+    for (GuestDisk disk : IntendedRestore.disks(saved)) {
+      String key = disk.key();
+      String storage =
+          Stream.of(
+                  storage(key, present == null ? null : present.value(key)),
+                  disk.storage(),
+                  storage("rootfs", root))
+              .filter(id -> id != null && usable.test(id))
+              .findFirst()
+              .orElse(Objects.requireNonNullElse(disk.storage(), "local"));
+      storages.put(key, storage);
+      var allocation =
+          new DiskSetting.Allocate(
+              storage, disk.size(), Objects.requireNonNull(disk.setting()).options());
+      if (disk.size() != null) {
+        parameters.put(key, Setting.of(DiskParameter.text(allocation, null, 0)));
+      }
+    }
+    Map<String, List<String>> byStorage = new TreeMap<>();
+    storages.forEach((key, id) -> byStorage.computeIfAbsent(id, _ -> new ArrayList<>()).add(key));
+    // Proxmox restores bind mounts and devices of the host only if no disk is set explicitly.
+    if (byStorage.size() <= 1 || GuestDisk.of(saved).size() > parameters.size()) {
+      return on(storages.getOrDefault("rootfs", "local"), saved);
+    }
     List<String> places = new ArrayList<>();
     byStorage.forEach((storage, keys) -> places.add(String.join(", ", keys) + " on " + storage));
-    return new RestoredDisks(parameters, "its disks are restored: " + String.join("; ", places));
+    return new RestoredDisks(
+        parameters, storages, "its disks are restored: " + String.join("; ", places));
   }
 
-  /** Returns a disk's storage; null if that storage can no longer hold the disk. */
-  private static @Nullable String storage(
-      @Nullable String disk, String key, String node, Inventory inventory) {
-    DiskSetting setting = disk == null ? null : parsed(key, disk);
-    String id = setting == null ? null : setting.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
-    return storage != null && storage.onNode(node) && storage.content().contains("rootdir")
-        ? id
-        : null;
+  private static RestoredDisks on(String storage, GuestConfig saved) {
+    return new RestoredDisks(
+        new TreeMap<>(Map.of("storage", Setting.of(storage))),
+        IntendedRestore.allOn(storage, saved),
+        "all its disks are restored to " + storage);
   }
 
-  private static @Nullable DiskSetting parsed(String key, String value) {
-    try {
-      return DiskSetting.parse(GuestType.LXC, key, value);
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
+  private static @Nullable String storage(String key, @Nullable String value) {
+    return value == null ? null : GuestDisk.read(GuestType.LXC, key, value).storage();
   }
 }

@@ -1,10 +1,8 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -28,6 +26,8 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.backup.KnownBackups;
+import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
@@ -41,6 +41,7 @@ public final class UndoPlanner {
   private final DesiredState declared;
   private final PlanOptions options;
   private final KnownKeys keys;
+  private final RestorePlanner.BackupConfigReader reader;
   private final List<DesiredGuest> wanted = new ArrayList<>();
   private final List<Plan> plans = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
@@ -61,11 +62,16 @@ public final class UndoPlanner {
   }
 
   private UndoPlanner(
-      Inventory inventory, DesiredState declared, PlanOptions options, KnownKeys keys) {
+      Inventory inventory,
+      DesiredState declared,
+      PlanOptions options,
+      KnownKeys keys,
+      RestorePlanner.BackupConfigReader reader) {
     this.inventory = inventory;
     this.declared = declared;
     this.options = options;
     this.keys = keys;
+    this.reader = reader;
   }
 
   public static Result plan(
@@ -73,8 +79,9 @@ public final class UndoPlanner {
       Inventory inventory,
       DesiredState declared,
       PlanOptions options,
-      KnownKeys keys) {
-    var undo = new UndoPlanner(inventory, declared, options, keys);
+      KnownKeys keys,
+      RestorePlanner.BackupConfigReader reader) {
+    var undo = new UndoPlanner(inventory, declared, options, keys, reader);
     done.forEach(undo::add);
     return undo.back();
   }
@@ -134,15 +141,21 @@ public final class UndoPlanner {
   }
 
   private String restore(GuestRunChanges done) {
-    return inventory.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
-        .filter(volume -> volume.content().equals("backup"))
-        .filter(volume -> Objects.equals(volume.owner(), done.vmid()))
-        .filter(volume -> BackupName.mayHold(done.type(), volume.id()))
-        .max(Comparator.comparingLong(Storage.Volume::created))
-        .map(volume -> "pivm guest restore " + done.vmid() + " --backup " + volume.id())
-        .orElse("no backup of it was found");
+    int vmid = done.vmid();
+    Storage.Volume newest =
+        UsableBackups.newest(
+            KnownBackups.of(vmid, inventory)
+                .filter(volume -> BackupName.mayHold(done.type(), volume.id())));
+    if (newest == null) {
+      return "no backup of it was found";
+    }
+    Plan restore =
+        new RestorePlanner(vmid, RestoreOptions.LATEST.from(newest.id()))
+            .plan(declared, inventory, options, reader);
+    String command = "pivm guest restore " + vmid + " --backup " + newest.id();
+    return restore.obstacles().isEmpty()
+        ? command
+        : command + " would be refused: " + restore.obstacles().getFirst().message();
   }
 
   /**

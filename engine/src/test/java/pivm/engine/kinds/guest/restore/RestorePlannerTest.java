@@ -23,6 +23,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfigFile;
 
 /** Restores guests from a backup at a user's request. */
@@ -42,7 +43,12 @@ class RestorePlannerTest {
             PlanningWorld.read(manifest),
             world.inventory(),
             PlanOptions.defaults(),
-            (_, _, _) -> null);
+            (_, type, _) ->
+                GuestConfigFile.read(
+                        type,
+                        (type == GuestType.QEMU ? DISK : "rootfs: gone:vm-310-disk-0,size=8G")
+                            .getBytes(StandardCharsets.UTF_8))
+                    .config());
   }
 
   private static Plan restore(PlanningWorld world) {
@@ -110,7 +116,9 @@ class RestorePlannerTest {
     assertThat(step(plan, "310/restore").node()).isEqualTo("pve-02");
     assertThat(step(plan, "310/restore").memory()).isEqualTo(2L << 30);
     assertThat(parameters(plan)).containsEntry("live-restore", Setting.of("1"));
-    assertThat(refusal(restore(world, options, DISK.replace("ceph", "gone"))))
+    assertThat(parameters(restore(world, options, DISK.replace("ceph", "gone"))))
+        .containsEntry("storage", Setting.of("ceph"));
+    assertThat(refusal(restore(world.without(310), options, DISK.replace("ceph", "gone"))))
         .contains("pve-02 has no storage gone");
   }
 
@@ -163,18 +171,20 @@ class RestorePlannerTest {
     assertThat(refusal(restore(world, null, null, entry("lxc", null)))).contains("--storage");
     world.stoppedContainer(310, "hostname: db\nrootfs: local-lvm:vm-310-disk-0,size=8G");
     expected.put("storage", Setting.of("local-lvm"));
+    expected.put("force", Setting.of("1"));
     assertThat(parameters(restore(world, null, null, declared))).isEqualTo(expected);
   }
 
   @Test
-  void aGuestThatIsThereIsSavedAndDestroyedBefore() {
+  void aGuestThatIsThereIsSavedAndOverwritten() {
     Plan running = restore(world(backup(VM, 310, 1)).runningVm(310, DISK));
-    assertThat(steps(running)).isEqualTo("backup, shutdown LIVE -1024, destroy, restore");
+    assertThat(steps(running)).isEqualTo("backup, shutdown LIVE -1024, restore");
+    assertThat(parameters(running)).containsEntry("force", Setting.of("1"));
     assertThat(fields(running)).startsWith("scsi0: ceph:vm-310-disk-0,size=8G → null, backup:");
     assertThat(running.changes().getFirst().action()).isEqualTo(ChangeAction.DESTROY);
     assertThat(running.changes().getFirst().subject()).isEqualTo("vm 310 db");
     Plan stopped = restore(world(backup(VM, 310, 1)).stoppedVm(310, DISK));
-    assertThat(steps(stopped)).isEqualTo("backup, destroy, restore");
+    assertThat(steps(stopped)).isEqualTo("backup, restore");
   }
 
   @Test
@@ -211,7 +221,7 @@ class RestorePlannerTest {
     }
     Plan plan = restore(world);
     if (held) {
-      assertThat(steps(plan)).endsWith("destroy, restore");
+      assertThat(steps(plan)).isEqualTo("backup, restore");
     } else {
       assertThat(refusal(plan)).startsWith(disk.split(":")[0] + " is excluded from backups");
     }

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,6 +23,7 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfigFile;
 
 /** An undo reverts only the changes of a run, and only if they were not changed again since. */
 class UndoPlanTest {
@@ -63,7 +65,12 @@ class UndoPlanTest {
         world.inventory(),
         PlanningWorld.read(manifest),
         PlanOptions.defaults(),
-        KnownKeys.builtIn());
+        KnownKeys.builtIn(),
+        (_, type, _) ->
+            GuestConfigFile.read(
+                    type,
+                    "rootfs: local-lvm:vm-210-disk-0,size=8G".getBytes(StandardCharsets.UTF_8))
+                .config());
   }
 
   private static List<String> remains(UndoPlanner.Result back) {
@@ -220,7 +227,8 @@ class UndoPlanTest {
             world.inventory(),
             PlanningWorld.read("[]"),
             PlanOptions.defaults(),
-            KnownKeys.builtIn());
+            KnownKeys.builtIn(),
+            (_, _, _) -> null);
     assertThat(remains(back))
         .singleElement()
         .asString()

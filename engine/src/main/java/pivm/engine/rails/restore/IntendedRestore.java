@@ -1,0 +1,182 @@
+package pivm.engine.rails.restore;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.rails.GuestDisk;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * A restore that someone might make. {@link #check} is the one answer to the question whether it
+ * would work.
+ *
+ * @param saved the configuration in the backup
+ * @param storages the storages that were chosen for disks, by config key; the other disks return to
+ *     the storages that the backup names
+ * @param replaced the guest that makes way for the restored one; null if there is none
+ */
+public record IntendedRestore(
+    GuestConfig saved,
+    String node,
+    Map<String, String> storages,
+    Manner manner,
+    @Nullable ObservedGuest replaced) {
+
+  /** How the restored guest comes to be. */
+  public enum Manner {
+    /** One call replaces an existing guest. */
+    OVERWRITE,
+    /** The VMID is free, or its guest is destroyed first. */
+    CREATE,
+    /** Like {@link #CREATE}, but the call leaves out a container's bind mounts and devices. */
+    COPY
+  }
+
+  public IntendedRestore {
+    storages = Map.copyOf(storages);
+  }
+
+  /** Describes the restore of a guest that is gone, with its disks on their former storages. */
+  public static IntendedRestore afterLoss(GuestConfig saved, String node, ObservedGuest lost) {
+    return new IntendedRestore(saved, node, Map.of(), Manner.CREATE, lost);
+  }
+
+  /**
+   * Returns why a backup can't be restored anywhere; null if that depends on its configuration.
+   *
+   * @param saved null if the backup's configuration can't be read
+   */
+  public static @Nullable String unusable(
+      Storage.Volume backup, @Nullable GuestConfig saved, Inventory inventory) {
+    String flaw = UsableBackups.flaw(backup);
+    if (flaw != null) {
+      return backup.id() + " " + flaw + "; choose another backup";
+    }
+    if (saved != null) {
+      return null;
+    }
+    String key = UsableBackups.wrongKey(backup, inventory);
+    return key != null
+        ? backup.id() + " " + key
+        : "the configuration in "
+            + backup.id()
+            + " can't be read, so the backup may not be restorable; check it with pvesm"
+            + " extractconfig, or choose another backup";
+  }
+
+  /** Checks the restore with the inventory's permissions, storages and nodes. */
+  public Restorability check(Inventory inventory) {
+    Restorability permitted = check(inventory.rights());
+    List<String> problems = new ArrayList<>(permitted.problems());
+    List<String> warnings = new ArrayList<>(permitted.warnings());
+    new RestoreStorages(this, inventory).check(problems, warnings);
+    startProblems(inventory)
+        .forEach(one -> warnings.add(one + ", so it won't start until that is corrected"));
+    return new Restorability(problems, warnings);
+  }
+
+  /** Checks only the permissions, which are the same on every node. */
+  public Restorability check(AccessRights rights) {
+    List<String> problems = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    new RestorePermissions(this, rights).check(problems, warnings);
+    return new Restorability(problems, warnings);
+  }
+
+  /** Returns why the restored guest is known not to start on the node, apart from its disks. */
+  public List<String> startProblems(Inventory inventory) {
+    // A copy loses its devices, and nothing tells on which node a lost guest had them.
+    var causes =
+        EnumSet.of(GuestOutcome.Cause.BRIDGE, GuestOutcome.Cause.ISO, GuestOutcome.Cause.CPUS);
+    if (replaced != null) {
+      causes.addAll(List.of(GuestOutcome.Cause.DEVICE, GuestOutcome.Cause.SNIPPET));
+    }
+    return StartCheck.arriving(inventory, replaced, StartNeeds.of(saved), node)
+        .with(StartCheck.Answer.NO)
+        .stream()
+        .filter(finding -> causes.contains(finding.cause()))
+        .map(StartCheck.Finding::reason)
+        .toList();
+  }
+
+  /** Returns the size of the disks that the restore allocates, by storage, in bytes. */
+  public SortedMap<String, Long> sizes() {
+    var sizes = new TreeMap<String, Long>();
+    for (GuestDisk disk : disks(saved)) {
+      // Proxmox falls back to "local" for a disk that was a physical device on the node.
+      String former = Objects.requireNonNullElse(disk.storage(), "local");
+      sizes.merge(
+          storages.getOrDefault(disk.key(), former),
+          Objects.requireNonNullElse(disk.size(), 0L),
+          Long::sum);
+    }
+    return sizes;
+  }
+
+  /**
+   * Returns the disks for which a restore allocates volumes. If a disk is missing from the backup,
+   * a container gets an empty volume in its place, but a VM gets none. A VM's cloud-init drive is
+   * allocated too.
+   */
+  public static List<GuestDisk> disks(GuestConfig saved) {
+    List<GuestDisk> disks = new ArrayList<>();
+    saved
+        .values()
+        .forEach((key, value) -> {
+          GuestDisk disk =
+              GuestDisk.isDisk(saved.type(), key) ? GuestDisk.read(saved.type(), key, value) : null;
+          if (disk != null && isAllocated(disk)) {
+            disks.add(disk);
+          }
+        });
+    return disks;
+  }
+
+  private static boolean isAllocated(GuestDisk disk) {
+    if (disk.setting() instanceof DiskSetting.CdRom drive) {
+      return drive.medium() instanceof DiskSetting.CdRom.CloudInit;
+    }
+    return disk.setting() != null
+        && (disk.type() == GuestType.QEMU ? disk.inBackup() : !disk.isPath());
+  }
+
+  /** Assigns one storage to all disks; assigns none if the storage is null. */
+  public static Map<String, String> allOn(@Nullable String storage, GuestConfig saved) {
+    var storages = new TreeMap<String, String>();
+    if (storage != null) {
+      disks(saved).forEach(disk -> storages.put(disk.key(), storage));
+    }
+    return storages;
+  }
+
+  /** True if a storage can receive a guest's disks on a node, provided that it has room. */
+  public static boolean accepts(String storage, GuestType type, String node, Inventory inventory) {
+    return RestoreStorages.unusable(storage, type, node, inventory) == null;
+  }
+
+  /** Returns a part of a value in the backup's configuration; null if it isn't set. */
+  @Nullable String part(String key, String part) {
+    GuestKey known = GuestKeys.of(saved.type()).find(key);
+    String value = saved.value(key);
+    return known == null || value == null
+        ? null
+        : PropertyString.parseLeniently(known, value).get(part);
+  }
+}

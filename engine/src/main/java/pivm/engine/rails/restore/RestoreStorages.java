@@ -1,0 +1,122 @@
+package pivm.engine.rails.restore;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+
+/**
+ * Checks the storages that receive a restore's disks. Proxmox only notices a storage that is
+ * disabled, inactive or full after it has deleted a VM's old disks (qemu-server,
+ * src/PVE/QemuServer.pm {@code restore_allocate_devices}). For a container, it allocates while the
+ * old disks still exist, and removes the container if that fails (pve-container,
+ * src/PVE/API2/LXC.pm {@code create_vm}).
+ */
+record RestoreStorages(IntendedRestore restore, Inventory inventory) {
+
+  private static final String CHOOSE = "; choose one with --storage";
+
+  void check(List<String> problems, List<String> warnings) {
+    GuestType type = restore.saved().type();
+    if (type == GuestType.LXC) {
+      List<GuestDisk> disks = IntendedRestore.disks(restore.saved());
+      if (disks.stream().noneMatch(disk -> disk.key().equals("rootfs"))) {
+        problems.add("its root file system is not a storage volume");
+      }
+      disks.stream()
+          .filter(disk -> disk.size() == null)
+          .forEach(disk -> problems.add("its backup doesn't record the size of " + disk.key()));
+    }
+    restore
+        .sizes()
+        .forEach((id, bytes) -> {
+          String unusable = unusable(id, type, restore.node(), inventory);
+          Storage storage = inventory.storage(id);
+          if (unusable != null) {
+            problems.add(unusable + CHOOSE);
+          } else if (storage != null) {
+            room(storage, bytes, problems, warnings);
+          }
+        });
+  }
+
+  /** Returns why a storage can't receive disks; null if it can. */
+  static @Nullable String unusable(String id, GuestType type, String node, Inventory inventory) {
+    Storage storage = inventory.storage(id);
+    String none = node + " has no storage " + id + " for its disks";
+    if (storage == null) {
+      return none;
+    }
+    if (!storage.onNode(node)) {
+      return none + (storage.enabled() ? " (it is limited to other nodes)" : " (it is disabled)");
+    }
+    String content = type == GuestType.QEMU ? "images" : "rootdir";
+    if (!storage.content().contains(content)) {
+      return none + " (it doesn't allow the content type " + content + ")";
+    }
+    Storage.Use use = storage.use().get(node);
+    return use == null || use.active() ? null : none + " (it is not active)";
+  }
+
+  private void room(Storage storage, long bytes, List<String> problems, List<String> warnings) {
+    Storage.Use use = storage.use().get(restore.node());
+    Long available = use == null ? null : use.available();
+    if (use == null || available == null) {
+      return;
+    }
+    boolean reserves = reserves(storage);
+    boolean besideOld =
+        restore.saved().type() == GuestType.LXC
+            && restore.manner() == IntendedRestore.Manner.OVERWRITE;
+    long freed = freed(storage);
+    long room = available + (besideOld && (reserves || available <= 0) ? 0 : freed);
+    if (bytes <= room) {
+      return;
+    }
+    String figures =
+        storage.id()
+            + " has room for "
+            + SpelledNumbers.size(room)
+            + ", and its disks have "
+            + SpelledNumbers.size(bytes);
+    // Nothing tells how much of a thin disk is in use. A guest is only given up for a restore that
+    // may not fit if the storage could hold its disks at all.
+    Long total = use.total();
+    boolean beyond = restore.replaced() != null && total != null && bytes > total;
+    if (reserves || room <= 0 || beyond) {
+      problems.add(figures + "; free some space, or choose another storage with --storage");
+    } else {
+      warnings.add(figures + ", so the restore fails if their data doesn't fit");
+    }
+  }
+
+  /** True if a new volume takes its whole size at once. */
+  private boolean reserves(Storage storage) {
+    return storage.type().equals("lvm")
+        || (storage.type().equals("zfspool")
+            && restore.saved().type() == GuestType.QEMU
+            && !storage.fields().isEmpty()
+            && !BooleanText.isOn(storage.fields().get("sparse")));
+  }
+
+  /** Returns the size of the replaced guest's disks that are deleted from a storage. */
+  private long freed(Storage storage) {
+    ObservedGuest old = restore.replaced();
+    if (old == null || !(storage.shared() || old.node().equals(restore.node()))) {
+      return 0;
+    }
+    boolean keepsOthers =
+        old.type() == GuestType.QEMU && restore.manner() == IntendedRestore.Manner.OVERWRITE;
+    return GuestDisk.of(old).stream()
+        .filter(disk -> storage.id().equals(disk.storage()))
+        .filter(disk -> !keepsOthers || restore.saved().value(disk.key()) != null)
+        .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), 0L))
+        .sum();
+  }
+}

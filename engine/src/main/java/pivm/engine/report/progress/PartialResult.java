@@ -1,0 +1,116 @@
+package pivm.engine.report.progress;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription;
+
+/**
+ * The last words about an object whose steps were only partly done: what has happened to it, and
+ * the one command that leads back.
+ *
+ * @param done the operations that succeeded
+ * @param destroying true if a step has begun to destroy or overwrite the guest
+ * @param backup the backup that the run has made; null for none
+ */
+record PartialResult(
+    String name, List<Operation> done, boolean destroying, @Nullable String backup) {
+
+  /** False for operations that only save or test something. */
+  static boolean changes(Operation operation) {
+    return !(operation instanceof Operation.Backup
+        || operation instanceof Operation.TakeSnapshot
+        || operation instanceof HealthOperation
+        || (operation instanceof Work work && work.has(WorkDescription.Trait.ONLY_TESTS)));
+  }
+
+  /**
+   * @param unsettled true if the result of a step is unknown
+   */
+  List<RunSummary.Line> lines(boolean unsettled) {
+    List<RunSummary.Line> lines = new ArrayList<>();
+    List<String> facts =
+        done.stream().filter(PartialResult::changes).map(PartialResult::fact).distinct().toList();
+    if (!facts.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "done so far", String.join(", ", facts)));
+    }
+    String state = state();
+    if (!state.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "now", state));
+    }
+    if (backup != null) {
+      lines.add(RunSummary.Line.bad(name, "safety backup", backup));
+    }
+    String back = unsettled ? "" : wayBack();
+    if (!back.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "to go back", back));
+    }
+    return lines;
+  }
+
+  private static String fact(Operation operation) {
+    return switch (operation) {
+      case Operation.Create create when create.restores() -> "restored";
+      case Operation.DeleteSnapshot delete -> "deleted the snapshot " + delete.name();
+      case Operation.DeleteVolume delete -> "deleted the volume " + delete.key();
+      case Operation.RemoveBackup remove ->
+          (remove.release() ? "unprotected " : "deleted ") + remove.volume();
+      case Operation.HandOver disk -> "moved " + disk.disk() + " to guest " + disk.to();
+      case Operation.MoveDisk move -> "moved " + move.disk() + " to " + move.storage();
+      case Operation.Resize resize -> "enlarged " + resize.disk();
+      case Work work when work.description().done().isEmpty() ->
+          "finished " + work.description().running();
+      default -> ResultText.word(List.of(operation));
+    };
+  }
+
+  private String state() {
+    if (last(Operation::makesGuest) < last(Operation::destroysGuest)) {
+      return "it no longer exists";
+    }
+    return isStopped() && !destroying ? "it is stopped" : "";
+  }
+
+  private boolean isStopped() {
+    return last(Operation::stopsGuest) > last(Operation.Start.class::isInstance);
+  }
+
+  private int last(Predicate<Operation> wanted) {
+    int at = done.size() - 1;
+    while (at >= 0 && !wanted.test(done.get(at))) {
+      at--;
+    }
+    return at;
+  }
+
+  /** Returns the command; empty if there is none. */
+  private String wayBack() {
+    List<Operation> calls = done.stream().filter(Operation.Call.class::isInstance).toList();
+    if (calls.isEmpty()) {
+      return "";
+    }
+    int vmid = calls.getFirst().vmid();
+    if (destroying) {
+      return backup == null ? "" : "pivm guest restore " + vmid + " --backup " + backup;
+    }
+    // Undo can't bring back a snapshot, a backup or the data of a rollback.
+    List<Operation> undoable =
+        calls.stream()
+            .filter(PartialResult::changes)
+            .filter(one ->
+                !(one instanceof Operation.DeleteSnapshot
+                    || one instanceof Operation.RemoveBackup
+                    || one instanceof Operation.Rollback))
+            .toList();
+    if (undoable.isEmpty()) {
+      return "";
+    }
+    return undoable.stream().allMatch(Operation::stopsGuest)
+        ? "pivm guest start " + vmid
+        : "pivm undo " + vmid;
+  }
+}
