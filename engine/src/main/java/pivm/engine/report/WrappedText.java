@@ -7,14 +7,8 @@ import java.util.regex.Pattern;
  * Wraps text to the width of a terminal, but never breaks a command that the user may want to copy.
  */
 public final class WrappedText {
-  /**
-   * Matches commands: everything after "Next:", and node commands that follow a colon. Within a
-   * sentence, only a command's first words are matched.
-   */
-  private static final Pattern COMMAND =
-      Pattern.compile(
-          "(?<=Next: ).+|(?<=: )(?:pvesh|pvesm|pveum|pvecm|qm|pct|ssh)"
-              + " .+|\\b(?:pivm|ssh|pvesh|pvenode|pveum|pvecm|qm|pct|git)(?: [^ ,;:]+){1,3}");
+  /** Everything after "Next:" is a command, whichever program it runs. */
+private static final Pattern COMMAND = Pattern.compile("(?<=Next: ).+");
 
   /**
    * @param width width of the terminal
