@@ -18,6 +18,9 @@ public final class RefusalAdvice {
               + " --token-only --new-token";
       case ProxmoxException.Forbidden forbidden when forbidden.rootOnly() ->
           "Only root@pam may do this, whatever the token's role: run PIVM as root on a node.";
+      case ProxmoxException.Forbidden forbidden
+          when String.valueOf(forbidden.getMessage()).contains("(/, Sys.Modify)") ->
+          "Grant the token this privilege under Datacenter > Permissions with Propagate turned off, because on /access it would let the token edit its own role.";
       case ProxmoxException.Forbidden _ ->
           "Grant the token this privilege under Datacenter > Permissions, or with pveum acl"
               + " modify.";

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.install.PivmRole;
+import pivm.engine.install.PrivilegeEscalation;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.inventory.Inventory;
@@ -68,10 +69,39 @@ final class DoctorAccess {
       optional();
     }
     if (connection.user() != null) {
+      escalation(connection.user());
       tags();
       providers();
       clock();
       fingerprint();
+    }
+  }
+
+  private void escalation(String user) {
+    String check = "own privileges";
+    try {
+      List<PrivilegeEscalation> found = PrivilegeEscalation.find(connection.proxmox(), user);
+      for (PrivilegeEscalation one : found) {
+        if (one.commands().isEmpty()) {
+          report.note(
+              check,
+              one.principal()
+                  + " is an administrator, and can raise them; to create tokens that can't: pivm setup --token-only");
+        } else {
+          report.bad(
+              check,
+              one.principal()
+                  + " can make itself an administrator with "
+                  + String.join(", ", one.privileges())
+                  + " on /access. To prevent this without losing any feature, run on a node: "
+                  + one.commands());
+        }
+      }
+      if (found.isEmpty() && user.contains("!")) {
+        report.fine(check, "can't be raised by this token");
+      }
+    } catch (ProxmoxException refused) {
+      report.note(check, "not known whether they can be raised: " + refused.getMessage());
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.manifests.ManifestTree;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.install.AccessLimitPart;
 import pivm.engine.install.FilePart;
 import pivm.engine.install.FolderPart;
 import pivm.engine.install.GitPart;
@@ -19,7 +20,6 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.LinkPart;
 import pivm.engine.install.PivmRole;
-import pivm.engine.install.RolePart;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScriptPart;
 import pivm.engine.install.SettingsPart;
@@ -27,7 +27,6 @@ import pivm.engine.install.SetupRecord;
 import pivm.engine.install.TimerPart;
 import pivm.engine.install.TokenPart;
 import pivm.engine.install.UnitFiles;
-import pivm.engine.install.UserPart;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.manifest.DesiredImages;
@@ -181,8 +180,7 @@ final class SetupParts {
         call.parsed().text("--role", recorded("role", SetupRecord.Entry::name, PivmRole.NAME));
     List<String> privileges = privileges(call);
     forImages().stream().filter(one -> !privileges.contains(one)).forEach(privileges::add);
-    parts.add(new RolePart(root, role, privileges, user));
-    parts.add(new UserPart(root, user, machine.setupRecord()));
+    parts.addAll(AccessLimitPart.around(root, role, privileges, user, machine.setupRecord()));
     parts.add(new GrantPart(root, user, role));
     parts.add(
         new TokenPart(

@@ -9,6 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.install.AccessLimitPart;
 import pivm.engine.install.GrantPart;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.PartInstaller;
@@ -18,7 +19,6 @@ import pivm.engine.install.PivmRole;
 import pivm.engine.install.RolePart;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.ShownTokenPart;
-import pivm.engine.install.UserPart;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeCommand;
@@ -112,9 +112,8 @@ final class TokenSetup {
       Proxmox proxmox, SetupRecord setupRecord, List<ShownTokenPart> tokens) {
     String user = user();
     List<InstallPart> parts = new ArrayList<>();
-    parts.add(new RolePart(proxmox, role(), SetupParts.privileges(call), user));
-    parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
-    parts.add(new UserPart(proxmox, user, setupRecord));
+parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
+parts.addAll(AccessLimitPart.around(proxmox, role(), SetupParts.privileges(call), user, setupRecord));
     parts.add(new GrantPart(proxmox, user, AUDITOR));
     parts.add(new GrantPart(proxmox, user, role()));
     parts.add(new GrantPart(proxmox, user, LOG));

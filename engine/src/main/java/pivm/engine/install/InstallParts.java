@@ -38,7 +38,7 @@ public final class InstallParts {
       case "settings" ->
           new SettingsPart(layout.at(name), name, new java.util.LinkedHashMap<>(), List.of());
       case "timer" -> new TimerPart(layout.at(InstallLayout.UNITS), name, systemd);
-      case "role", "user", "grant", "token" ->
+      case "role", "user", "grant", "token", AccessLimitPart.TYPE ->
           root == null ? new UnreachablePart(entry) : onProxmox(entry, root);
       default -> null;
     };
@@ -52,6 +52,10 @@ public final class InstallParts {
       case "grant" -> {
         String[] words = entry.detail().split(" ", 2);
         yield new GrantPart(api, words[0], words[words.length - 1]);
+      }
+      case AccessLimitPart.TYPE -> {
+        String[] words = entry.detail().split(" ", 2);
+        yield new AccessLimitPart(api, words[0], words[words.length - 1]);
       }
       default -> {
         int mark = name.indexOf('!');

@@ -30,11 +30,16 @@ public final class PartRemover {
     this.parts = parts;
   }
 
-  /** Returns the objects to remove. */
+  /** Returns the objects to remove. A limit is removed after the roles that it restricts. */
   public List<SetupRecord.Entry> plan(boolean purge) {
-    return setupRecord.entries().reversed().stream()
-        .filter(entry -> purge || !entry.kept())
-        .toList();
+    var planned = new ArrayList<>(setupRecord.entries().reversed());
+    planned.removeIf(entry -> !purge && entry.kept());
+    List<SetupRecord.Entry> limits =
+        planned.stream().filter(entry -> entry.what().equals(AccessLimitPart.TYPE)).toList();
+    planned.removeAll(limits);
+    int grant = planned.stream().map(SetupRecord.Entry::what).toList().lastIndexOf("grant");
+    planned.addAll(grant + 1, limits);
+    return planned;
   }
 
   /**

@@ -1,6 +1,7 @@
 package pivm.engine.install;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -19,6 +20,7 @@ public final class ShownTokenPart implements InstallPart {
   private final String role;
   private final String other;
   private final boolean renew;
+  private final AccessLimitPart limit;
   private @Nullable String secret;
 
   /**
@@ -34,6 +36,7 @@ public final class ShownTokenPart implements InstallPart {
     this.role = role;
     this.other = other;
     this.renew = renew;
+    this.limit = AccessLimitPart.reading(proxmox, user + "!" + token);
   }
 
   @Override
@@ -84,6 +87,8 @@ public final class ShownTokenPart implements InstallPart {
   public void make() throws IOException {
     String at = "/access/users/" + user + "/token/" + token;
     boolean exists = access.tokens(user).contains(token);
+    List<String> privileges = access.role(role);
+    boolean modifies = privileges != null && privileges.contains(PrivilegeEscalation.EDITS_ROLES);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {
@@ -91,6 +96,10 @@ public final class ShownTokenPart implements InstallPart {
             access.call(ApiCall.delete(at));
           }
           Json answer = access.call(ApiCall.post(at).with("privsep", true));
+          if (modifies) {
+            // The user may be an administrator, who has no limit of its own.
+            access.call(limit.call());
+          }
           access.call(
               ApiCall.put("/access/acl")
                   .with("path", "/")

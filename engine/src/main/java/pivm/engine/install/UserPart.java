@@ -68,7 +68,7 @@ public final class UserPart implements InstallPart {
       return "it has other tokens: " + String.join(", ", tokens);
     }
     for (ProxmoxAccess.Grant grant : access.grants()) {
-      if (grant.principal().equals(id)) {
+      if (grant.principal().equals(id) && !AccessLimitPart.isLimit(grant)) {
         return "it has the role " + grant.role() + " on " + grant.path();
       }
     }

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.install.PivmRole;
+import pivm.engine.install.PrivilegeEscalation;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
@@ -55,7 +56,7 @@ public record GrantCommands(
             }
           });
           own(path, lacking)
-              .forEach((grantee, privileges) -> Role.add(roles, path, grantee, privileges));
+              .forEach((grantee, privileges) -> add(roles, path, grantee, privileges, lacking));
         });
     String commands = roles.stream().map(Role::command).collect(Collectors.joining("; "));
     return principal == null || !principal.contains("!") || owner != null
@@ -66,6 +67,32 @@ public record GrantCommands(
             + " --path "
             + missing.firstKey()
             + ")";
+  }
+
+  /**
+   * Privileges on {@code /} propagate to {@code /access}, where some of them let a token raise its
+   * own. Those are granted on {@code /} alone, and so are privileges that don't propagate at
+   * present.
+   */
+  private void add(
+      List<Role> roles,
+      String path,
+      String grantee,
+      SortedSet<String> privileges,
+      Set<String> lacking) {
+    var below = new TreeSet<>(privileges);
+    if (path.equals("/")) {
+      AccessRights present = owner == null || grantee.contains("--tokens") ? rights : owner;
+      Set<String> inherited = present.inherited().getOrDefault(path, new TreeSet<>());
+      below.removeIf(one ->
+          !inherited.contains(one) && (PrivilegeEscalation.raises(one) || !lacking.contains(one)));
+    }
+    if (below.equals(privileges) || lacking.stream().anyMatch(below::contains)) {
+      Role.add(roles, path, grantee, below);
+    }
+    if (!below.equals(privileges)) {
+      Role.add(roles, path, grantee + " --propagate 0", privileges);
+    }
   }
 
   private String user() {

@@ -47,8 +47,9 @@ final class ColumnGrid {
           widths[i] = Math.max(widths[i], line.length());
         }
         // A long command in the last column runs over the edge, where the terminal continues it.
-int command = i == widths.length - 1 ? width / 2 : Integer.MAX_VALUE;
-int piece = columns.get(i).whole() ? widths[i] : LineWrapper.longestPiece(row.get(i), command);
+        int command = i == widths.length - 1 ? width / 2 : Integer.MAX_VALUE;
+        int piece =
+            columns.get(i).whole() ? widths[i] : LineWrapper.longestPiece(row.get(i), command);
         least[i] = Math.max(least[i], piece);
       }
     }

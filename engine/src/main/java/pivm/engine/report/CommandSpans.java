@@ -42,7 +42,7 @@ final class CommandSpans {
 
   /** Returns the positions in the line at which it must not be broken. */
   static BitSet in(String text) {
-String line = text.replace(LineWrapper.TIE, ' ');
+    String line = text.replace(LineWrapper.TIE, ' ');
     var spans = new BitSet();
     Matcher start = START.matcher(line);
     for (int from = 0; from < line.length() && start.find(from); ) {
@@ -67,12 +67,13 @@ String line = text.replace(LineWrapper.TIE, ' ');
       }
       String bare = word.replaceFirst("[,;.:)]+$", "");
       boolean prose = PROSE.contains(bare) && !line.startsWith(" --", stop) && !inLoop(line, at);
-if (word.startsWith("(") || prose) {
+      if (word.startsWith("(") || prose) {
         return end;
       }
       plain = PLAIN_WORD.matcher(bare).matches() && !value ? plain + 1 : 0;
       end = plain <= PLAIN_WORDS && !word.isEmpty() ? stop - (word.length() - bare.length()) : end;
-      boolean chained = word.endsWith(";") && NEXT.matcher(line).region(stop, line.length()).lookingAt();
+      boolean chained =
+          word.endsWith(";") && NEXT.matcher(line).region(stop, line.length()).lookingAt();
       if (word.equals(".") || word.endsWith(":.") || word.endsWith("/.")) {
         end = stop;
       } else if (!bare.equals(word) && !chained) {
@@ -85,8 +86,6 @@ if (word.startsWith("(") || prose) {
     return end;
   }
 
-  
-
   /** True for the words {@code for} and {@code in} of a shell loop. */
   private static boolean inLoop(String line, int at) {
     int loop = line.lastIndexOf("; for ", at);
@@ -98,8 +97,7 @@ if (word.startsWith("(") || prose) {
     int at = from;
     while (at < line.length() && line.charAt(at) != ' ') {
       char one = line.charAt(at);
-      boolean apostrophe =
-          one == '\'' && at > from && Character.isLetter(line.charAt(at - 1));
+      boolean apostrophe = one == '\'' && at > from && Character.isLetter(line.charAt(at - 1));
       int closing = (one == '\'' && !apostrophe) || one == '"' ? line.indexOf(one, at + 1) : -1;
       at = Math.max(one == '\\' ? at + 1 : at, closing) + 1;
     }

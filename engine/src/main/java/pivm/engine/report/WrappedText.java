@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  */
 public final class WrappedText {
   /** Everything after "Next:" is a command, whichever program it runs. */
-private static final Pattern COMMAND = Pattern.compile("(?<=Next: ).+");
+  private static final Pattern COMMAND = Pattern.compile("(?<=Next: ).+");
 
   /**
    * @param width width of the terminal

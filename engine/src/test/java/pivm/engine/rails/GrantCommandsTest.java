@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.engine.rails.rule.RightsRailTest.rights;
 
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.AccessRights;
@@ -40,5 +44,23 @@ class GrantCommandsTest {
   @Test
   void whereTheUserCannotBeReadTheWayToLookIsTold() {
     assertThat(command(null)).endsWith("pveum user permissions ci@pve --path /vms/310)");
+  }
+
+  @Test
+  void aLaterGrantOnTheRootDoesNotSpreadAnEarlierOne() {
+    var held =
+        new TreeMap<String, SortedSet<String>>(
+            Map.of("/", new TreeSet<>(List.of("Sys.Audit", "Sys.Modify"))));
+    var inherited =
+        new TreeMap<String, SortedSet<String>>(Map.of("/", new TreeSet<>(List.of("Sys.Audit"))));
+    String commands =
+        new GrantCommands("ci@pve", new AccessRights(false, held, inherited), null)
+            .command("/", List.of("Sys.Console"));
+    assertThat(commands.split("; "))
+        .satisfiesExactly(
+            role -> assertThat(role).endsWith("--privs Sys.Audit,Sys.Console"),
+            entry -> assertThat(entry).doesNotContain("--propagate"),
+            role -> assertThat(role).endsWith("--privs Sys.Audit,Sys.Console,Sys.Modify"),
+            entry -> assertThat(entry).contains("--propagate 0"));
   }
 }

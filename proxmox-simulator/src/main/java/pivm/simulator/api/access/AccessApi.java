@@ -206,9 +206,11 @@ public final class AccessApi {
   }
 
   private static List<Doc> acl(Call call) {
+    boolean audits =
+        call.cluster().access().permissions(call.authId(), "/access").containsKey("Sys.Audit");
     List<Doc> found = new ArrayList<>();
     for (var entry : call.cluster().access().entries()) {
-      if (call.permissions().mayModifyPermissions(entry.path())) {
+      if (audits || call.permissions().mayModifyPermissions(entry.path())) {
         found.add(
             new Doc()
                 .put("path", entry.path())

@@ -1,0 +1,141 @@
+package pivm.engine.install;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.observe.Observer;
+import pivm.proxmox.Proxmox;
+
+/**
+ * A user or token that can raise its own privileges.
+ *
+ * <p>Below {@code /access}, Sys.Modify edits roles, User.Modify creates tokens for other users and
+ * changes memberships, Group.Allocate deletes groups, and Realm.Allocate changes the server that
+ * checks logins (pve-access-control, src/PVE/API2: Role.pm, User.pm, Group.pm, Domains.pm). With
+ * VM.Allocate, Pool.Allocate or Datastore.Allocate, a user can only pass on privileges that it has
+ * (ACL.pm).
+ *
+ * @param privileges the privileges that allow it
+ * @param commands the commands that prevent it without affecting any other path; empty for an
+ *     administrator, who was given Permissions.Modify on purpose
+ */
+public record PrivilegeEscalation(String principal, SortedSet<String> privileges, String commands) {
+
+  static final String ACCESS = "/access";
+  static final String EDITS_ROLES = "Sys.Modify";
+  private static final String EDITS_PERMISSIONS = "Permissions.Modify";
+  private static final Set<String> EDIT_USERS =
+      Set.of("User.Modify", "Group.Allocate", "Realm.Allocate");
+
+  /** Returns true if a privilege must not reach {@code /access}. */
+  public static boolean raises(String privilege) {
+    return privilege.equals(EDITS_ROLES)
+        || privilege.equals(EDITS_PERMISSIONS)
+        || EDIT_USERS.contains(privilege);
+  }
+
+  /**
+   * Checks the connected token, and everyone who has one of PIVM's roles on {@code /}, as far as
+   * the connection may see them.
+   *
+   * @param connected the connected user or token
+   */
+  public static List<PrivilegeEscalation> find(Proxmox proxmox, String connected) {
+    var access = new ProxmoxAccess(proxmox);
+    List<ProxmoxAccess.Grant> grants = access.grants();
+    var principals = new java.util.LinkedHashSet<String>();
+    if (connected.contains("!")) {
+      principals.add(connected);
+    }
+    grants.stream()
+        .filter(grant -> grant.path().equals("/") && grant.role().startsWith(PivmRole.NAME))
+        .filter(grant -> !grant.type().equals("group"))
+        .forEach(grant -> principals.add(grant.principal()));
+    List<PrivilegeEscalation> found = new ArrayList<>();
+    for (String principal : principals) {
+      AccessRights rights = Observer.rightsOf(proxmox, principal);
+      SortedSet<String> raising = rights == null ? new TreeSet<>() : raising(rights);
+      boolean own = principal.equals(connected);
+      if (rights == null || raising.isEmpty() || (!own && managesUsers(rights))) {
+        continue;
+      }
+      if (raising.contains(EDITS_PERMISSIONS)) {
+        found.add(new PrivilegeEscalation(principal, raising, ""));
+        continue;
+      }
+      String limited = limited(proxmox, principal, raising);
+      String commands = commands(access, grants, limited, rights);
+      if (found.stream().noneMatch(one -> one.commands().equals(commands))) {
+        found.add(new PrivilegeEscalation(principal, raising, commands));
+      }
+    }
+    return found;
+  }
+
+  /** Returns true for someone who administers users, whose access PIVM must not take away. */
+  static boolean managesUsers(AccessRights rights) {
+    return raising(rights).stream().anyMatch(one -> !one.equals(EDITS_ROLES));
+  }
+
+  /** Proxmox lists {@code /access} unless the user has no privileges there. */
+  static SortedSet<String> raising(AccessRights rights) {
+    var raising = new TreeSet<String>();
+    rights
+        .byPath()
+        .forEach((path, privileges) ->
+            privileges.stream().filter(one -> raises(path, one)).forEach(raising::add));
+    return raising;
+  }
+
+  private static boolean raises(String path, String privilege) {
+    return switch (privilege) {
+      case EDITS_ROLES -> path.equals(ACCESS);
+      case EDITS_PERMISSIONS -> path.equals("/") || path.startsWith(ACCESS);
+      default -> EDIT_USERS.contains(privilege) && path.startsWith(ACCESS);
+    };
+  }
+
+  /**
+   * Returns whose access has to be limited. Proxmox ignores the entries of a token without
+   * privilege separation, and a limit for the user also holds for all of its tokens. A token that
+   * has less than its user is known to be separated.
+   */
+  private static String limited(Proxmox proxmox, String principal, SortedSet<String> raising) {
+    String user = principal.split("!", 2)[0];
+    @Nullable AccessRights owner = Observer.rightsOf(proxmox, user);
+    return owner != null && !raising(owner).equals(raising) ? principal : user;
+  }
+
+  /**
+   * A role on a path replaces the inherited ones, and those of groups (src/PVE/AccessControl.pm,
+   * {@code roles}).
+   */
+  private static String commands(
+      ProxmoxAccess access, List<ProxmoxAccess.Grant> grants, String limited, AccessRights rights) {
+    String grantee = limited.contains("!") ? "--tokens '" + limited + "'" : "--users " + limited;
+    var paths = new TreeSet<>(Set.of(ACCESS));
+    List<String> removals = new ArrayList<>();
+    for (ProxmoxAccess.Grant grant : grants) {
+      List<String> privileges = grant.path().startsWith(ACCESS) ? access.role(grant.role()) : null;
+      if (privileges == null || privileges.stream().noneMatch(one -> raises(grant.path(), one))) {
+        continue;
+      }
+      if (grant.principal().equals(limited)) {
+        removals.add(
+            "pveum acl delete " + grant.path() + " " + grantee + " --roles " + grant.role());
+      } else if (grant.type().equals("group")) {
+        paths.add(grant.path());
+      }
+    }
+    List<String> commands = new ArrayList<>();
+    String role = AccessLimitPart.role(rights);
+    paths.forEach(
+        path -> commands.add("pveum acl modify " + path + " " + grantee + " --roles " + role));
+    commands.addAll(removals);
+    return String.join("; ", commands);
+  }
+}
