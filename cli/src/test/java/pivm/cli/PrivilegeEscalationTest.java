@@ -23,7 +23,7 @@ class PrivilegeEscalationTest {
   private static final String NODE_TOKEN = "pivm@pve!pivm-pve-1";
 
   /** Maps the arguments to the API like src/PVE/CLI/pveum.pm in pve-access-control. */
-private static final String PVEUM =
+  private static final String PVEUM =
 """
 pveum() {
   verb="$1 $2" name=$3
@@ -39,7 +39,7 @@ pveum() {
 }
 """;
 
-@TempDir Path folder;
+  @TempDir Path folder;
   private Simulation simulation;
   private Path bin;
   private InProcess root;
@@ -160,7 +160,7 @@ pveum() {
     root.run("setup", "--yes", "--root", "machine");
     SafeFile.write(
         folder.resolve("cluster/backup-jobs.json"),
-        "{\"backup_jobs\": [{\"id\": \"n\", \"schedule\": \"02:00\", \"all\": true, \"storage\": \"local\"}]}");
+        "{\"backup_jobs\": [{\"id\": \"nightly\", \"schedule\": \"02:00\", \"all\": true, \"storage\": \"local\"}]}");
     onNode(commands(withNodeToken().run("plan", "backup-jobs")));
     assertThat(privileges(NODE_TOKEN, "/access")).doesNotContain("Sys.Modify");
     InProcess.Result applied = withNodeToken().run("apply", "backup-jobs", "--yes");

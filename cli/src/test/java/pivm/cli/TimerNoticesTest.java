@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.Cluster;
 
 /** Timers have no visible output, so pending decisions are sent by mail. */
 class TimerNoticesTest {
@@ -131,6 +134,43 @@ class TimerNoticesTest {
         .asString()
         .startsWith("1 guest is in no backup job.")
         .contains("lxc 102 ct102");
+  }
+
+  @Test
+  void aFailureIsLoggedAndShownUntilTheMailHasLeftWithTheClustersName() throws IOException {
+    events = "backup";
+    SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]");
+    Path program = folder.resolve("sendmail");
+    String working = Files.readString(program);
+    Files.writeString(program, "#!/bin/sh\ncat >/dev/null; echo queue is full; exit 75\n");
+    assertThat(pivm("timer:pivm-drift").run("drift", "--quiet").err())
+        .contains("Not sent by mail", "queue is full");
+    assertThat(pivm("human").run("doctor").out())
+        .contains("1 notice could not be sent yet", "queue is full");
+    assertThat(pivm("human").run("status").out()).contains("1 notice could not be sent yet");
+
+    Files.writeString(program, working);
+    pivm("human").run("notify");
+    assertThat(pivm("human").run("doctor").out()).doesNotContain("could not be sent");
+    String name = simulation.cluster().with(Cluster::name);
+    try (Stream<Path> files = Files.list(inbox)) {
+      assertThat(files.map(TimerNoticesTest::subject))
+          .hasSize(2)
+          .allMatch(subject -> subject.startsWith("[" + name + "] "));
+    }
+  }
+
+  private static String subject(Path mail) {
+    try {
+      return Pattern.compile("\\?B\\?([^?]+)")
+          .matcher(Files.readString(mail))
+          .results()
+          .map(
+              word -> new String(Base64.getDecoder().decode(word.group(1)), StandardCharsets.UTF_8))
+          .collect(Collectors.joining());
+    } catch (IOException unreadable) {
+      throw new AssertionError(unreadable);
+    }
   }
 
   @Test

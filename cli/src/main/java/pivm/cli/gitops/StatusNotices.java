@@ -1,8 +1,8 @@
 package pivm.cli.gitops;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.report.notice.Notice;
-import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.PageAddress;
@@ -17,7 +17,7 @@ final class StatusNotices {
       return;
     }
     try {
-      NoticeSender.of(settings, AgentSettings.cluster(settings))
+      ClusterName.notices(settings)
           .sendOnce(
               new Notice(
                       event, status.sentence(), status.details(), settings.command("gitops status"))
@@ -30,7 +30,7 @@ final class StatusNotices {
 
   /** Retries failed notifications. */
   static void again(Workspace settings) throws InterruptedException {
-    NoticeSender.of(settings, AgentSettings.cluster(settings)).again(TimeSource.system().now());
+    ClusterName.notices(settings).again(TimeSource.system().now());
   }
 
   private static Notice.@Nullable Event event(SyncStatus status) {

@@ -31,21 +31,33 @@ public final class DoctorCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection().manifest();
+    options
+        .flag(
+            InstalledServices.HERE,
+            "don't check the timers, or repeat the checks in the services' sandboxes")
+        .connection()
+        .manifest();
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     report.fine("pivm", CommandCall.version() + ", Java " + Runtime.version());
     manifests(call);
     // If the settings can't be read, this command fails in the same way as every other command.
     call.settings();
     try {
       state(StateFolder.of(call.workspace()));
-      NoticeSender.refused(call.workspace())
+      NoticeSender.undelivered(call.workspace())
           .forEach(one -> report.bad("notices", one + "; try again with pivm notify"));
+      NoticeSender.check(
+              call.workspace(),
+              channel -> report.fine("notices", channel + " is set up; to try it: pivm notify"))
+          .forEach(problem -> report.bad("notices", problem));
       cluster(call);
-      new DoctorTimers(call, report).check();
+      if (!call.parsed().has(InstalledServices.HERE)) {
+        new DoctorTimers(call, report).check();
+        new DoctorServices(call, report).check();
+      }
     } catch (PivmException distrusted) {
       // All other checks need the folder.
       report.bad("state folder", distrusted.lines().getFirst(), distrusted.exit());

@@ -1,12 +1,17 @@
 package pivm.cli.install;
 
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.report.TextTable;
+import pivm.proxmox.json.Json;
 
 /** The findings of {@code pivm doctor}, one per line. */
 final class DoctorReport {
+  private static final String WRONG = "WRONG";
+
+  private final Set<String> problems = new HashSet<>();
   private final TextTable.Builder table = TextTable.of("Check", "Result", "Detail");
   private final Set<ExitCode> ends = EnumSet.noneOf(ExitCode.class);
 
@@ -28,7 +33,18 @@ final class DoctorReport {
    */
   void bad(String check, String detail, ExitCode end) {
     ends.add(end);
-    table.row(check, "WRONG", detail);
+    problems.add(detail);
+    table.row(check, WRONG, detail);
+  }
+
+  /** True if this problem has already been reported. */
+  boolean has(String problem) {
+    return problems.contains(problem);
+  }
+
+  /** True if a row of another report's JSON form is a problem. */
+  static boolean isBad(Json.Obj row) {
+    return WRONG.equals(row.text("result"));
   }
 
   /** The exit code that other commands would fail with because of these problems. */

@@ -112,8 +112,9 @@ final class TokenSetup {
       Proxmox proxmox, SetupRecord setupRecord, List<ShownTokenPart> tokens) {
     String user = user();
     List<InstallPart> parts = new ArrayList<>();
-parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
-parts.addAll(AccessLimitPart.around(proxmox, role(), SetupParts.privileges(call), user, setupRecord));
+    parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
+    parts.addAll(
+        AccessLimitPart.around(proxmox, role(), SetupParts.privileges(call), user, setupRecord));
     parts.add(new GrantPart(proxmox, user, AUDITOR));
     parts.add(new GrantPart(proxmox, user, role()));
     parts.add(new GrantPart(proxmox, user, LOG));

@@ -158,7 +158,7 @@ public final class StatusCommand implements Command {
     }
     BackupText.coverage(backups).forEach(one -> rows.add("Backups", one));
     waiting.forEach(one -> rows.add("Open", one));
-    NoticeSender.refused(call.workspace()).forEach(one -> rows.add("Notices", one));
+    NoticeSender.undelivered(call.workspace()).forEach(one -> rows.add("Notices", one));
     if (last != null) {
       rows.add("Last run", lastRun(call, last, holder));
     }
@@ -282,7 +282,7 @@ public final class StatusCommand implements Command {
         .put("waits", Json.array(waiting.stream().map(Json::of).toList()))
         .put(
             "notices",
-            Json.array(NoticeSender.refused(call.workspace()).stream().map(Json::of).toList()))
+            Json.array(NoticeSender.undelivered(call.workspace()).stream().map(Json::of).toList()))
         .put("cluster", seen.cluster().name())
         .put("version", seen.cluster().version())
         .put("quorate", quorate == null ? Json.Null.NULL : Json.of(quorate))

@@ -143,7 +143,7 @@ public final class ApplyFlow implements ApplyClient {
     ended = outcome;
     RunResult run = outcome.run();
     if (manager.context().actor() instanceof Actor.Timer) {
-      TimerNotices.send(call, manager, outcome, summary);
+      TimerNotices.send(call, outcome, summary);
     }
     if (run == null) {
       return left;

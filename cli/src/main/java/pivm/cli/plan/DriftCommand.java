@@ -73,7 +73,7 @@ public final class DriftCommand implements Command {
         authors = authors(planned, manager);
       }
       if (manager.context().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
-        TimerNotices.drift(call, manager, answer(planned.plan()), fields(planned.plan()));
+        TimerNotices.drift(call, answer(planned.plan()), fields(planned.plan()));
       }
       if (manager.context().actor() instanceof Actor.Timer) {
         TimerNotices.backups(call, manager, planned.inventory());

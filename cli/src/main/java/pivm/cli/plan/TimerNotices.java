@@ -7,6 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.notice.Notice;
@@ -26,10 +27,9 @@ final class TimerNotices {
   /**
    * @param summary the summary of the timer's run; null if nothing was run
    */
-  static void send(
-      CommandCall call, ClusterManager manager, ApplyOutcome outcome, @Nullable RunSummary summary)
+  static void send(CommandCall call, ApplyOutcome outcome, @Nullable RunSummary summary)
       throws InterruptedException {
-    NoticeSender notices = NoticeSender.of(call.workspace(), manager.connection().place());
+    NoticeSender notices = ClusterName.notices(call.workspace());
     RunResult run = outcome.run();
     Instant now = TimeSource.system().now();
     String pages = PageAddress.of(call.workspace());
@@ -48,16 +48,13 @@ final class TimerNotices {
   static void backups(CommandCall call, ClusterManager manager, Inventory seen)
       throws InterruptedException {
     BackupCoverage.notify(
-        manager,
-        seen,
-        NoticeSender.of(call.workspace(), manager.connection().place()),
-        PageAddress.of(call.workspace()));
+        manager, seen, ClusterName.notices(call.workspace()), PageAddress.of(call.workspace()));
   }
 
   /** Reports manual changes. */
-  static void drift(CommandCall call, ClusterManager manager, String answer, List<String> fields)
+  static void drift(CommandCall call, String answer, List<String> fields)
       throws InterruptedException {
-    NoticeSender.of(call.workspace(), manager.connection().place())
+    ClusterName.notices(call.workspace())
         .sendOnce(
             new Notice(Notice.Event.DRIFT, answer, fields, "pivm drift")
                 .on(PageAddress.of(call.workspace())),

@@ -53,7 +53,15 @@ public final class CommandCall {
                 shell.shipped(),
                 shell.environment(),
                 parsed.places(),
-                this::printProgress));
+                this::printRemark));
+  }
+
+  private void printRemark(String remark) {
+    if (remark.startsWith(Workspace.ERROR)) {
+      printReason(remark);
+    } else {
+      printProgress(remark);
+    }
   }
 
   private static Format format(ParsedArguments parsed) {

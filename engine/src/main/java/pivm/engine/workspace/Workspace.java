@@ -22,6 +22,9 @@ public final class Workspace {
   /** The option that selects a cluster. */
   public static final String CLUSTER = "--cluster";
 
+  /** The beginning of a remark that reports a failure. */
+  public static final String ERROR = "error: ";
+
   private final Path directory;
   private final Path home;
   private final Path shipped;
@@ -114,6 +117,11 @@ public final class Workspace {
   /** Shows a warning to the user. */
   public void remark(String sentence) {
     remarks.accept(sentence);
+  }
+
+  /** Reports a failure that doesn't end the command. It is shown even with {@code --quiet}. */
+  public void reportError(String sentence) {
+    remarks.accept(ERROR + sentence);
   }
 
   /**

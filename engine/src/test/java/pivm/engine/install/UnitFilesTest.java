@@ -154,4 +154,33 @@ class UnitFilesTest {
     assertThatThrownBy(() -> JobSchedules.of("x.json", "{\"schedule\": 7}", "daily"))
         .hasMessageContaining("must be a string");
   }
+
+  @Test
+  void aTrialGetsTheSandboxAndTheDropInsButNotTheCommand() {
+    String shown =
+"""
+[Unit]
+After=network-online.target
+[Service]
+Type=oneshot
+ExecStart=/usr/bin/pivm drift
+StandardOutput=append:/var/log/pivm/pivm.log
+# Runs as root
+CapabilityBoundingSet=
+ProtectSystem=strict
+
+# /etc/systemd/system/pivm-drift.service.d/override.conf
+[Service]
+Environment = PIVM_NOTIFICATIONS_MAIL=ops@example.org
+""";
+    assertThat(UnitSandbox.parse("pivm-drift.service", shown).command("notify"))
+        .containsSubsequence(
+            "systemd-run",
+            "--property=CapabilityBoundingSet=",
+            "--property=ProtectSystem=strict",
+            "--property=Environment=PIVM_NOTIFICATIONS_MAIL=ops@example.org",
+            "/usr/bin/pivm",
+            "notify")
+        .noneMatch(word -> word.matches(".*(ExecStart|After|StandardOutput|Type)=.*"));
+  }
 }

@@ -13,6 +13,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
@@ -22,7 +23,6 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DateText;
-import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.store.Store;
@@ -66,11 +66,7 @@ record DriftWatch(CommitRun runs, Store store) {
       planned = manager.plan(runs.request(all)).planned();
       corrected = corrected(manager);
       Workspace settings = runs.settings();
-      BackupCoverage.notify(
-          manager,
-          planned.inventory(),
-          NoticeSender.of(settings, manager.connection().place()),
-          "");
+      BackupCoverage.notify(manager, planned.inventory(), ClusterName.notices(settings), "");
       differ = DriftLog.fields(planned.plan());
       since = log.seen(differ, compared, now);
       if (!differ.isEmpty()) {

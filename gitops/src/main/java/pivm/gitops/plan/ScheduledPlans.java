@@ -12,11 +12,11 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.notice.Notice;
-import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.PageAddress;
@@ -260,7 +260,7 @@ public record ScheduledPlans(Store store) {
 
   private static void sendNotice(ClusterManager manager, PlanRecord ended, Instant now)
       throws InterruptedException {
-    NoticeSender.of(manager.workspace(), manager.connection().place()).sendOnce(notice(ended), now);
+    ClusterName.notices(manager.workspace()).sendOnce(notice(ended), now);
   }
 
   /** Describes how a scheduled plan has ended. */

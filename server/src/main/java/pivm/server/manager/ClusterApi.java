@@ -233,7 +233,9 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     // unreachable.
     List<String> unsentNotices =
         cache.getAndRefresh(
-            "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.workspace()));
+            "untold",
+            ClusterCache.SLOWLY,
+            manager -> NoticeSender.undelivered(manager.workspace()));
     GuestOverview fleet = index.guests();
     RunIndex runIndex = index.runs();
     RunLine last = runIndex.last(rights);

@@ -17,4 +17,11 @@ interface NoticeChannel {
    * @throws InterruptedException if the thread is interrupted
    */
   void send(Notice notice, String cluster) throws IOException, InterruptedException;
+
+  /**
+   * Checks what can be checked without sending anything.
+   *
+   * @throws IOException if a notification would fail
+   */
+  default void check() throws IOException {}
 }

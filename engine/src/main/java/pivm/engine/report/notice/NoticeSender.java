@@ -1,7 +1,8 @@
 package pivm.engine.report.notice;
 
 import java.io.IOException;
-import java.net.URI;
+import java.io.InterruptedIOException;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,11 +16,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.NotificationKeys;
-import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.RecordCodec;
@@ -27,8 +27,6 @@ import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
-import pivm.engine.workspace.secret.SecretSource;
-import pivm.engine.workspace.secret.SecretUnavailable;
 import pivm.proxmox.json.Json;
 
 /**
@@ -50,6 +48,9 @@ public final class NoticeSender {
    */
   private static final Duration LONGEST = Duration.ofMinutes(2);
 
+  /** After a timeout, a channel is left alone, so that it doesn't delay every notification. */
+  private static final Duration PAUSE_OF_SLOW = Duration.ofMinutes(2);
+
   /** If the cause still exists after this time, the notification is sent again. */
   private static final Duration REMEMBERED = Duration.ofDays(7);
 
@@ -66,14 +67,14 @@ public final class NoticeSender {
           .with(optional(Notice.class, "event"), optional(Refusal.class, "refused"));
 
   private final Store store;
-  private final String cluster;
+  private final Supplier<String> cluster;
   private final Set<String> events;
   private final List<NoticeChannel> channels;
   private final Consumer<String> trouble;
 
   NoticeSender(
       Store store,
-      String cluster,
+      Supplier<String> cluster,
       Set<String> events,
       List<NoticeChannel> channels,
       Consumer<String> trouble) {
@@ -87,81 +88,45 @@ public final class NoticeSender {
   /**
    * Creates a sender from the settings. The record of sent notifications is kept on this machine.
    *
-   * @param cluster the cluster's display name, even if there is only one cluster
+   * @param cluster finds the cluster's name; only called if there is something to send
    */
-  public static NoticeSender of(Workspace workspace, String cluster) {
+  public static NoticeSender of(Workspace workspace, Supplier<String> cluster) {
     Settings settings = workspace.settings();
-    List<NoticeChannel> channels = new ArrayList<>();
-    String mail = settings.text(NotificationKeys.MAIL);
-    if (mail != null) {
-      try {
-        channels.add(mail(workspace, List.of(mail.strip().split("[,\\s]+"))));
-      } catch (SecretUnavailable | IllegalArgumentException wrong) {
-        workspace.remark("No mail was sent: " + wrong.getMessage() + ".");
-      }
-    }
-    String address = settings.text(NotificationKeys.WEBHOOK);
-    if (address != null) {
-      try {
-        channels.add(webhook(workspace, address));
-      } catch (SecretUnavailable missing) {
-        workspace.remark("No webhook was called: " + missing.getMessage() + ".");
-      } catch (IllegalArgumentException wrong) {
-        // The address isn't shown, because it may contain a token.
-        workspace.remark("No webhook was called: notifications.webhook is not a valid URL.");
-      }
-    }
+    NoticeChannels channels = NoticeChannels.of(workspace);
+    channels.problems().forEach(workspace::reportError);
     String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
     String one = workspace.option(Workspace.CLUSTER);
     return new NoticeSender(
         noticeStore(workspace),
-        one == null ? cluster : one,
+        one == null ? cluster : () -> one,
         Set.copyOf(List.of(events.strip().split("[,\\s]+"))),
-        channels,
-        workspace::remark);
-  }
-
-  private static NoticeChannel mail(Workspace workspace, List<String> to) {
-    Settings settings = workspace.settings();
-    String server = settings.text(NotificationKeys.SMTP);
-    if (server == null) {
-      return new LocalMail(Objects.requireNonNull(settings.text(NotificationKeys.SENDMAIL)), to);
-    }
-    URI place = server.matches("smtps?://\\S+") ? URI.create(server) : null;
-    if (place == null || place.getHost() == null) {
-      throw new IllegalArgumentException(
-          "notifications.smtp must be smtp://SERVER:PORT or smtps://SERVER");
-    }
-    String from = settings.text(NotificationKeys.FROM);
-    return new SmtpMail(
-        place,
-        secret(workspace, NotificationKeys.SMTP_PASSWORD),
-        from == null ? to.getFirst() : from,
-        to);
-  }
-
-  private static @Nullable String secret(Workspace workspace, SettingKey key) {
-    String stored = workspace.settings().text(key);
-    SecretReference reference = stored == null ? null : SecretReference.parse(stored);
-    return reference == null
-        ? null
-        : new SecretSource(workspace.environment(), workspace.directory()).read(reference);
-  }
-
-  private static Webhook webhook(Workspace workspace, String address) {
-    URI place = URI.create(address);
-    if (place.getHost() == null) {
-      throw new IllegalArgumentException("it doesn't specify a server");
-    }
-    return new Webhook(
-        place,
-        secret(workspace, NotificationKeys.TOKEN),
-        workspace.settings().text(NotificationKeys.TEMPLATE));
+        channels.usable(),
+        workspace::reportError);
   }
 
   /** True if notifications of this type are sent through any channel. */
   public boolean sends(Notice.Event event) {
     return !channels.isEmpty() && events.contains(event.word());
+  }
+
+  /**
+   * Checks the configured channels as far as possible without sending anything.
+   *
+   * @param passed receives the name of each channel without a problem
+   * @return the problems
+   */
+  public static List<String> check(Workspace workspace, Consumer<String> passed) {
+    NoticeChannels channels = NoticeChannels.of(workspace);
+    List<String> problems = new ArrayList<>(channels.problems());
+    for (NoticeChannel channel : channels.usable()) {
+      try {
+        channel.check();
+        passed.accept(channel.name());
+      } catch (IOException failed) {
+        problems.add(channel.name() + " can't be sent: " + failed.getMessage());
+      }
+    }
+    return problems;
   }
 
   /** Returns the names of the configured channels. */
@@ -189,6 +154,8 @@ public final class NoticeSender {
    *
    * @param taken when a process started to send it; null if none is sending it
    * @param refusal permanent rejection of this notification, with its time; null if there is none
+   * @param failure why the last attempt failed, unless it was rejected; null if it didn't fail
+   * @param timedOut when the last attempt timed out; null if it didn't
    */
   private record Entry(
       String id,
@@ -196,7 +163,9 @@ public final class NoticeSender {
       Instant at,
       @Nullable Notice waits,
       @Nullable Instant taken,
-      @Nullable Refusal refusal) {
+      @Nullable Refusal refusal,
+      @Nullable String failure,
+      @Nullable Instant timedOut) {
 
     /** True if it is time to try sending the notification again. */
     boolean isDue(Instant now) {
@@ -210,11 +179,30 @@ public final class NoticeSender {
     }
 
     Entry taken(@Nullable Instant by) {
-      return new Entry(id, channel, at, waits, by, refusal);
+      return new Entry(id, channel, at, waits, by, refusal, failure, timedOut);
     }
 
     Entry after(boolean over, @Nullable Refusal why) {
-      return new Entry(id, channel, at, over ? null : waits, null, why);
+      return new Entry(id, channel, at, over ? null : waits, null, why, null, null);
+    }
+
+    Entry failed(boolean over, IOException cause, Instant now) {
+      boolean slow =
+          cause instanceof InterruptedIOException || cause instanceof HttpTimeoutException;
+      return new Entry(
+          id,
+          channel,
+          at,
+          over ? null : waits,
+          null,
+          refusal,
+          String.valueOf(cause.getMessage()),
+          slow ? now : null);
+    }
+
+    /** True if the channel has just made a process wait in vain. */
+    boolean hasJustTimedOut(Instant now) {
+      return timedOut != null && Duration.between(timedOut, now).abs().compareTo(PAUSE_OF_SLOW) < 0;
     }
   }
 
@@ -222,13 +210,22 @@ public final class NoticeSender {
   private record Refusal(Instant at, String why) {}
 
   /**
-   * Returns the notifications that were not delivered because a channel rejects them.
+   * Returns the notifications that were not delivered, because a channel rejects them or has
+   * failed.
    *
    * @return a sentence for each channel
    */
-  public static List<String> refused(Workspace workspace) {
+  public static List<String> undelivered(Workspace workspace) {
     var refused = new TreeMap<String, List<Refusal>>();
+    var failures = new TreeMap<String, String>();
+    List<Entry> waiting = new ArrayList<>();
     for (Entry entry : entries(noticeStore(workspace).read(DOCUMENT))) {
+      if (entry.waits() != null && entry.refusal() == null) {
+        waiting.add(entry);
+        if (entry.failure() != null) {
+          failures.put(entry.channel(), entry.failure());
+        }
+      }
       if (entry.refusal() != null) {
         refused.computeIfAbsent(entry.channel(), _ -> new ArrayList<>()).add(entry.refusal());
       }
@@ -241,6 +238,14 @@ public final class NoticeSender {
                 + channel
                 + ": "
                 + all.getLast().why()));
+    failures.forEach((channel, why) ->
+        sentences.add(
+            CountedNouns.of(
+                    waiting.stream().filter(one -> one.channel().equals(channel)).count(), "notice")
+                + " could not be sent yet by "
+                + channel
+                + ": "
+                + why));
     return sentences;
   }
 
@@ -277,7 +282,7 @@ public final class NoticeSender {
         String name = channel.name();
         if (entries.stream()
             .noneMatch(one -> one.id().equals(notice.id()) && one.channel().equals(name))) {
-          entries.add(new Entry(notice.id(), name, now, notice, null, null));
+          entries.add(new Entry(notice.id(), name, now, notice, null, null, null, null));
         }
       }
     });
@@ -292,6 +297,9 @@ public final class NoticeSender {
               .filter(one -> one.name().equals(entry.channel()))
               .findFirst()
               .orElse(null);
+      if (channel != null && entry.hasJustTimedOut(now)) {
+        away.add(channel);
+      }
       // Skip a channel that is unavailable; otherwise every notification would have to wait for it.
       if (notice == null
           || channel == null
@@ -303,7 +311,7 @@ public final class NoticeSender {
       boolean old = entry.at().plus(RETENTION).isBefore(now);
       Entry after;
       try {
-        channel.send(notice, cluster);
+        channel.send(notice, cluster.get());
         after = entry.after(true, null);
       } catch (NoticeRefused refused) {
         sendOnce(channel, refused.partly() ? "" : ", the others are", refused);
@@ -313,7 +321,7 @@ public final class NoticeSender {
       } catch (IOException gone) {
         sendOnce(channel, ", will retry", gone);
         away.add(channel);
-        after = entry.after(old, entry.refusal());
+        after = entry.failed(old, gone, now);
       }
       replace(entry.taken(now), after);
     }
@@ -336,7 +344,7 @@ public final class NoticeSender {
   private boolean send(NoticeChannel channel, Notice notice, String next)
       throws InterruptedException {
     try {
-      channel.send(notice, cluster);
+      channel.send(notice, cluster.get());
       return true;
     } catch (IOException refused) {
       sendOnce(channel, next, refused);

@@ -49,6 +49,27 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
 
   @Override
   public void send(Notice notice, String cluster) throws IOException {
+    talk(session -> sendMessage(session, notice, cluster));
+  }
+
+  /** Logs in and names the sender and the recipients, but sends no message. */
+  @Override
+  public void check() throws IOException {
+    talk(session -> {
+      begin(session);
+      for (String one : to) {
+        session.ask("RCPT TO:<" + one + ">", "2");
+      }
+      session.writeLine("QUIT");
+    });
+  }
+
+  /** What is said to the server after the greeting. */
+  private interface Dialogue {
+    void hold(SmtpSession session) throws IOException;
+  }
+
+  private void talk(Dialogue dialogue) throws IOException {
     boolean secure = "smtps".equals(server.getScheme());
     int port = server.getPort() > 0 ? server.getPort() : secure ? SECURE : PLAIN;
     try (var socket = new Socket()) {
@@ -58,7 +79,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
         try (var session = new SmtpSession(encrypted(socket))) {
           session.expect("2");
           session.greet();
-          deliver(session, notice, cluster);
+          deliver(session, dialogue);
         }
         return;
       }
@@ -66,7 +87,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       session.expect("2");
       String offers = session.greet();
       if (password == null) {
-        deliver(session, notice, cluster);
+        deliver(session, dialogue);
         return;
       }
       if (!offers.contains("STARTTLS")) {
@@ -76,7 +97,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       session.ask("STARTTLS", "2");
       try (var hidden = new SmtpSession(encrypted(socket))) {
         hidden.greet();
-        deliver(hidden, notice, cluster);
+        deliver(hidden, dialogue);
       }
     }
   }
@@ -91,21 +112,25 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     return socket;
   }
 
-  private void deliver(SmtpSession session, Notice notice, String cluster) throws IOException {
+  private static void deliver(SmtpSession session, Dialogue dialogue) throws IOException {
     try {
-      sendMessage(session, notice, cluster);
+      dialogue.hold(session);
     } catch (UnexpectedReply other) {
       throw other.isPermanent() ? new NoticeRefused(String.valueOf(other.getMessage())) : other;
     }
   }
 
-  private void sendMessage(SmtpSession session, Notice notice, String cluster) throws IOException {
+  private void begin(SmtpSession session) throws IOException {
     if (password != null) {
       String user = Objects.requireNonNullElse(server.getUserInfo(), from);
       byte[] login = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
       session.ask("AUTH PLAIN " + Base64.getEncoder().encodeToString(login), "2");
     }
     session.ask("MAIL FROM:<" + from + ">", "2");
+  }
+
+  private void sendMessage(SmtpSession session, Notice notice, String cluster) throws IOException {
+    begin(session);
     IOException refused = null;
     int taken = 0;
     for (String one : to) {
@@ -122,7 +147,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     }
     session.ask("DATA", "3");
     String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC));
-    String host = from.substring(from.indexOf('@') + 1);
+    String host = from.contains("@") ? from.substring(from.indexOf('@') + 1) : "localhost";
     // No line starts with a dot, so none has to be escaped.
     session.ask(
         "From: PIVM <"

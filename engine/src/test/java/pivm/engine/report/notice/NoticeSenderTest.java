@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.store.FileStore;
@@ -40,7 +42,7 @@ class NoticeSenderTest {
   private NoticeSender notices(NoticeChannel... channels) {
     return new NoticeSender(
         new FileStore(folder.resolve("notices")),
-        "pve-1",
+        () -> "pve-1",
         Set.of("failed"),
         List.of(channels),
         trouble::add);
@@ -178,9 +180,11 @@ class NoticeSenderTest {
                   folder.resolve("state").toString()),
               Map.of(),
               trouble::add);
-      NoticeSender.of(site, "pve-1").sendOnce(NOTICE, NOW);
+      NoticeSender.of(site, () -> "pve-1").sendOnce(NOTICE, NOW);
     }
-    assertThat(trouble).hasSize(2).allMatch(line -> line.startsWith("No webhook was called: "));
+    assertThat(trouble)
+        .hasSize(2)
+        .allMatch(line -> line.startsWith("error: No webhook was called: "));
     assertThat(trouble).noneMatch(line -> line.contains("canary"));
   }
 
@@ -227,7 +231,8 @@ class NoticeSenderTest {
     Path program = folder.resolve("sendmail");
     Files.writeString(program, "#!/bin/sh\ncat > " + folder.resolve("mail") + "\n");
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-    new LocalMail(program.toString(), List.of("ops@example.org")).send(NOTICE, "pve-1\nBcc: x@y");
+    LocalMail.of(program.toString(), null, List.of("ops@example.org"))
+        .send(NOTICE, "pve-1\nBcc: x@y");
 
     String mail = Files.readString(folder.resolve("mail"));
     assertThat(mail).startsWith("To: ops@example.org\nSubject: =?utf-8?B?").doesNotContain("Bcc");
@@ -274,13 +279,13 @@ class NoticeSenderTest {
             Map.of("PIVM_SETUP_STATE_DIR", folder.toString()),
             Map.of(),
             trouble::add);
-    assertThat(NoticeSender.refused(site))
+    assertThat(NoticeSender.undelivered(site))
         .containsExactly("1 notice was refused by way: it answers with 400");
 
     way.bad = "";
     notices(way).again(NOW.plus(Duration.ofHours(2)));
     assertThat(way.taken).containsExactly("good", "bad");
-    assertThat(NoticeSender.refused(site)).isEmpty();
+    assertThat(NoticeSender.undelivered(site)).isEmpty();
   }
 
   @Test
@@ -301,5 +306,28 @@ class NoticeSenderTest {
             cut -> assertThat(cut.getBytes(StandardCharsets.UTF_8).length).isBetween(4000, 4096))
         .contains("pivm status");
     assertThat(NOTICE.text(4096)).isEqualTo(NOTICE.text());
+  }
+
+  @Test
+  void aChannelThatTimedOutIsNotWaitedForAgainAtOnce() throws Exception {
+    var attempts = new AtomicInteger();
+    var slow =
+        new NoticeChannel() {
+          @Override
+          public String name() {
+            return "slow";
+          }
+
+          @Override
+          public void send(Notice notice, String cluster) throws IOException {
+            attempts.incrementAndGet();
+            throw new SocketTimeoutException("no answer");
+          }
+        };
+    notices(slow).sendOnce(notice("first"), NOW);
+    notices(slow).sendOnce(notice("second"), NOW.plusSeconds(20));
+    assertThat(attempts).hasValue(1);
+    notices(slow).again(NOW.plusSeconds(300));
+    assertThat(attempts).hasValue(2);
   }
 }

@@ -11,11 +11,15 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Sends mail through a test server, which may reject it. */
 class SmtpMailTest {
@@ -75,6 +79,37 @@ class SmtpMailTest {
     @Override
     public void close() throws IOException {
       socket.close();
+    }
+  }
+
+  @Test
+  void aSendmailThatCannotReachItsQueueIsEndedAndTheLocalServerGetsTheMail(@TempDir Path folder)
+      throws Exception {
+    Path program = folder.resolve("sendmail");
+    Files.writeString(
+        program,
+"""
+#!/bin/sh
+cat >/dev/null
+echo 'postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied' >&2
+sleep 60
+""");
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    SmtpMail closed;
+    try (var server = new MailServer("")) {
+      closed = server.mail(null);
+      new LocalMail(program.toString(), false, closed).send(NOTICE, "lab");
+      assertThat(server.heard).contains("RCPT TO:<ops@example.org>", "DATA");
+    }
+    assertThatThrownBy(() -> new LocalMail(program.toString(), true, closed).check())
+        .hasMessageContainingAll("from a sandbox", "start Postfix");
+  }
+
+  @Test
+  void aCheckNamesTheRecipientsAndSendsNothing() throws Exception {
+    try (var server = new MailServer("RCPT TO:<mara")) {
+      assertThatThrownBy(server.mail(null)::check).hasMessageContaining("550 not here");
+      assertThat(server.heard).doesNotContain("DATA");
     }
   }
 
