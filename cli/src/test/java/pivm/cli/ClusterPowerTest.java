@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.guest.HaApi;
@@ -138,6 +141,96 @@ class ClusterPowerTest {
     assertThat(pivm.run("cluster", "start", "--yes").err()).contains("nothing to do");
     assertThat(pivm.run("cluster", "shutdown", "--dry-run").out())
         .contains("measured for 4 of 4 guests");
+  }
+
+  @Test
+  void rootOnANodeIsNotStoppedByTheTokenOfAStandardInstallation() throws IOException {
+    List<Integer> before = running();
+    Map<String, String> node = new HashMap<>();
+    node.put("PATH", simulation.nodeCommands(folder.resolve("bin")).toString());
+    node.put(
+        "PIVM_PROXMOX_PMXCFS",
+        simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve"))).toString());
+    InProcess.in(folder).with(node).run("setup", "--yes", "--root", "machine");
+    node.putAll(InProcess.over(simulation, "PIVM_ACTOR", "human", "PIVM_SETUP_ROOT", "machine"));
+    node.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    node.put("PIVM_TOKEN", "file:" + folder.resolve("machine/var/lib/pivm/token"));
+    InProcess root = InProcess.in(folder).with(node);
+    assertThat(root.run("cluster", "shutdown", "--unattended", "--via", "api").exit())
+        .isEqualTo(ExitCode.NOT_PERMITTED);
+    SafeFile.write(
+        folder.resolve("machine/etc/nut/upsmon.conf"), "SHUTDOWNCMD \"pivm cluster shutdown\"\n");
+    assertThat(root.run("doctor").out()).contains("nothing blocks it", "lacks --unattended");
+
+    InProcess.Result down = root.run("cluster", "shutdown", "--unattended");
+    assertThat(down.exit()).as(down.toString()).isEqualTo(ExitCode.DONE);
+    powerReturns("pve-1", "pve-2", "pve-3");
+    InProcess.Result up = root.run("cluster", "start", "--yes");
+    assertThat(up.exit()).as(up.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(running()).isEqualTo(before);
+  }
+
+  @Test
+  void monitorsOutliveOtherNodesAndTheLastNodeWaitsForAll() {
+    simulation.cluster().change(state -> state.ceph().leaveOut("pve-3"));
+    List<String> seen = new CopyOnWriteArrayList<>();
+    Faults.in(simulation.cluster())
+        .once(
+            request -> {
+              if (request.path().matches(".*/nodes/[^/]+/status")
+                  && request.method().equals("POST")) {
+                seen.add(
+                    request.path().replaceAll(".*/nodes/|/status", "")
+                        + " with "
+                        + simulation
+                            .cluster()
+                            .with(state ->
+                                state.nodes().stream().filter(node -> node.isOnline()).count()));
+              }
+              return false;
+            },
+            new Fault.ErrorResponse(500, "never"));
+    InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
+    assertThat(seen)
+        .as(down.toString())
+        .containsExactly("pve-3 with 3", "pve-2 with 2", "pve-1 with 1");
+  }
+
+  @Test
+  void cephIsFoundThroughANodeThatHasNone() {
+    simulation.cluster().change(state -> state.ceph().leaveOut("pve-1"));
+    assertThat(pivm.run("cluster", "shutdown", "--dry-run").out())
+        .contains("pve-1 has no Ceph, so noout isn't set");
+    simulation.cluster().change(state -> state.ceph().flag("noout", true));
+    assertThat(pivm.run("cluster", "shutdown", "--dry-run").out()).doesNotContain("noout");
+  }
+
+  @Test
+  void theStartWaitsForAnotherRun() throws Exception {
+    List<Integer> before = running();
+    pivm.run("cluster", "shutdown", "--unattended");
+    powerReturns("pve-1", "pve-2", "pve-3");
+    Path records;
+    try (Stream<Path> clusters = Files.list(folder.resolve("state/clusters"))) {
+      records = clusters.findFirst().orElseThrow();
+    }
+    Store.Held timer = new FileStore(records).lock("apply");
+    assertThat(pivm.run("cluster", "start", "--yes", "--wait", "0").err()).contains("another run");
+    // The first two managers find out that the nodes are back, and that the timer is running.
+    var managers = new AtomicInteger();
+    Faults.in(simulation.cluster())
+        .once(
+            request -> {
+              if (request.path().endsWith("/certificates/info")
+                  && managers.incrementAndGet() == 3) {
+                timer.close();
+              }
+              return false;
+            },
+            new Fault.ErrorResponse(500, "never"));
+    InProcess.Result up = pivm.run("cluster", "start", "--yes");
+    assertThat(up.err()).contains("Waiting for another run to finish.");
+    assertThat(running()).isEqualTo(before);
   }
 
   @Test

@@ -34,7 +34,7 @@ public final class DoctorCommand implements Command {
     options
         .flag(
             InstalledServices.HERE,
-            "don't check the timers, or repeat the checks in the services' sandboxes")
+            "skip the checks of the cluster shutdown, the timers and their sandboxes")
         .connection()
         .manifest();
   }
@@ -55,6 +55,7 @@ public final class DoctorCommand implements Command {
           .forEach(problem -> report.bad("notices", problem));
       cluster(call);
       if (!call.parsed().has(InstalledServices.HERE)) {
+        new DoctorShutdown(call, report).check();
         new DoctorTimers(call, report).check();
         new DoctorServices(call, report).check();
       }

@@ -37,7 +37,7 @@ final class ClusterShutdownCommand implements Command {
         call.parsed().has("--timeout")
             ? (Integer) call.parsed().number("--timeout", 0, 1, 86_400)
             : null;
-    try (ClusterManager manager = ClusterStartCommand.manager(call)) {
+    try (ClusterManager manager = PowerManager.open(call)) {
       var flow =
           new ApplyFlow(
               call, manager, new Request.ShutDownCluster(new ShutdownOptions(timeout, unattended)));

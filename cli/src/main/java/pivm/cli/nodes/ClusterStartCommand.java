@@ -3,8 +3,6 @@ package pivm.cli.nodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -13,7 +11,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.run.lock.ClusterLock;
+import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -21,6 +20,7 @@ import pivm.proxmox.TimeSource;
 final class ClusterStartCommand implements Command {
   private static final int WAIT_SECONDS = 600;
   private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
 
   @Override
   public void declare(CommandOptions options) {
@@ -37,7 +37,26 @@ final class ClusterStartCommand implements Command {
     boolean forget = call.parsed().has("--forget");
     int seconds = call.parsed().number("--wait", shows || forget ? 0 : WAIT_SECONDS, 0, 86_400);
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
-    try (ClusterManager manager = manager(call)) {
+    boolean told = false;
+    while (true) {
+      try {
+        return start(call, shows, forget);
+      } catch (PivmException failure) {
+        if (!isAnotherRun(failure) || (seconds == 0 && call.parsed().has("--wait"))) {
+          throw failure;
+        }
+        if (!told) {
+          call.printProgress("Waiting for another run to finish.");
+          told = true;
+        }
+        TimeSource.system().sleep(BETWEEN_TRIES);
+      }
+    }
+  }
+
+  private static ExitCode start(CommandCall call, boolean shows, boolean forget)
+      throws InterruptedException {
+    try (ClusterManager manager = PowerManager.open(call)) {
       if (manager.power().unfinished() == null) {
         call.printProgress("There is no cluster shutdown to undo; nothing to do.");
         return ExitCode.DONE;
@@ -60,7 +79,7 @@ final class ClusterStartCommand implements Command {
     String lastMessage = "";
     while (TimeSource.system().now().isBefore(until)) {
       String awaited;
-      try (ClusterManager manager = call.manager()) {
+      try (ClusterManager manager = PowerManager.open(call, call.workspace())) {
         awaited = manager.power().awaited();
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable booting) {
         awaited = "Proxmox to answer";
@@ -76,16 +95,9 @@ final class ClusterStartCommand implements Command {
     }
   }
 
-  /** Opens a manager that uses the manifests from the cluster's git repository. */
-  static ClusterManager manager(CommandCall call) throws InterruptedException {
-    Workspace workspace;
-    try {
-      workspace = new FollowedRepository().working(call, _ -> List.of());
-    } catch (PivmException | IOException unreadable) {
-      call.printProgress(
-          "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
-      workspace = call.workspace();
-    }
-    return ClusterManager.open(workspace, call.caller());
+  /** At boot, a timer may be quicker than this command. */
+  private static boolean isAnotherRun(PivmException failure) {
+    return failure.getCause() instanceof Store.Busy
+        || failure.getCause() instanceof ClusterLock.Busy;
   }
 }

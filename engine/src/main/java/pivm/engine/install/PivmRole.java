@@ -49,7 +49,7 @@ public final class PivmRole {
 
   private static SequencedMap<String, String> optional() {
     var uses = new LinkedHashMap<String, String>();
-    uses.put("Sys.Console", "HA resources and rules");
+    uses.put("Sys.Console", "HA resources and rules, cluster shutdown from another machine");
     uses.put("Sys.Modify", "start order of VMs, backup jobs, host network, package lists");
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");

@@ -43,6 +43,9 @@ public final class CommandProxmox implements Proxmox {
   private static final Pattern HIDES_FAILURE =
       Pattern.compile("PUT .*/resize|POST .*/qemu/\\d+/template|DELETE .*/storage/.*/content/.*");
 
+  /** The status with which Proxmox reports that it can't connect to another node. */
+  private static final int NO_CONNECTION = 595;
+
   private final CommandRunner runner;
   private final String localNode;
   private final NodeShell others;
@@ -203,6 +206,12 @@ public final class CommandProxmox implements Proxmox {
     for (String line : standardError.strip().split("\n")) {
       if (!line.isBlank() && !USAGE.matcher(line).matches()) {
         lines.add(line.strip());
+      }
+    }
+    for (String line : lines) {
+      // pvesh forwards a call for another node over ssh.
+      if (line.contains("ssh: connect to host ")) {
+        return ProxmoxErrors.of(call, NO_CONNECTION, line, Map.of());
       }
     }
     for (int i = 0; i < lines.size(); i++) {

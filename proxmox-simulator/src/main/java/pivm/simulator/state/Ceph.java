@@ -3,6 +3,7 @@ package pivm.simulator.state;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ public final class Ceph {
   private final SortedSet<String> flags = new TreeSet<>();
   private @Nullable Duration recovery;
   private int minSize = 2;
+  private final Set<String> absentFrom = new TreeSet<>();
 
   /**
    * Installs Ceph.
@@ -28,6 +30,11 @@ public final class Ceph {
    */
   public void install(Duration toRecover) {
     recovery = toRecover;
+  }
+
+  /** Leaves a node without Ceph's packages, and so without a monitor. */
+  public void leaveOut(String node) {
+    absentFrom.add(node);
   }
 
   /** Sets the minimum number of copies that must be online for data to be available. */
@@ -53,8 +60,8 @@ public final class Ceph {
    *
    * @throws ApiError if Ceph is not installed
    */
-  public Ceph installed() {
-    if (recovery == null) {
+  public Ceph installed(String node) {
+    if (recovery == null || absentFrom.contains(node)) {
       throw ApiError.die("binary not installed: /usr/bin/ceph-mon");
     }
     return this;
@@ -87,7 +94,7 @@ public final class Ceph {
       checks.put("OSDMAP_FLAGS", warning(String.join(",", flags) + " flag(s) set"));
     }
     return Doc.of("pgmap", groups.put("pgs_by_state", states))
-        .put("quorum_names", up)
+        .put("quorum_names", up.stream().filter(node -> !absentFrom.contains(node)).toList())
         .put(
             "health",
             Doc.of("status", checks.names().isEmpty() ? "HEALTH_OK" : "HEALTH_WARN")

@@ -18,6 +18,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.store.Store;
+import pivm.engine.store.UrgentStore;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -41,7 +42,7 @@ public record ClusterPower(
    * @param records stores the changes that the next cluster start has to revert
    */
   public OperationWorker worker(Store records) {
-    return new PowerWorker(records, shell);
+    return new PowerWorker(records, shell, records instanceof UrgentStore);
   }
 
   /**
@@ -57,9 +58,18 @@ public record ClusterPower(
             options,
             // If the privilege is missing, the permissions rail explains how to grant it.
             audits ? switches.arming() : ClusterSwitches.Arming.ARMED,
-            switches.noout(),
+            ceph(),
             running.stream().filter(runsPivm).findFirst().orElse(null),
             held);
+  }
+
+  private CephCluster.State ceph() {
+    try {
+      return new CephCluster(proxmox, shell).state();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return new CephCluster.State(CephCluster.Noout.UNREADABLE, Set.of());
+    }
   }
 
   /**

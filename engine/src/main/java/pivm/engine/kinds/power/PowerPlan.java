@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NeededGuest;
+import pivm.engine.kinds.power.CephCluster.Noout;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
-import pivm.engine.kinds.power.ClusterSwitches.Noout;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
@@ -79,9 +79,10 @@ final class PowerPlan {
   Plan shutdown(
       ShutdownOptions options,
       Arming arming,
-      Noout noout,
+      CephCluster.State ceph,
       @Nullable ObservedGuest own,
       Set<Integer> held) {
+    Noout noout = ceph.noout();
     List<ObservedGuest> running = running(inventory);
     List<String> online = inventory.nodes().keySet().stream().filter(inventory::online).toList();
     boolean ha = inventory.guests().values().stream().anyMatch(guest -> guest.ha() != null);
@@ -100,7 +101,7 @@ final class PowerPlan {
             running.stream().map(ObservedGuest::vmid).toList(),
             online,
             disarm,
-            noout == Noout.SET || noout == Noout.UNSET,
+            noout != Noout.NO_CEPH && noout != Noout.UNREADABLE,
             noout == Noout.UNSET,
             options.unattended()),
         List.of(),
@@ -127,7 +128,7 @@ final class PowerPlan {
     }
     notes.addAll(waves.notes("shuts down"));
     describe(noout);
-    powerOff(online, own, ha, noout == Noout.UNSET, stage + 1);
+    powerOff(online, own, ha, ceph, stage + 1);
     List<ObservedGuest> onHold =
         running.stream().filter(guest -> held.contains(guest.vmid())).toList();
     if (!onHold.isEmpty()) {
@@ -212,25 +213,41 @@ final class PowerPlan {
     switch (noout) {
       case UNSET -> notes.add("Ceph's noout is set");
       case UNREADABLE -> notes.add("Ceph's flags can't be read, so noout isn't set");
+      case OUT_OF_REACH ->
+          notes.add(
+              "warning: "
+                  + entryNode
+                  + " has no Ceph, so noout isn't set; connect to a node with Ceph, or run this as root on a node");
       case SET, NO_CEPH -> {}
     }
   }
 
+  /** Ceph's monitors outlive the other nodes (pve-docs, pveceph.adoc). */
   private void powerOff(
-      List<String> online, @Nullable ObservedGuest own, boolean ha, boolean noout, int stage) {
-    List<String> last =
+      List<String> online,
+      @Nullable ObservedGuest own,
+      boolean ha,
+      CephCluster.State ceph,
+      int stage) {
+    List<String> needed =
         Stream.of(own == null ? entryNode : own.node(), entryNode).distinct().toList();
+    List<String> monitors =
+        online.stream()
+            .filter(node -> ceph.monitors().contains(node) && !needed.contains(node))
+            .toList();
+    List<String> last = Stream.concat(monitors.stream(), needed.stream()).toList();
     List<String> first = online.stream().filter(node -> !last.contains(node)).toList();
     add(
         "cluster/power-off",
-        new PowerOperation.NodesOff(cluster, first, last, ha, noout),
+        new PowerOperation.NodesOff(cluster, first, last, ha, ceph.noout() == Noout.UNSET),
         List.of(BEGIN),
         stage,
         new TreeSet<>());
     notes.add(
         "powers off: "
             + (first.isEmpty() ? "" : String.join(", ", first) + ", then ")
-            + String.join(", then ", last));
+            + (monitors.isEmpty() ? "" : String.join(", ", monitors) + ", then ")
+            + String.join(", then ", needed));
     if (own != null) {
       notes.add("PIVM runs in " + own.subject() + ", which its node shuts down");
     }

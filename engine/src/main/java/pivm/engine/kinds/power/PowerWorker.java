@@ -3,13 +3,11 @@ package pivm.engine.kinds.power;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NeededGuest;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
@@ -20,7 +18,6 @@ import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.follow.TaskEnd;
-import pivm.engine.run.lock.WorkThreads;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -34,7 +31,7 @@ import pivm.proxmox.command.NodeShell;
 
 /** Executes the steps that shut down or start a cluster. Every step can safely be repeated. */
 final class PowerWorker implements OperationWorker {
-  private static final Duration HA = Duration.ofMinutes(2);
+  static final Duration HA = Duration.ofMinutes(2);
 
   /**
    * This is long enough for four cycles of the HA manager. If the manager's node has failed,
@@ -44,13 +41,17 @@ final class PowerWorker implements OperationWorker {
 
   private static final Duration CEPH = Duration.ofMinutes(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
-  private static final String POWER_OFF_MARK = "powering off the nodes";
 
   private final Store store;
   private final NodeShell shell;
+  private final boolean urgent;
   private final Set<Integer> started = ConcurrentHashMap.newKeySet();
 
-  PowerWorker(Store store, NodeShell shell) {
+  /**
+   * @param urgent true if the run continues without its lock
+   */
+  PowerWorker(Store store, NodeShell shell, boolean urgent) {
+    this.urgent = urgent;
     this.store = store;
     this.shell = shell;
   }
@@ -64,7 +65,7 @@ final class PowerWorker implements OperationWorker {
       return switch (operation) {
         case PowerOperation.BeginShutdown begin -> begin(begin, context);
         case PowerOperation.GuestOff off -> shutDown(off, context);
-        case PowerOperation.NodesOff off -> powerOff(off, context);
+        case PowerOperation.NodesOff off -> new NodesPowerOff(off, context, shell, urgent).run();
         case PowerOperation.AwaitCeph _ -> awaitCeph(context);
         case PowerOperation.GuestOn on -> start(on, context);
         case PowerOperation.EndStart end -> end(end, context);
@@ -76,13 +77,13 @@ final class PowerWorker implements OperationWorker {
   }
 
   /** A check that is repeated. */
-  private interface Problem {
+  interface Problem {
     /** Returns the problem, or null if there is none. */
     @Nullable String find() throws InterruptedException;
   }
 
   /** Waits until a problem is resolved; returns the problem on timeout. */
-  private static @Nullable String await(WorkContext context, Duration limit, Problem check)
+  static @Nullable String await(WorkContext context, Duration limit, Problem check)
       throws InterruptedException {
     Instant until = context.now().plus(limit);
     while (true) {
@@ -188,53 +189,7 @@ final class PowerWorker implements OperationWorker {
     return end == null || end.ok() ? null : end.exitStatus();
   }
 
-  /** The guests are down by now, so there is no reason to keep the nodes on. */
-  private static WorkEnd powerOff(PowerOperation.NodesOff off, WorkContext context)
-      throws InterruptedException {
-    var switches = new ClusterSwitches(context.proxmox());
-    Queue<String> problems = new ConcurrentLinkedQueue<>();
-    if (off.ha()
-        && await(
-                context,
-                HA,
-                () ->
-                    switches.arming() != Arming.DISARMING
-                        ? null
-                        : "HA's watchdogs are still active")
-            != null) {
-      problems.add("HA has not released its watchdogs, so they may reset the nodes");
-    }
-    if (context.stopping()) {
-      return WorkEnd.skipped("the nodes stay on; to undo the shutdown: pivm cluster start");
-    }
-    if (off.noout()) {
-      attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
-    }
-    context.mark(POWER_OFF_MARK);
-    // The nodes are powered off at the same time, since PIVM can't hold its lock once quorum is
-    // lost.
-    List<Thread> calls =
-        off.first().stream()
-            .map(node -> WorkThreads.start(node, () -> powerOff(node, context, problems)))
-            .toList();
-    for (Thread call : calls) {
-      call.join();
-    }
-    off.last().forEach(node -> powerOff(node, context, problems));
-    return problems.isEmpty()
-        ? WorkEnd.done("all nodes were told to power off")
-        : WorkEnd.failed(String.join("; ", problems));
-  }
-
-  private static void powerOff(String node, WorkContext context, Queue<String> problems) {
-    ApiCall call = ApiCall.post("/nodes/" + node + "/status").with("command", "shutdown");
-    attempt(
-        node + " has not confirmed that it is powering off",
-        problems,
-        () -> context.proxmox().call(call));
-  }
-
-  private static void attempt(String failure, Queue<String> problems, Runnable call) {
+  static void attempt(String failure, Queue<String> problems, Runnable call) {
     try {
       call.run();
     } catch (ProxmoxException refused) {
@@ -242,8 +197,8 @@ final class PowerWorker implements OperationWorker {
     }
   }
 
-  private static WorkEnd awaitCeph(WorkContext context) throws InterruptedException {
-    String problem = await(context, CEPH, new ClusterSwitches(context.proxmox())::cephInactive);
+  private WorkEnd awaitCeph(WorkContext context) throws InterruptedException {
+    String problem = await(context, CEPH, new CephCluster(context.proxmox(), shell)::inactive);
     return problem == null
         ? WorkEnd.done("Ceph is available")
         : WorkEnd.failed("Ceph isn't ready (" + problem + "); starting guests anyway");
@@ -294,8 +249,9 @@ final class PowerWorker implements OperationWorker {
     var switches = new ClusterSwitches(context.proxmox());
     Queue<String> armed = new ArrayDeque<>();
     Queue<String> unset = new ArrayDeque<>();
-    if (end.noout()) {
-      attempt("Ceph's noout could not be unset", unset, () -> switches.noout(false));
+    String stillSet = end.noout() ? new CephCluster(context.proxmox(), shell).noout(false) : null;
+    if (stillSet != null) {
+      unset.add("Ceph's noout could not be unset: " + stillSet);
     }
     if (end.arm()) {
       attempt("HA could not be armed", armed, switches::arm);
@@ -329,7 +285,7 @@ final class PowerWorker implements OperationWorker {
 
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    return cutOff.marks().contains(POWER_OFF_MARK)
+    return cutOff.marks().contains(NodesPowerOff.MARK)
         ? new CallSettlement.Unclear(
             "PIVM can't tell which nodes received the request to power off")
         : new CallSettlement.NotDone(

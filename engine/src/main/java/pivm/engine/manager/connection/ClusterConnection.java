@@ -133,6 +133,30 @@ public record ClusterConnection(
     return new ClusterConnection(proxmox, observer, user, endpoint, null, files, nodes);
   }
 
+  /**
+   * Returns true if this is root on a node, and the settings name that node's cluster file system
+   * and no other machine's API.
+   */
+  public static boolean isOwnNode(Workspace workspace) {
+    String pmxcfs = workspace.settings().text(SettingKeys.PMXCFS);
+    String endpoint = workspace.settings().text(SettingKeys.ENDPOINT);
+    NodeAccess node =
+        pmxcfs == null ? null : rootOn(workspace.directory().resolve(pmxcfs), workspace);
+    if (node == null || endpoint == null) {
+      return node != null;
+    }
+    boolean simulated = node.folder() != null;
+    return endpoint.matches(
+        "https://(127\\.0\\.0\\.1|localhost|\\[::1]):" + (simulated ? "\\d+" : "8006") + "/?");
+  }
+
+  private static @Nullable NodeAccess rootOn(Path folder, Workspace workspace) {
+    NodeAccess here = NodeAccess.here();
+    return here != null && here.pmxcfs().equals(folder)
+        ? here
+        : NodeAccess.simulated(folder, workspace.environment());
+  }
+
   private static ClusterConnection ofFiles(
       Workspace workspace, Path folder, @Nullable String endpoint) {
     if (!Files.isDirectory(folder)) {
@@ -156,15 +180,12 @@ public record ClusterConnection(
     String user = token(workspace, SettingKeys.TOKEN).owner();
     Proxmox proxmox = https(workspace, user);
     // Root on a node can also use that node's lock and open shells in its containers.
-    NodeAccess here = NodeAccess.here();
     return new ClusterConnection(
         proxmox,
         Observer.onNodeByToken(folder, proxmox),
         user,
         folder + " and " + endpoint,
-        here != null && here.pmxcfs().equals(folder)
-            ? here
-            : NodeAccess.simulated(folder, workspace.environment()),
+        rootOn(folder, workspace),
         folder,
         null);
   }

@@ -181,7 +181,7 @@ public sealed interface PowerOperation extends Work {
    * there would be no quorum left to start a second step.
    *
    * @param first nodes that are sent the shutdown command at the same time
-   * @param last nodes that PIVM depends on, in the order in which they are powered off
+   * @param last nodes with Ceph's monitors, and then the nodes that PIVM depends on
    * @param ha true if HA has to release its watchdogs first
    */
   record NodesOff(String cluster, List<String> first, List<String> last, boolean ha, boolean noout)

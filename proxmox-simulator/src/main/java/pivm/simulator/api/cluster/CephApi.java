@@ -26,7 +26,7 @@ final class CephApi {
   }
 
   private static Ceph ceph(Call call) {
-    return call.cluster().ceph().installed();
+    return call.cluster().ceph().installed(call.has("node") ? call.node() : call.entryNode());
   }
 
   private static List<Doc> metadataServers(Call call) {

@@ -1,0 +1,45 @@
+package pivm.cli.nodes;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import pivm.cli.gitops.FollowedRepository;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.workspace.Workspace;
+
+/** Opens the manager for shutting down and starting the cluster. */
+public final class PowerManager {
+
+  /** Opens a manager that uses the manifests from the cluster's git repository. */
+  public static ClusterManager open(CommandCall call) throws InterruptedException {
+    Workspace workspace;
+    try {
+      workspace = new FollowedRepository().working(call, _ -> List.of());
+    } catch (PivmException | IOException unreadable) {
+      call.printProgress(
+          "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
+      workspace = call.workspace();
+    }
+    return open(call, workspace);
+  }
+
+  /**
+   * Root on one of the cluster's nodes uses Proxmox's commands, unless {@code --via} says
+   * otherwise. The timers' token then needs no right to power off nodes, and a UPS doesn't depend
+   * on it.
+   */
+  static ClusterManager open(CommandCall call, Workspace workspace) {
+    if (workspace.option("--via") != null || !ClusterConnection.isOwnNode(workspace)) {
+      return ClusterManager.open(workspace, call.caller());
+    }
+    var options = new HashMap<>(workspace.options());
+    options.put("--via", "cli");
+    return ClusterManager.open(
+        workspace.with(workspace.directory(), workspace.environment(), options), call.caller());
+  }
+
+  private PowerManager() {}
+}
