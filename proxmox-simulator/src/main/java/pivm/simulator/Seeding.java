@@ -100,7 +100,7 @@ public final class Seeding {
               && cluster.storages().find(guest.node(), drive.volume()) == null) {
             String name = drive.volume().substring(drive.volume().indexOf(':') + 1);
             String file = name.substring(name.lastIndexOf('/') + 1);
-            int dot = storage.hasFiles() ? file.lastIndexOf('.') : -1;
+            int dot = storage.hasFiles() || file.endsWith(".qcow2") ? file.lastIndexOf('.') : -1;
             cluster
                 .storages()
                 .put(

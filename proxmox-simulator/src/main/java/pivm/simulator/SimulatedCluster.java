@@ -14,6 +14,7 @@ import pivm.simulator.api.Api;
 import pivm.simulator.api.PublishedSchema;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.api.guest.BackupScheduler;
 import pivm.simulator.command.Caller;
 import pivm.simulator.command.ClusterFiles;
 import pivm.simulator.command.NodeShell;
@@ -199,6 +200,11 @@ public final class SimulatedCluster {
   /** Updates the files in a folder. */
   public void refresh(ClusterFiles files) {
     change(files::write);
+  }
+
+  /** Lets the backup jobs run by their schedules from now on. Otherwise they never run. */
+  public void runBackupJobs() {
+    change(BackupScheduler::start);
   }
 
   /** Sets the interceptor for all requests. */

@@ -127,7 +127,9 @@ public final class Simulation implements AutoCloseable {
    * @throws IOException if the address can't be used
    */
   public static Simulation start(Options options, Shape shape) throws IOException {
-    return start(options, shape.builder());
+    var simulation = start(options, shape.builder());
+    simulation.cluster.runBackupJobs();
+    return simulation;
   }
 
   private static Simulation start(Options options, SimulatedCluster.Builder builder)

@@ -26,28 +26,63 @@ public final class GuestVolumes {
     return disks;
   }
 
-  /** Takes a snapshot of each of the guest's disks. Other tools on the node can do this too. */
+  /**
+   * Takes a snapshot of each of the guest's disks. Other tools on the node can do this too.
+   *
+   * @throws ApiError if a storage has no room for it; then no disk has the snapshot
+   */
   public static void snapshot(Cluster cluster, Guest guest, String name) {
-    disks(cluster, guest, guest.config().values())
-        .forEach(volume -> cluster.storages().snapshot(volume, name));
+    try {
+      for (var volume : disks(cluster, guest, guest.config().values())) {
+        take(cluster, guest, volume, name);
+      }
+    } catch (ApiError e) {
+      deleteSnapshot(cluster, guest, name, guest.config().values());
+      throw e;
+    }
+  }
+
+  private static void take(Cluster cluster, Guest guest, Volume volume, String name) {
+    var storage = cluster.storages().get(volume.storage);
+    var space = storage.space(guest.node());
+    long bytes = reserved(storage, volume, volume.size);
+    if (space.available() < bytes) {
+      throw storage.rules().outOfSpace(volume.name, bytes, space.available());
+    }
+    space.grow(volume, bytes);
+    cluster.storages().snapshot(volume, name);
+  }
+
+  /** In a volume chain on LVM, each snapshot takes the disk's full size. */
+  private static long reserved(Storage storage, Volume volume, long size) {
+    return storage.rules().isChain(volume.format) && storage.rules().isThick(volume.format)
+        ? size
+        : 0;
   }
 
   /** Deletes the snapshot of each disk in the given section of the configuration. */
   public static void deleteSnapshot(
       Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
-    disks(cluster, guest, snapshot).forEach(volume -> volume.deleteSnapshot(name));
+    for (var volume : disks(cluster, guest, snapshot)) {
+      var found = volume.snapshot(name);
+      if (found != null) {
+        var storage = cluster.storages().get(volume.storage);
+        storage.space(guest.node()).grow(volume, -reserved(storage, volume, found.size()));
+        volume.deleteSnapshot(name);
+      }
+    }
   }
 
   /**
-   * ZFS can only return to a volume's latest snapshot, whether or not the guest lists the later
-   * ones (pve-storage, ZFSPoolPlugin.pm {@code volume_rollback_is_possible}).
+   * ZFS and volume chains can only return to a volume's latest snapshot, whether or not the guest
+   * lists the later ones (pve-storage, ZFSPoolPlugin.pm {@code volume_rollback_is_possible}).
    *
    * @throws ApiError if a later snapshot is in the way
    */
   public static void checkRollback(
       Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
     for (var volume : disks(cluster, guest, snapshot)) {
-      if (cluster.storages().get(volume.storage).isZfs()
+      if (cluster.storages().get(volume.storage).rules().onlyReturnsToLatest(volume.format)
           && !volume.snapshotsAfter(name).isEmpty()) {
         throw notMostRecent(volume, name);
       }
@@ -80,7 +115,7 @@ public final class GuestVolumes {
             .thenComparing(name -> name.equals(config.get("parent"))));
     for (String name : names) {
       disks(cluster, guest, section(guest, name))
-          .forEach(volume -> cluster.storages().snapshot(volume, name));
+          .forEach(volume -> take(cluster, guest, volume, name));
     }
   }
 

@@ -14,20 +14,31 @@ import org.jspecify.annotations.Nullable;
  * any other storage has one instance per node.
  */
 public final class Space {
+  /** The disks behind one or more storages. */
+  private static final class Disks {
+    long free;
+  }
+
   private final TreeMap<String, Volume> volumes = new TreeMap<>();
   private final Map<Integer, List<Volume>> byOwner = new HashMap<>();
-  private final long total;
+  private final Disks disks;
   private long used;
   private boolean full;
 
   Space(long total, long used) {
-    this.total = total;
+    this.disks = new Disks();
+    this.disks.free = total - used;
     this.used = used;
   }
 
-  /** In bytes. */
+  /** Creates an empty space that has the same free space as another, like two ZFS datasets. */
+  Space(Space neighbour) {
+    this.disks = neighbour.disks;
+  }
+
+  /** In bytes. It shrinks when a neighbour takes space. */
   public long total() {
-    return total;
+    return used + disks.free;
   }
 
   /**
@@ -35,11 +46,11 @@ public final class Space {
    * used.
    */
   public long used() {
-    return full ? total : Math.min(total, used);
+    return total() - available();
   }
 
   public long available() {
-    return total - used();
+    return full ? 0 : Math.max(0, disks.free);
   }
 
   /** Simulates a full storage. */
@@ -62,7 +73,7 @@ public final class Space {
   void add(Volume volume) {
     volumes.put(volume.name, volume);
     byOwner.computeIfAbsent(volume.owner, o -> new ArrayList<>(2)).add(volume);
-    used += volume.used;
+    take(volume.used);
   }
 
   void remove(Volume volume) {
@@ -74,7 +85,18 @@ public final class Space {
         byOwner.remove(volume.owner);
       }
     }
-    used -= volume.used;
+    take(-volume.used);
+  }
+
+  /** Lets a volume take more space, or less if the number is negative. */
+  void grow(Volume volume, long bytes) {
+    volume.used += bytes;
+    take(bytes);
+  }
+
+  private void take(long bytes) {
+    used += bytes;
+    disks.free -= bytes;
   }
 
   public boolean hasChildren(String name) {

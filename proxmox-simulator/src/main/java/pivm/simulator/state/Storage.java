@@ -1,6 +1,7 @@
 package pivm.simulator.state;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -9,13 +10,14 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.simulator.config.Kind;
 
 /** A storage, with the features of its Proxmox plugin. */
 public final class Storage {
   private static final Set<String> FILE_TYPES = Set.of("dir", "nfs", "cifs", "btrfs", "cephfs");
   private static final Pattern BLOCK_NAME =
       Pattern.compile("(?:(?:base|basevol)-\\d+-\\S+/)?(?:vm|base|subvol|basevol)-\\d+-\\S+");
+  private static final Pattern SNAPSHOT_NAME =
+      Pattern.compile("backup/[^\\s_]+/[^\\s_]+/\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
   private static final Map<String, String> BLOCK_TYPES =
       Map.of("lvm", "lvm", "lvmthin", "lvm", "rbd", "rbd", "zfspool", "zfs");
   private static final Set<String> SHARED_TYPES =
@@ -29,6 +31,7 @@ public final class Storage {
   private final Set<String> inactiveOn = new TreeSet<>();
   private BooleanSupplier serverRuns = () -> true;
   private boolean mayPrune = true;
+  private @Nullable Storage neighbour;
 
   Storage(String id, String type, Map<String, String> options, long capacity) {
     this.id = id;
@@ -94,7 +97,7 @@ public final class Storage {
               "could not activate storage '"
                   + id
                   + "', zfs error: cannot import '"
-                  + options.getOrDefault("pool", "rpool").split("/", 2)[0]
+                  + poolName()
                   + "': no such pool available";
           case "lvmthin" ->
               "no such logical volume "
@@ -168,6 +171,9 @@ public final class Storage {
    * @param name the volume ID without the storage
    */
   public void checkName(String name) {
+    if (isBackupServer() && !SNAPSHOT_NAME.matcher(name).matches()) {
+      throw ApiError.die("unable to parse PBS volume name '" + name + "'");
+    }
     boolean fits = hasFiles() ? name.indexOf('/') > 0 : BLOCK_NAME.matcher(name).matches();
     if (!fits && (hasFiles() || BLOCK_TYPES.containsKey(type))) {
       String kind = hasFiles() ? "directory" : BLOCK_TYPES.get(type);
@@ -177,8 +183,26 @@ public final class Storage {
 
   /** Returns the storage's space on a node. */
   public Space space(String node) {
+    var other = neighbour;
     return spaces.computeIfAbsent(
-        isShared() ? "" : node, n -> new Space(capacity, Math.min(capacity / 10, 30L << 30)));
+        isShared() ? "" : node,
+        n ->
+            other == null
+                ? new Space(capacity, Math.min(capacity / 10, 30L << 30))
+                : new Space(other.space(node)));
+  }
+
+  /** Shares the free space of another storage if both are datasets of one ZFS pool. */
+  void joinPool(Collection<Storage> others) {
+    neighbour =
+        others.stream()
+            .filter(other -> isZfs() && other.isZfs() && other.poolName().equals(poolName()))
+            .findFirst()
+            .orElse(null);
+  }
+
+  private String poolName() {
+    return options.getOrDefault("pool", id).split("/", 2)[0];
   }
 
   /** Returns true if volumes are files in a folder. */
@@ -192,35 +216,13 @@ public final class Storage {
     return path == null ? "/mnt/pve/" + id : path;
   }
 
-  /** The default format of new volumes. */
-  String defaultFormat(Kind kind) {
-    if (type.equals("zfspool") && kind == Kind.LXC) {
-      return "subvol";
-    }
-    return "raw";
+  public VolumeRules rules() {
+    return new VolumeRules(this);
   }
 
   /** Returns true if volumes of this format support snapshots. */
   public boolean canSnapshot(String format) {
-    return switch (type) {
-      case "lvmthin", "zfspool", "rbd" -> true;
-      case "btrfs" -> format.equals("raw") || format.equals("subvol");
-      default -> hasFiles() && format.equals("qcow2");
-    };
-  }
-
-  /** Returns true if volumes of this format support linked clones. */
-  public boolean canLink(String format, boolean isBase) {
-    return switch (type) {
-      case "lvmthin", "zfspool", "rbd" -> isBase;
-      case "btrfs" -> isBase || format.equals("raw");
-      default -> hasFiles() && isBase && (format.equals("qcow2") || format.equals("raw"));
-    };
-  }
-
-  /** Returns true if the full size of a new volume is allocated immediately. */
-  boolean isThick() {
-    return type.equals("lvm");
+    return rules().canSnapshot(format);
   }
 
   /** Returns the volume's path on a node. */

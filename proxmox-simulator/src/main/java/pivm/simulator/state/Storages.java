@@ -73,6 +73,8 @@ public final class Storages {
 
   public Storage define(String id, String type, Map<String, String> options, long capacity) {
     var storage = new Storage(id, type, options, capacity);
+    storages.remove(id);
+    storage.joinPool(storages.values());
     storages.put(id, storage);
     return storage;
   }
@@ -93,7 +95,8 @@ public final class Storages {
   /** Creates a disk or container volume with the next free name. */
   public Volume allocate(
       Storage storage, String node, Kind kind, int vmid, @Nullable String format, long size) {
-    String form = format == null ? storage.defaultFormat(kind) : format;
+    String form = format == null ? storage.rules().format(kind, null) : format;
+    storage.rules().checkFormat(form);
     String stem = form.equals("subvol") ? "subvol" : "vm";
     int number = nextNumber(storage.space(node), vmid);
     return put(storage, node, kind, vmid, stem + "-" + vmid + "-disk-" + number, form, size);
@@ -105,16 +108,37 @@ public final class Storages {
   public Volume put(
       Storage storage, String node, Kind kind, int vmid, String file, String format, long size) {
     storage.checkActive(node);
-    String name = storage.hasFiles() ? vmid + "/" + file + "." + format : file;
+    var rules = storage.rules();
+
+    String name = rules.name(vmid, file, format);
+    long real = rules.rounded(format, size);
     long available = storage.space(node).available();
-    if (available <= 0 || (storage.isThick() && available < size)) {
-      throw outOfSpace(storage, name);
+    if (available <= 0 || (rules.isThick(format) && available < real)) {
+      throw rules.outOfSpace(name, real, available);
     }
     String content = kind == Kind.LXC ? "rootdir" : "images";
-    long used = storage.isThick() ? size : Math.min(size, 4096 * 48);
-    var volume = new Volume(storage.id(), name, content, format, vmid, size, used, time.seconds());
+    long used = rules.isThick(format) ? real : Math.min(real, 4096 * 48);
+    var volume = new Volume(storage.id(), name, content, format, vmid, real, used, time.seconds());
     storage.space(node).add(volume);
     return volume;
+  }
+
+  /**
+   * Enlarges a volume.
+   *
+   * @throws ApiError if it is thick and the storage has no room
+   */
+  public void resize(Volume volume, String node, long size) {
+    var storage = active(volume.storage, node);
+    var space = storage.space(node);
+    long more = storage.rules().rounded(volume.format, size) - volume.size;
+    if (storage.rules().isThick(volume.format)) {
+      if (space.available() < more) {
+        throw storage.rules().cannotGrow(volume.name, more, space.available());
+      }
+      space.grow(volume, more);
+    }
+    volume.size += more;
   }
 
   /** Adds a file (image, template, backup) to a storage, or replaces it. */
@@ -144,7 +168,7 @@ public final class Storages {
     String name =
         switch (storage.type()) {
           case "lvmthin" -> file;
-          case "zfspool", "rbd" -> base.name + "/" + file;
+          case "zfspool", "rbd" -> base.isBase() ? base.name + "/" + file : file;
           case "btrfs" -> vmid + "/" + file + "." + base.format;
           default ->
               base.name
@@ -177,12 +201,12 @@ public final class Storages {
 
   /** Reassigns the volume to another guest and gives it the next free name. */
   public void reassign(Storage storage, String node, Volume volume, int vmid) {
-    String file = "vm-" + vmid + "-disk-" + nextNumber(storage.space(node), vmid);
-    rename(
-        storage.space(node),
-        volume,
-        storage.hasFiles() ? vmid + "/" + file + "." + volume.format : file,
-        vmid);
+    String stem = volume.format.equals("subvol") ? "subvol" : "vm";
+    String file = stem + "-" + vmid + "-disk-" + nextNumber(storage.space(node), vmid);
+    rename(storage.space(node), volume, storage.rules().name(vmid, file, volume.format), vmid);
+    volume.snapshots().stream()
+        .filter(Volume.Snapshot::isForReplication)
+        .forEach(snapshot -> volume.deleteSnapshot(snapshot.name()));
   }
 
   private static void rename(Space space, Volume volume, String name, int owner) {
@@ -194,10 +218,7 @@ public final class Storages {
 
   /** Writes data to a volume until it takes this many bytes, unless it has reserved more. */
   public void fill(Volume volume, String node, long bytes) {
-    var space = get(volume.storage).space(node);
-    space.remove(volume);
-    volume.used = Math.max(volume.used, bytes);
-    space.add(volume);
+    get(volume.storage).space(node).grow(volume, Math.max(0, bytes - volume.used));
   }
 
   /** Takes a snapshot of a volume. */
@@ -277,29 +298,6 @@ public final class Storages {
     int at = name.lastIndexOf(mark);
     int end = at + mark.length();
     return at >= 0 && (end == name.length() || name.charAt(end) == '.');
-  }
-
-  private static ApiError outOfSpace(Storage storage, String name) {
-    return ApiError.die(
-        switch (storage.type()) {
-          case "zfspool" ->
-              "zfs error: cannot create '"
-                  + storage.options().getOrDefault("pool", "rpool/data")
-                  + "/"
-                  + name
-                  + "': out of space";
-          case "lvm", "lvmthin" ->
-              "lvcreate '"
-                  + storage.options().getOrDefault("vgname", "pve")
-                  + "/"
-                  + name
-                  + "' error:   Cannot create new thin volume, free space in thin pool reached"
-                  + " threshold.";
-          default ->
-              "unable to create image: qemu-img: "
-                  + storage.pathOf(name)
-                  + ": Could not write image: No space left on device";
-        });
   }
 
   /** Returns the log line for a new volume; null if there is none. */

@@ -125,4 +125,11 @@ public final class Volumes {
       }
     });
   }
+
+  /** A guest with replication jobs can only be given another guest's volume if that is on ZFS. */
+  public static boolean suitsReplication(Cluster cluster, Guest receiver, Drive drive) {
+    var id = drive.storage();
+    return cluster.replication().jobsOf(receiver.vmid()).isEmpty()
+        || (id != null && cluster.storages().get(id).isZfs());
+  }
 }

@@ -10,6 +10,7 @@ import pivm.simulator.config.Keys;
 import pivm.simulator.json.Doc;
 import pivm.simulator.schema.ApiTable;
 import pivm.simulator.state.ApiError;
+import pivm.simulator.state.CalendarEvent;
 import pivm.simulator.state.Guest;
 
 /** {@code /cluster/backup}: backup jobs. */
@@ -57,8 +58,13 @@ final class BackupApi {
         .backupJobs()
         .forEach((id, job) -> {
           var doc = shown(id, job);
-          if (job.containsKey("schedule")) {
-            doc.put("next-run", now - now % 86_400 + 86_400);
+          var schedule = CalendarEvent.parse(job.getOrDefault("schedule", ""));
+          long next =
+              schedule == null
+                  ? 0
+                  : schedule.next(now, call.cluster().node(call.entryNode()).zone());
+          if (next > 0) {
+            doc.put("next-run", next);
           }
           found.add(doc);
         });

@@ -14,8 +14,8 @@ public final class Features {
 
   public static boolean has(
       Cluster cluster, Guest guest, String feature, @Nullable String snapshot) {
-    if (feature.equals("copy")) {
-      return !(guest.kind() == Kind.LXC && guest.isRunning() && snapshot == null);
+    if (feature.equals("copy") && guest.kind() == Kind.LXC) {
+      return !guest.isRunning() || snapshot != null;
     }
     for (var entry : guest.config().values().entrySet()) {
       var drive = Drive.parse(entry.getValue());
@@ -28,9 +28,11 @@ public final class Features {
       }
       var storage = Volumes.storageOf(cluster, volume);
       boolean can =
-          feature.equals("snapshot")
-              ? storage.canSnapshot(volume.format())
-              : storage.canLink(volume.format(), volume.isBase());
+          switch (feature) {
+            case "snapshot" -> storage.canSnapshot(volume.format());
+            case "copy" -> storage.rules().canCopy(volume, snapshot != null);
+            default -> storage.rules().canLink(volume, snapshot != null);
+          };
       if (!can) {
         return false;
       }

@@ -98,7 +98,7 @@ final class LxcClone {
       }
       var volume = Volumes.need(cluster, source.node(), drive.volume());
       var storage = Volumes.storageOf(cluster, volume);
-      if (!full && !storage.canLink(volume.format(), volume.isBase())) {
+      if (!full && !storage.rules().canLink(volume, call.has("snapname"))) {
         throw ApiError.die("Linked clone feature for '" + volume.id() + "' is not available");
       }
       if (!target.equals(source.node()) && !storage.isShared()) {

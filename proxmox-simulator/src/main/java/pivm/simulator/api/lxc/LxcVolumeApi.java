@@ -54,7 +54,7 @@ final class LxcVolumeApi {
           task.after(
               Pace.QUICK,
               t -> {
-                volume.size(wanted);
+                call.cluster().storages().resize(volume, guest.node(), wanted);
                 guest.config().put(key, drive.with("size", Sizes.format(wanted)).print());
                 call.cluster().changed();
                 t.log("Image resized.");
@@ -162,6 +162,12 @@ final class LxcVolumeApi {
     if (guest.isRunning() && !key.startsWith("unused")) {
       throw ApiError.die(
           "Cannot move in-use volume while the source CT is running - detach or shutdown first");
+    }
+    if (!Volumes.suitsReplication(call.cluster(), target, drive)) {
+      throw ApiError.die(
+          "Cannot move volume on storage '"
+              + drive.storage()
+              + "' to a replicated container - missing replication support");
     }
     return call.task(
         guest.node(),

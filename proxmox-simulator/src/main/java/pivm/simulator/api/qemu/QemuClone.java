@@ -135,9 +135,13 @@ final class QemuClone {
       String to = storage == null ? drive.storage() : storage;
       call.permissions().check("/storage/" + to, "Datastore.AllocateSpace");
       cluster.storages().enabled(to, target);
-      if (!full && !Volumes.storageOf(cluster, volume).canLink(volume.format(), volume.isBase())) {
+      var rules = Volumes.storageOf(cluster, volume).rules();
+      boolean ofSnapshot = call.has("snapname");
+      if (full ? !rules.canCopy(volume, ofSnapshot) : !rules.canLink(volume, ofSnapshot)) {
         throw ApiError.die(
-            "Linked clone feature is not supported for '"
+            (full ? "Full" : "Linked")
+                + " clone feature is not supported for "
+                + (ofSnapshot ? "a snapshot of '" : "'")
                 + volume.id()
                 + "' ("
                 + entry.getKey()
@@ -280,8 +284,7 @@ final class QemuClone {
       Task.Work rest) {
     var from = Volumes.storageOf(cluster, volume);
     var to = storage == null ? from : cluster.storages().enabled(storage, target);
-    String form =
-        format != null ? format : to.hasFiles() && from.hasFiles() ? volume.format() : null;
+    String form = to.rules().format(Kind.QEMU, format != null ? format : volume.format());
     task.log("create full clone of drive " + key + " (" + volume.id() + ")");
     var copy = cluster.storages().allocate(to, target, Kind.QEMU, newId, form, volume.size());
     created.add(copy);

@@ -55,10 +55,11 @@ public final class QemuDiskApi {
             task.after(
                 Pace.QUICK,
                 t -> {
+                  long before = volume.size();
+                  call.cluster().storages().resize(volume, guest.node(), wanted);
                   if (key.equals(guest.bootDisk())) {
-                    guest.unusedDisk(guest.unusedDisk() + wanted - volume.size());
+                    guest.unusedDisk(guest.unusedDisk() + wanted - before);
                   }
-                  volume.size(wanted);
                   guest.config().put(key, drive.with("size", Sizes.format(wanted)).print());
                   call.cluster().changed();
                   if (!guest.isRunning()) {
@@ -83,7 +84,7 @@ public final class QemuDiskApi {
     var digest = call.get("digest");
     if (digest != null && !digest.equals(guest.config().digest())) {
       throw ApiError.die(
-          "missing replicate feature on volume or checksum mismatch (file change by other user?)");
+          "detected modified configuration - file changed by other user? Try again.");
     }
     guest.checkLock();
     var value = guest.config().get(key);
@@ -98,7 +99,7 @@ public final class QemuDiskApi {
     call.permissions().check("/storage/" + target, "Datastore.AllocateSpace");
     var storage = call.cluster().storages().enabled(target, guest.node());
     var source = Volumes.need(call.cluster(), guest.node(), drive.volume());
-    String format = call.get("format", storage.hasFiles() ? source.format() : "raw");
+    String format = storage.rules().format(Kind.QEMU, call.get("format", source.format()));
     if (target.equals(drive.storage()) && format.equals(source.format())) {
       throw ApiError.die("you can't move to the same storage with same format");
     }
@@ -190,6 +191,10 @@ public final class QemuDiskApi {
     }
     if (guest.isRunning() && !Keys.isUnused(key)) {
       throw ApiError.die("Can't move disk '" + key + "' of running VM");
+    }
+    if (!Volumes.suitsReplication(call.cluster(), target, Drive.parse(value))) {
+      throw ApiError.die(
+          "Cannot move disk to a replicated VM. Storage does not support replication!");
     }
     return call.task(
         guest.node(),

@@ -83,14 +83,24 @@ final class QemuDrives {
       size = 2 * Sizes.GIB;
     }
     var volume =
-        cluster.storages().allocate(storage, node, Kind.QEMU, vmid, drive.option("format"), size);
+        cluster
+            .storages()
+            .allocate(
+                storage,
+                node,
+                Kind.QEMU,
+                vmid,
+                key.equals("tpmstate0") && drive.option("format") == null
+                    ? "raw"
+                    : drive.option("format"),
+                size);
     log(task, Storages.creationLine(storage, volume));
     var created =
         drive
             .on(volume.id())
             .without("format")
             .without("import-from")
-            .with("size", Sizes.format(size));
+            .with("size", Sizes.format(key.equals("efidisk0") ? volume.size() : size));
     log(task, key + ": successfully created disk '" + created.print() + "'");
     return created.print();
   }
@@ -111,7 +121,7 @@ final class QemuDrives {
             ? format
             : storage.hasFiles() && !storage.type().equals("btrfs") ? "qcow2" : "raw";
     String file = "vm-" + vmid + "-cloudinit";
-    String name = storage.hasFiles() ? vmid + "/" + file + "." + form : file;
+    String name = storage.rules().name(vmid, file, form);
     var old = storage.space(node).find(name);
     Volume volume =
         old != null

@@ -22,6 +22,9 @@ final class ContentApi {
   private static final java.util.regex.Pattern OWNED =
       java.util.regex.Pattern.compile("(?:vm|ct|base|subvol|vzdump-lxc|vzdump-qemu)[-/](\\d+)[-/]");
 
+  private static final java.util.regex.Pattern EXTENSION =
+      java.util.regex.Pattern.compile("\\.(raw|qcow2|vmdk)$");
+
   private ContentApi() {}
 
   static void register(Router router) {
@@ -43,13 +46,28 @@ final class ContentApi {
     long vmid = call.number("vmid", 0);
     List<Doc> found = new ArrayList<>();
     for (var volume : storage.space(call.node()).volumes()) {
-      if ((content == null || content.equals(volume.content()))
+      String type = contentOf(call, volume);
+      if ((content == null || content.equals(type))
+          && storage.allows(type)
           && (vmid == 0 || volume.owner() == vmid)
           && isVisible(call, volume)) {
-        found.add(entry(volume));
+        found.add(entry(storage, volume).put("content", type));
       }
     }
     return found;
+  }
+
+  private static boolean isDisk(Volume volume) {
+    return volume.content().equals("images") || volume.content().equals("rootdir");
+  }
+
+  /** A disk counts as a container's only while a container has the VMID in its name. */
+  private static String contentOf(Call call, Volume volume) {
+    if (!isDisk(volume)) {
+      return volume.content();
+    }
+    var owner = call.cluster().findGuest(volume.owner());
+    return owner != null && owner.kind() == Kind.LXC ? "rootdir" : "images";
   }
 
   private static boolean isVisible(Call call, Volume volume) {
@@ -69,11 +87,14 @@ final class ContentApi {
     return volume.id().substring(0, volume.id().indexOf(':'));
   }
 
-  private static Doc entry(Volume volume) {
-    var doc = new Doc().put("volid", volume.id()).put("content", volume.content());
+  private static Doc entry(Storage storage, Volume volume) {
+    var doc = new Doc().put("volid", volume.id());
     doc.put("format", volume.format()).put("size", volume.size()).put("ctime", volume.created());
-    if (volume.content().equals("images") || volume.content().equals("rootdir")) {
+    if (isDisk(volume) && storage.hasFiles()) {
       doc.put("parent", volume.parent()).put("used", volume.used());
+    } else if (storage.isZfs() || storage.type().equals("rbd")) {
+      doc.remove("ctime").put("name", volume.name().substring(volume.name().indexOf('/') + 1));
+      doc.put("parent", volume.parent() == null ? null : volume.parent() + "@__base__");
     }
     if (volume.owner() > 0) {
       doc.put("vmid", volume.owner());
@@ -101,10 +122,24 @@ final class ContentApi {
     var storage = storage(call);
     String file = call.need("filename");
     int vmid = call.vmid();
-    int dot = file.lastIndexOf('.');
-    String format = call.get("format", dot < 0 ? "raw" : file.substring(dot + 1));
-    String name = dot > 0 && storage.hasFiles() ? file.substring(0, dot) : file;
-    String full = storage.hasFiles() ? vmid + "/" + name + "." + format : name;
+    var extension = EXTENSION.matcher(file);
+    var given = extension.find() ? extension.group(1) : null;
+    if (given != null && !call.get("format", given).equals(given)) {
+      throw ApiError.parameter(
+          "format", "different storage formats (" + call.need("format") + " != " + given + ")");
+    }
+    String format =
+        given != null ? given : call.get("format", storage.rules().format(Kind.QEMU, null));
+    storage.rules().checkFormat(format);
+    String stem = (format.equals("subvol") ? "subvol-" : "vm-") + vmid + "-";
+    if (storage.hasFiles() && given == null) {
+      throw ApiError.die("unable to parse volume filename '" + file + "'");
+    }
+    if (!storage.hasFiles() && !file.startsWith(stem)) {
+      throw ApiError.die("illegal name '" + file + "' - should be '" + stem + "*'");
+    }
+    String name = storage.hasFiles() ? file.substring(0, file.lastIndexOf('.')) : file;
+    String full = storage.rules().name(vmid, name, format);
     if (storage.space(call.node()).find(full) != null) {
       throw ApiError.die("disk image '" + storage.pathOf(full) + "' already exists");
     }
@@ -133,9 +168,10 @@ final class ContentApi {
 
   private static Doc read(Call call) {
     var volume = existing(call);
-    boolean isImage = volume.content().equals("images") || volume.content().equals("rootdir");
+
     var doc = new Doc().put("path", storage(call).pathOf(volume.name()));
-    doc.put("format", isImage ? volume.format() : "raw");
+    doc.put(
+        "format", isDisk(volume) || volume.format().startsWith("pbs-") ? volume.format() : "raw");
     doc.put("size", volume.size()).put("used", volume.used());
     if (volume.content().equals("backup")) {
       doc.put("protected", volume.isProtected() ? 1 : 0).putIfPresent("notes", volume.notes());
