@@ -124,9 +124,8 @@ final class LossText {
                 + check.vmid()
                 + ".")
         + " "
-        + (last.problem() == null
-            ? proof(last)
-            : "It can't be restored as it is: " + last.problem() + ".");
+        + proof(last)
+        + (last.problem() == null ? "" : " It can't be restored as it is: " + last.problem() + ".");
   }
 
   private String proof(Preflight.Backup backup) {

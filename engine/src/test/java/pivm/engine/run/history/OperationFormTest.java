@@ -24,6 +24,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FileSystemGrowth;
+import pivm.engine.model.plan.GuestAttachment;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
@@ -33,6 +34,7 @@ import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
+import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
@@ -149,6 +151,20 @@ class OperationFormTest {
         new SetupHandOver(1, "local", List.of("nginx"), null, ""),
         new SetupTakeBack(1),
         new FileSystemGrowth(1, "scsi0"),
+        new ReattachOperation.Reattach(
+            VM,
+            1,
+            List.of(
+                new GuestAttachment(
+                    GuestAttachment.Kind.FIREWALL_ALIAS,
+                    "a",
+                    new TreeMap<>(Map.of("cidr", "::1"))))),
+        new ReattachOperation.RenewReplica(
+            VM,
+            1,
+            new GuestAttachment(GuestAttachment.Kind.REPLICATION_JOB, "1-0", new TreeMap<>()),
+            List.of("zfs:vm-1-disk-0"),
+            ReattachOperation.RenewReplica.Means.NEW_JOB),
         new ObjectOperation(
             ClusterCollections.POOLS.kind(),
             "a/b",
