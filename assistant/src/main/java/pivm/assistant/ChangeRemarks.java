@@ -89,9 +89,9 @@ record ChangeRemarks(PlanningResult planned) {
     var deleted = new TreeSet<Integer>();
     for (Step step : planned.reviewed().plan().steps()) {
       switch (step.operation()) {
-        case Operation.TakeSnapshot take when take.name().equals(OwnSnapshot.NAME) ->
+        case Operation.TakeSnapshot take when OwnSnapshot.isLastingName(take.name()) ->
             taken.add(take.vmid());
-        case Operation.DeleteSnapshot delete when delete.name().equals(OwnSnapshot.NAME) ->
+        case Operation.DeleteSnapshot delete when OwnSnapshot.isLastingName(delete.name()) ->
             deleted.add(delete.vmid());
         default -> {}
       }

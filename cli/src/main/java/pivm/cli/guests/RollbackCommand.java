@@ -1,6 +1,9 @@
 package pivm.cli.guests;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
@@ -10,7 +13,13 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.OwnSnapshot;
 
 /** {@code pivm rollback}: rolls a guest back to a snapshot, and then puts the guest on hold. */
 public final class RollbackCommand implements Command {
@@ -20,21 +29,21 @@ public final class RollbackCommand implements Command {
     this.followed = followed;
   }
 
-  public static final String SNAPSHOT = "pre_automation_backup";
-
   @Override
   public void declare(CommandOptions options) {
     options
         .parameters("GUEST", 1, 1, "its VMID or name")
-        .value("--to", "SNAPSHOT", "default " + SNAPSHOT + ", taken before every change");
+        .value("--to", "SNAPSHOT", "default: the one that PIVM took before its last change");
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    String snapshot = call.parsed().text("--to", SNAPSHOT);
+
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
+      String named = call.parsed().text("--to", "");
+      String snapshot = named.isEmpty() ? latest(vmid, manager) : named;
       Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
       Hold before = manager.answers().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
@@ -47,5 +56,19 @@ public final class RollbackCommand implements Command {
       }
       return exit;
     }
+  }
+
+  private static String latest(int vmid, ClusterManager manager) {
+    Observer observer = manager.connection().observer();
+    var vmids = new TreeSet<>(Set.of(vmid));
+    ObservedGuest guest =
+        observer
+            .details(
+                observer.observe(ObservationRequest.of(new TreeSet<>())),
+                PlanningNeeds.snapshotsOf(vmids))
+            .guest(vmid);
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    Snapshot latest = all == null ? null : OwnSnapshot.latest(all);
+    return latest == null ? OwnSnapshot.NAME : latest.name();
   }
 }

@@ -26,12 +26,11 @@ import pivm.engine.kinds.reattach.ReattachWorker;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.kinds.rehearsal.RehearsalWorker;
+import pivm.engine.kinds.replication.ReplicationWorker;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PipelineContext;
-import pivm.engine.manager.pipeline.PlanRenewal;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
@@ -41,6 +40,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.ReplicationRun;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.RailPolicy;
@@ -50,7 +50,6 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.GuestRoles;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.observe.preflight.ThisMachine;
-import pivm.engine.rails.Hold;
 import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.RunConnection;
@@ -161,6 +160,7 @@ final class ClusterParts {
             store,
             shell,
             new GuestRoles(null, machine)::runsPivm);
+    workers.put(ReplicationRun.KIND, new ReplicationWorker());
     workers.put(PowerOperation.KIND, power.worker(store));
     workers.put(ReattachOperation.KIND, new ReattachWorker());
     workers.put(
@@ -239,28 +239,6 @@ final class ClusterParts {
           default -> context.settings().limits().perNode();
         };
     return context.settings().limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
-  }
-
-  /**
-   * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the
-   * rollback if the run were interrupted.
-   */
-  PlanRenewal holding(DesiredState entries, String snapshot) {
-    return approved -> {
-      String reason = "rolled back to " + snapshot + " by " + context.actor().label();
-      var answerStore = new AnswerStore(context.store());
-      entries
-          .guests()
-          .forEach(entry ->
-              answerStore.hold(
-                  new Hold(
-                      entry.vmid(),
-                      context.time().now(),
-                      Hold.Cause.ROLLED_BACK,
-                      reason,
-                      Hold.entry(entry))));
-      return approved;
-    };
   }
 
   PipelineContext context() {

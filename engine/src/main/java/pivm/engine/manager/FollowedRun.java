@@ -43,15 +43,18 @@ record FollowedRun(PlanApplier application, ApplyClient client, @Nullable String
     var stop = new StopSignal();
     client.begins(approved);
     try (ApplyClient.ProgressListener listener = client.follow(stop)) {
-      return application.run(
-          approved.planned(),
-          stop,
-          listener::on,
-          planned -> {
-            answers.use(planned);
-            return approved.renewal().renew(planned);
-          },
-          approved.request() instanceof Request.Reconcile ? commit : null);
+      RunResult result =
+          application.run(
+              approved.planned(),
+              stop,
+              listener::on,
+              planned -> {
+                answers.use(planned);
+                return approved.renewal().renew(planned);
+              },
+              approved.request() instanceof Request.Reconcile ? commit : null);
+      approved.renewal().ended(result);
+      return result;
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }

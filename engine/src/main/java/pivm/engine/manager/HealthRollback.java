@@ -26,9 +26,12 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
@@ -241,12 +244,24 @@ final class HealthRollback {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());
     back.planned().reviewed().openConfirmations().stream()
-        .filter(Question::restart)
+        .filter(question -> question.restart() || onlyInterrupts(question, back.planned()))
         .forEach(question ->
             approvals.add(
                 new Answer(
                     question, Answer.When.NEXT_RUN, "whoever approved the change", now, false)));
     return planner.answered(back, List.of(), approvals);
+  }
+
+  private static boolean onlyInterrupts(Question question, PlanningResult planned) {
+    ReviewedPlan reviewed = planned.reviewed();
+    var before = new ProjectedCluster(planned.request().withPlan(reviewed.plan()));
+    return !question.isAboutWholePlan()
+        && reviewed.plan().steps().stream()
+            .filter(step -> question.steps().contains(step.id()))
+            .map(step -> DestructiveActions.of(step, before))
+            .allMatch(actions ->
+                !actions.isEmpty()
+                    && actions.stream().allMatch(one -> one.kind().interruptsBriefly()));
   }
 
   private void hold(List<HealthWatch.Guest> unhealthy, String run) {

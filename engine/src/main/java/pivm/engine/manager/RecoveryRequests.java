@@ -34,8 +34,10 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
@@ -170,6 +172,16 @@ record RecoveryRequests(
                     .toList()));
   }
 
+  private Inventory withSnapshots(Inventory inventory, RunChanges changes) {
+    var updated = new TreeSet<Integer>();
+    changes.works().stream()
+        .filter(PatchOperation.Upgrading.class::isInstance)
+        .forEach(work -> updated.add(work.vmid()));
+    return updated.isEmpty()
+        ? inventory
+        : parts.context().observer().details(inventory, PlanningNeeds.snapshotsOf(updated));
+  }
+
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RunChanges changes = new UndoTarget(parts.context().store()).changes(request);
     var undone = new AtomicReference<UndoPlanner.Result>();
@@ -208,7 +220,8 @@ record RecoveryRequests(
     UndoPlanner.Result result = undone.get();
     List<UndoRemainder> remains = new ArrayList<>(result.remains());
     remains.addAll(objects.get().remains());
-    remains.addAll(UndoTarget.remains(changes));
+    remains.addAll(
+        UndoTarget.remains(changes, request.run(), withSnapshots(planned.inventory(), changes)));
     return new PreparedPlan(
         request,
         planned,

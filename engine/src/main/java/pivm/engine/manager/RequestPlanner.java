@@ -29,6 +29,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.UnlistedSnapshots;
 import pivm.engine.rails.Answer;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
@@ -147,16 +148,25 @@ final class RequestPlanner {
                 if (reason != null) {
                   settled.add(reason);
                 }
-                plans.add(request.action().plan(guest, inventory));
+                plans.add(plan(request.action(), guest, inventory));
               }
               return new RunOptionSteps(runOptions(request.manner()), all, inventory)
                   .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
             });
     PlanRenewal renewal =
         request.action() instanceof GuestActionPlanner.Rollback(String snapshot)
-            ? parts.holding(declared.guests().only(vmids), snapshot)
+            ? new RollbackHolds(parts.context(), declared.guests().only(vmids), snapshot)
             : PlanRenewal.none();
     return new PreparedPlan(request, planned, settled, new TreeMap<>(), null, renewal);
+  }
+
+  private Plan plan(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+    return action instanceof GuestActionPlanner.Rollback rollback
+        ? rollback.plan(
+            guest,
+            inventory,
+            UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()))
+        : action.plan(guest, inventory);
   }
 
   private RunOptions runOptions(@Nullable RunOptions asked) {

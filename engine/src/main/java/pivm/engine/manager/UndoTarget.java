@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.plan.Work;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.WayBack;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -178,16 +182,52 @@ public final class UndoTarget {
   }
 
   /** Changes to nodes, images and the content of containers are not undone here. */
-  static List<UndoRemainder> remains(RunChanges changes) {
+  static List<UndoRemainder> remains(RunChanges changes, String run, Inventory inventory) {
     List<UndoRemainder> remains = new ArrayList<>();
     for (Work work : changes.works()) {
       GuestRunChanges guest = changes.guests().get(work.vmid());
       // If the run created the guest, the undo destroys the whole guest.
       UndoRemainder one = guest != null && guest.made() ? null : work.description().remainder();
+      if (one != null && work instanceof PatchOperation.Upgrading) {
+        one = withWayBack(one, work.vmid(), run, inventory);
+      }
       if (one != null && !remains.contains(one)) {
         remains.add(one);
       }
     }
     return remains;
+  }
+
+  /** Names the snapshot from before the update, which later changes may have made an older one. */
+  private static UndoRemainder withWayBack(
+      UndoRemainder update, int vmid, String run, Inventory inventory) {
+    List<WayBack> ways = WayBack.of(vmid, inventory);
+    if (ways == null) {
+      return update;
+    }
+    String how =
+        "no snapshot of this run was found; to restore a backup: pivm guest restore " + vmid;
+    for (WayBack way : ways) {
+      String name = way.snapshot().name();
+      var label = OwnSnapshot.Label.of(way.snapshot().description());
+      boolean fromRun =
+          label.run().isEmpty()
+              ? way.precedesUpdate() && run.endsWith("-" + label.plan())
+              : label.run().equals(run);
+      if (OwnSnapshot.isLastingName(name) && fromRun) {
+        how =
+            way.works()
+                ? "pivm rollback "
+                    + vmid
+                    + " --to "
+                    + name
+                    + " restores the snapshot taken before the update"
+                : "its snapshot "
+                    + name
+                    + " can't be restored: "
+                    + String.join("; ", way.obstacles());
+      }
+    }
+    return new UndoRemainder(update.subject(), update.what(), how);
   }
 }

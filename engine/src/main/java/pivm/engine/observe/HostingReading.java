@@ -82,7 +82,7 @@ final class HostingReading {
         vmids.add(guest.vmid());
       }
     }
-    return ReplicationReading.withStatus(proxmox, inventory, vmids, unread);
+    return ReplicationReading.withStatus(proxmox, inventory, vmids, List.of(), unread);
   }
 
   private Map<String, Integer> servers() {

@@ -1,6 +1,5 @@
 package pivm.engine.observe;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -88,7 +87,7 @@ final class InventoryDetails {
           return true;
         });
     return new Inventory(
-        ReplicationReading.withStatus(proxmox, inventory, fresh, unknown),
+        ReplicationReading.withStatus(proxmox, inventory, fresh, withSnapshots(fresh), unknown),
         nodes,
         guests,
         storages,
@@ -96,6 +95,14 @@ final class InventoryDetails {
         unknown.stream().distinct().toList(),
         inventory.uses(),
         inventory.hosting());
+  }
+
+  private List<Integer> withSnapshots(Collection<Integer> vmids) {
+    return guests.values().stream()
+        .filter(one ->
+            vmids.contains(one.vmid()) && one.snapshots() != null && !one.snapshots().isEmpty())
+        .map(ObservedGuest::vmid)
+        .toList();
   }
 
   private interface GuestRead {
@@ -112,10 +119,7 @@ final class InventoryDetails {
 
   private void snapshots(ObservedGuest guest, String path) {
     List<Snapshot> read =
-        ask(
-            ApiCall.get(path + "/snapshot"),
-            "snapshots of " + guest.subject(),
-            InventoryDetails::snapshots);
+        ask(ApiCall.get(path + "/snapshot"), "snapshots of " + guest.subject(), SnapshotList::of);
     if (read != null) {
       List<Snapshot> detailed = read.stream().map(one -> withConfig(one, guest, path)).toList();
       replace(guest.vmid(), now -> now.withSnapshots(detailed));
@@ -144,22 +148,6 @@ final class InventoryDetails {
           }
         });
     return texts;
-  }
-
-  private static List<Snapshot> snapshots(Json data) {
-    return data.objects().stream()
-        .filter(row -> !row.text("name", "").equals("current"))
-        .map(row -> {
-          Long taken = row.integer("snaptime");
-          return new Snapshot(
-              row.text("name", ""),
-              taken == null ? null : Instant.ofEpochSecond(taken),
-              row.text("description", ""),
-              row.text("parent"),
-              row.flag("vmstate"),
-              row.text("snapstate"));
-        })
-        .toList();
   }
 
   /**

@@ -6,12 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
@@ -23,9 +25,15 @@ final class ReplicationReading {
   /**
    * Adds the status to the replication jobs of the given guests, with one call for each of their
    * nodes. Guests without a job cause no call.
+   *
+   * @param withSnapshots the guests whose last rollback is read too
    */
   static Cluster withStatus(
-      Proxmox proxmox, Inventory inventory, Collection<Integer> vmids, List<UnreadPart> unknown) {
+      Proxmox proxmox,
+      Inventory inventory,
+      Collection<Integer> vmids,
+      Collection<Integer> withSnapshots,
+      List<UnreadPart> unknown) {
     Cluster cluster = inventory.cluster();
     List<ReplicationJob> jobs = cluster.replication();
     if (jobs == null) {
@@ -47,6 +55,10 @@ final class ReplicationReading {
     return cluster.withReplication(
         jobs.stream()
             .map(job -> job.withStatus(read.getOrDefault(job.id(), job.status())))
+            .map(job ->
+                withSnapshots.contains(job.vmid())
+                    ? withRollback(proxmox, job, inventory.guest(job.vmid()), unknown)
+                    : job)
             .toList());
   }
 
@@ -70,5 +82,34 @@ final class ReplicationReading {
               row.text("error")));
     }
     return read;
+  }
+
+  /** A rollback removes a job's snapshots, which only the node's task log shows. */
+  private static ReplicationJob withRollback(
+      Proxmox proxmox,
+      ReplicationJob job,
+      @Nullable ObservedGuest guest,
+      List<UnreadPart> unknown) {
+    ReplicationJob.Status status = job.status();
+    if (guest == null || status == null || status.lastSync() == null) {
+      return job;
+    }
+    ApiCall last =
+        ApiCall.get("/nodes/" + guest.node() + "/tasks")
+            .with("vmid", guest.vmid())
+            .with("typefilter", guest.type() == GuestType.QEMU ? "qmrollback" : "vzrollback")
+            .with("limit", 1);
+    List<Json.Obj> tasks =
+        ClusterAnswers.tolerate(
+            proxmox, last, "rollbacks of " + guest.subject(), unknown, Json::objects);
+    Long ended = tasks == null || tasks.isEmpty() ? null : tasks.getFirst().integer("endtime");
+    return ended == null || ended <= status.lastSync().getEpochSecond()
+        ? job
+        : job.withStatus(
+            new ReplicationJob.Status(
+                status.lastSync(),
+                status.failures(),
+                status.error(),
+                Instant.ofEpochSecond(ended)));
   }
 }

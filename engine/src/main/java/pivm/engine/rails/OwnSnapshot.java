@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,9 @@ public final class OwnSnapshot {
 
   private static final Pattern NAMES = Pattern.compile(NAME + "(?:_new|_\\d+)?");
   private static final Pattern DESCRIPTION =
-      Pattern.compile(MARK + "before (.+?) of plan (\\w+)(?: \\((.*)\\))?\\s*", Pattern.DOTALL);
+      Pattern.compile(
+          MARK + "before (.+?) of plan (\\w+)(?: \\((.*)\\))?(?:, run ([\\w-]+))?\\s*",
+          Pattern.DOTALL);
 
   /** What a snapshot was taken for. The words are stored in descriptions; don't change them. */
   public enum Purpose {
@@ -56,26 +59,28 @@ public final class OwnSnapshot {
    *
    * @param plan the id of the plan that took the snapshot; empty if unknown
    * @param actor the label of whoever ran the plan; empty if unknown
+   * @param run the id of the run that took the snapshot; empty if unknown
    */
-  public record Label(Purpose purpose, String plan, String actor) {
+  public record Label(Purpose purpose, String plan, String actor, String run) {
 
     public static Label of(String description) {
       Matcher parts = DESCRIPTION.matcher(description);
       if (!parts.matches()) {
-        return new Label(Purpose.UNKNOWN, "", "");
+        return new Label(Purpose.UNKNOWN, "", "", "");
       }
-      String actor = parts.group(3) == null ? "" : parts.group(3);
+      String actor = Objects.requireNonNullElse(parts.group(3), "");
+      String run = Objects.requireNonNullElse(parts.group(4), "");
       for (Purpose purpose : Purpose.values()) {
         if (purpose != Purpose.UNKNOWN && purpose.words.equals(parts.group(1))) {
-          return new Label(purpose, parts.group(2), actor);
+          return new Label(purpose, parts.group(2), actor, run);
         }
       }
-      return new Label(purposeOf(actor), parts.group(2), actor);
+      return new Label(purposeOf(actor), parts.group(2), actor, run);
     }
 
     /** Each timer only does one kind of work. */
     private static Purpose purposeOf(String actor) {
-      return switch (actor) {
+      return switch (actor.replaceFirst("\\.(timer|service)$", "")) {
         case "timer:pivm-containers", "timer:pivm-vms" -> Purpose.UPDATE;
         case "timer:pivm-guests" -> Purpose.CHANGE;
         default -> Purpose.UNKNOWN;
@@ -83,7 +88,23 @@ public final class OwnSnapshot {
     }
 
     public String description() {
-      return MARK + "before " + purpose.words + " of plan " + plan + " (" + actor + ")";
+      return MARK
+          + "before "
+          + purpose.words
+          + " of plan "
+          + plan
+          + " ("
+          + actor
+          + ")"
+          + (run.isEmpty() ? "" : ", run " + run);
+    }
+
+    public Label with(Purpose other) {
+      return new Label(other, plan, actor, run);
+    }
+
+    public Label inRun(String id) {
+      return new Label(purpose, plan, actor, id);
     }
   }
 
@@ -128,6 +149,13 @@ public final class OwnSnapshot {
       case UPDATE, UNKNOWN -> probation.isPositive() && now.isBefore(until) ? until : null;
       case CHANGE, EMPTY_UPDATE -> null;
     };
+  }
+
+  /** The name of the step that deletes the safety snapshot with this name. */
+  public static String removalStep(String name) {
+    return name.equals(INTERIM)
+        ? "interim-remove"
+        : "snapshot-remove" + name.substring(NAME.length()).replace('_', '-');
   }
 
   private OwnSnapshot() {}

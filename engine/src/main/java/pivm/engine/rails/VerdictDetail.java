@@ -19,6 +19,9 @@ public sealed interface VerdictDetail {
   enum Substitute {
     RECENT_BACKUP,
     NEW_BACKUP,
+
+    /** Only tags or the description change, and the journal has their old values. */
+    NOT_NEEDED,
     /** The manifest allows the guest to be changed without a snapshot or backup. */
     NONE
   }

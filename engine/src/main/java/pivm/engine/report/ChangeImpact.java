@@ -19,6 +19,9 @@ public enum ChangeImpact {
   RECREATED(PlanSign.DESTROYS, "re-created"),
   STOPS(PlanSign.DISTURBS, "stops"),
   RESTARTS(PlanSign.DISTURBS, "restarts"),
+
+  /** The VM stands still while a snapshot is taken or deleted. */
+  PAUSES(PlanSign.DISTURBS, "pauses"),
   /** The node keeps running while its guests are moved to other nodes. */
   EMPTIED(PlanSign.DISTURBS, "emptied"),
   /** The node keeps running while its guests are moved back to it. */
@@ -61,7 +64,7 @@ public enum ChangeImpact {
     return switch (this) {
       case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED -> (several ? "are " : "is ") + word;
       case LIVE, CHANGED -> several ? "change" : "changes";
-      case STOPS, RESTARTS, WAITS, STARTS, BROUGHT_BACK ->
+      case STOPS, RESTARTS, PAUSES, WAITS, STARTS, BROUGHT_BACK ->
           several ? word.substring(0, word.length() - 1) : word;
       case REHEARSED, ROLLED_BACK, CONVERTED, LATER, LEFT -> word;
     };
@@ -111,6 +114,9 @@ public enum ChangeImpact {
     }
     if (any(steps, operation -> operation instanceof Operation.Shutdown)) {
       return STOPS;
+    }
+    if (steps.stream().anyMatch(line -> line.step().effect() == ChangeEffect.PAUSE)) {
+      return PAUSES;
     }
     if (change.vmid() == null || !has(change, ChangeEffect.LIVE)) {
       return change.waits() ? LATER : CHANGED;

@@ -325,7 +325,7 @@ final class PlanLines {
             .filter(field -> field.effect() == ChangeEffect.PENDING)
             .map(FieldChange::path)
             .toList();
-    if (!later.isEmpty() && happening == ChangeImpact.LIVE) {
+    if (!later.isEmpty() && (happening == ChangeImpact.LIVE || happening == ChangeImpact.PAUSES)) {
       notes.add(
           PlanWords.listed(later) + (later.size() == 1 ? " waits" : " wait") + " for a restart.");
     }

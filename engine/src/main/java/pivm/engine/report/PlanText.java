@@ -3,6 +3,7 @@ package pivm.engine.report;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
@@ -13,6 +14,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PlanGroup.Category;
+import pivm.engine.report.PlanReport.StepLine;
 import pivm.engine.report.PlanReport.StepState;
 
 /**
@@ -179,19 +181,22 @@ public final class PlanText {
     if (snapshots > 0) {
       saved.add(CountedNouns.of(snapshots, "guest gets", "guests get") + " a snapshot first.");
     }
-    long replaced =
-        report.steps().stream()
-            .filter(line -> line.state() != StepState.BLOCKED)
-            .filter(line ->
-                line.step().operation() instanceof Operation.DeleteSnapshot old
-                    && old.name().equals(OwnSnapshot.NAME))
-            .count();
-    if (snapshots > 0 && replaced > 0) {
+    var names = new TreeSet<String>();
+    var replaced = new TreeSet<Integer>();
+    for (StepLine line : report.steps()) {
+      if (line.state() != StepState.BLOCKED
+          && line.step().operation() instanceof Operation.DeleteSnapshot old
+          && OwnSnapshot.isLastingName(old.name())) {
+        names.add(old.name());
+        replaced.add(old.vmid());
+      }
+    }
+    if (snapshots > 0 && !replaced.isEmpty()) {
       saved.add(
           "This replaces the earlier "
-              + OwnSnapshot.NAME
+              + String.join(" or ", names)
               + " of "
-              + CountedNouns.of(replaced, "guest")
+              + CountedNouns.of(replaced.size(), "guest")
               + ".");
     }
     if (backups > 0) {

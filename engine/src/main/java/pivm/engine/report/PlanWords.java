@@ -77,6 +77,7 @@ final class PlanWords {
           case PENDING -> "waits for a restart";
           case RESTART -> "restart";
           case RECREATE -> "recreate";
+          case PAUSE -> "pauses";
         };
     return field.why().isEmpty() ? words : words + " (" + field.why() + ")";
   }

@@ -11,6 +11,7 @@ import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.RunWaits;
@@ -56,7 +57,8 @@ final class StepRunner {
     try {
       end =
           switch (step.operation()) {
-            case Operation.Call call -> attempts(step, call);
+            case Operation.Call call ->
+                StepFailures.interpreted(call, attempts(step, naming(call)));
             case Work work -> works.run(step, work);
           };
     } catch (RunWaits.Stopped stopped) {
@@ -79,6 +81,19 @@ final class StepRunner {
     context.guard().ended(step, result.done());
     recorder.ended(result, end.settled());
     return result;
+  }
+
+  /** Adds the run to the description of a safety snapshot; a plan can be run more than once. */
+  private Operation.Call naming(Operation.Call call) {
+    if (call instanceof Operation.TakeSnapshot(var type, int vmid, String name, String text)
+        && OwnSnapshot.isName(name)) {
+      var label = OwnSnapshot.Label.of(text);
+      if (label.description().equals(text)) {
+        return new Operation.TakeSnapshot(
+            type, vmid, name, label.inRun(context.run()).description());
+      }
+    }
+    return call;
   }
 
   /** Returns true if the step could not start but may be attempted again. */

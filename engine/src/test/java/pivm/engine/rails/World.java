@@ -156,7 +156,7 @@ public final class World {
   }
 
   public static Snapshot ours() {
-    return snapshot(OwnSnapshot.NAME, "PIVM before the changes of plan 1 (human:root)");
+    return snapshot(OwnSnapshot.NAME, "PIVM before a change of plan 1 (human:root)");
   }
 
   public World locked(int vmid, String lock) {

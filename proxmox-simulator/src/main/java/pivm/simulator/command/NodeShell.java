@@ -54,6 +54,9 @@ public final class NodeShell {
           "ERROR: no command specified\nUSAGE: " + command + " <COMMAND> [ARGS] [OPTIONS]\n");
       return FAILED;
     }
+    if (command.equals("zfs")) {
+      return caller.with(cluster -> new Zfs(cluster, caller.node()).run(rest, terminal));
+    }
     if (command.equals("ssh")) {
       return new Ssh(caller).run(rest, terminal);
     }

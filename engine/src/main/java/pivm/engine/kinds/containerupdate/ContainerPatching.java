@@ -88,8 +88,8 @@ public final class ContainerPatching {
   }
 
   /**
-   * Returns the planned guests that another run has patched since the plan was made. Each run
-   * replaces the snapshot that the previous run took.
+   * Returns the planned guests that another run has patched since the plan was made. Each run takes
+   * a new snapshot.
    *
    * @param seen the inventory that the plan is based on
    * @param now the inventory with current snapshots
@@ -105,17 +105,14 @@ public final class ContainerPatching {
     return overtaken;
   }
 
-  /** The time at which PIVM took its snapshot of a guest; null if there is no such snapshot. */
+  /**
+   * The time at which PIVM took its latest snapshot of a guest; null if there is no such snapshot.
+   */
   private static @Nullable Instant saved(Inventory inventory, int vmid) {
     ObservedGuest guest = inventory.guest(vmid);
     List<Snapshot> snapshots = guest == null ? null : guest.snapshots();
-    return snapshots == null
-        ? null
-        : snapshots.stream()
-            .filter(one -> one.name().equals(OwnSnapshot.NAME))
-            .map(one -> one.taken() == null ? Instant.EPOCH : one.taken())
-            .findFirst()
-            .orElse(null);
+    Snapshot latest = snapshots == null ? null : OwnSnapshot.latest(snapshots);
+    return latest == null ? null : Objects.requireNonNullElse(latest.taken(), Instant.EPOCH);
   }
 
   /**

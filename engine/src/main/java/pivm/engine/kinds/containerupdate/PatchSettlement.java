@@ -116,9 +116,15 @@ final class PatchSettlement {
   private CallSettlement rolledBack() {
     var result = PatchResult.failed("its upgrade failed");
     Upid begun = PatchUndo.begun(cutOff, guest, context);
-    return begun == null
-        ? failed(result)
-        : recordFailure(PatchUndo.withRollback(result, PatchUndo.words(context.follow(begun))));
+    var undo = new PatchUndo(context, guest, cutOff.runBegan(), cutOff.begun());
+    CallSettlement settled =
+        begun == null
+            ? failed(result)
+            : recordFailure(PatchUndo.withRollback(result, undo.ended(context.follow(begun))));
+    if (cutOff.marks().contains(PatchUndo.STOPPING) && !upgrade.starts()) {
+      guest.start();
+    }
+    return settled;
   }
 
   /** Shuts down a guest that was only started for the upgrade. */

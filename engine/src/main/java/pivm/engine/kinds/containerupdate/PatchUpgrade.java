@@ -65,6 +65,9 @@ final class PatchUpgrade {
             silent.getMessage() + "; its upgrade may still be running: check with `pivm resume`");
       }
     }
+    if (result.outcome() == PatchResult.Outcome.CURRENT && !result.touched()) {
+      new RunSnapshot(context, guest, run.start(), since).release();
+    }
     result = rolledBack(result);
     run.keep(result, guest, since, context);
     return stopIfStarted(PatchRun.end(result));

@@ -30,7 +30,7 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.rails.PendingChange;
-import pivm.engine.rails.backup.BlockingSnapshots;
+import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.proxmox.GuestType;
 
 /**
@@ -58,7 +58,18 @@ public sealed interface GuestActionPlanner {
   record DeleteSnapshot(String name) implements GuestActionPlanner {}
 
   /** Rolls back to a snapshot. A guest that was running is started again. */
-  record Rollback(String name) implements GuestActionPlanner {}
+  record Rollback(String name) implements GuestActionPlanner {
+
+    /**
+     * @param unlisted later ZFS snapshots that Proxmox doesn't list
+     */
+    public Plan plan(ObservedGuest guest, Inventory inventory, List<String> unlisted) {
+      return unlisted.isEmpty()
+          ? plan(guest, inventory)
+          : withoutSteps(
+              List.of(new RollbackSteps(guest, name, inventory).refusal(unlisted)), inventory);
+    }
+  }
 
   /**
    * Sends a secret again. PIVM can't detect a changed secret, because Proxmox never returns its
@@ -132,18 +143,22 @@ public sealed interface GuestActionPlanner {
     Obstacle problem = GuestActionProblems.of(this, guest, inventory);
     if (problem != null || settled(guest) != null) {
       List<Obstacle> obstacles = problem == null ? List.of() : List.of(problem);
-      return Planner.assemble(
-          List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+      return withoutSteps(obstacles, inventory);
     }
     return doing(guest, inventory);
+  }
+
+  private static Plan withoutSteps(List<Obstacle> obstacles, Inventory inventory) {
+    return Planner.assemble(
+        List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
   }
 
   private Plan doing(ObservedGuest guest, Inventory inventory) {
     var chain = new StepChain(guest.vmid(), guest.node());
     List<FieldChange> fields = new ArrayList<>();
-    ChangeAction action = steps(guest, inventory, chain, fields);
-    List<PendingChange> pending = pending(guest);
     List<String> notes = new ArrayList<>();
+    ChangeAction action = steps(guest, inventory, chain, fields, notes);
+    List<PendingChange> pending = pending(guest);
     if (this instanceof Rollback && !pending.isEmpty()) {
       notes.add(
           "pending changes in Proxmox are dropped: "
@@ -188,7 +203,11 @@ public sealed interface GuestActionPlanner {
   }
 
   private ChangeAction steps(
-      ObservedGuest guest, Inventory inventory, StepChain chain, List<FieldChange> fields) {
+      ObservedGuest guest,
+      Inventory inventory,
+      StepChain chain,
+      List<FieldChange> fields,
+      List<String> notes) {
     GuestType type = guest.type();
     int vmid = guest.vmid();
     long memory = guest.maxMemory();
@@ -219,7 +238,7 @@ public sealed interface GuestActionPlanner {
         chain.add(
             "snapshot",
             new Operation.TakeSnapshot(type, vmid, name, description),
-            ChangeEffect.NONE);
+            SnapshotAbility.effect(guest, guest.running(), inventory));
         fields.add(new FieldChange("snapshot", null, name, ChangeEffect.NONE, ""));
         yield ChangeAction.CHANGE;
       }
@@ -227,37 +246,12 @@ public sealed interface GuestActionPlanner {
         chain.add(
             "delete-snapshot",
             new Operation.DeleteSnapshot(type, vmid, name, false),
-            ChangeEffect.NONE);
+            SnapshotAbility.effect(guest, guest.running(), inventory));
         fields.add(new FieldChange("snapshot", name, null, ChangeEffect.NONE, "cannot be undone"));
         yield ChangeAction.CHANGE;
       }
       case Rollback(String name) -> {
-        for (String later : BlockingSnapshots.of(guest, name, inventory)) {
-          chain.add(
-              "snapshot-remove",
-              new Operation.DeleteSnapshot(type, vmid, later, false),
-              ChangeEffect.NONE);
-          fields.add(
-              new FieldChange(
-                  "snapshot",
-                  later,
-                  null,
-                  ChangeEffect.NONE,
-                  "this newer snapshot, which PIVM took, would prevent the rollback"));
-        }
-        ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
-        chain.add(
-            "rollback",
-            new Operation.Rollback(type, vmid, name),
-            effect,
-            guest.running() ? -memory : 0,
-            Set.of());
-        if (guest.running()) {
-          start(guest, chain);
-        }
-        fields.add(
-            new FieldChange(
-                "state", "now", "snapshot " + name, effect, "all changes since then are lost"));
+        new RollbackSteps(guest, name, inventory).add(chain, fields, notes);
         yield ChangeAction.CHANGE;
       }
       case SendSecret(String key, Setting.Secret secret) -> {

@@ -20,6 +20,9 @@ final class GuestActionProblems {
   static @Nullable Obstacle of(
       GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
     String problem = problem(action, guest, inventory);
+    if (problem == null && action instanceof GuestActionPlanner.Rollback(String name)) {
+      return new RollbackSteps(guest, name, inventory).obstacle();
+    }
     boolean needsStart =
         action instanceof GuestActionPlanner.Reboot
             || (action instanceof GuestActionPlanner.SetUp && !guest.running());

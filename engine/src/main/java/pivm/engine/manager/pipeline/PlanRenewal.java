@@ -1,5 +1,7 @@
 package pivm.engine.manager.pipeline;
 
+import pivm.engine.run.progress.RunResult;
+
 /**
  * Updates a reviewed plan when its run has acquired the cluster's lock, since another manager may
  * have made changes in the meantime.
@@ -15,6 +17,9 @@ public interface PlanRenewal {
    * @throws InterruptedException if the thread is interrupted
    */
   PlanningResult renew(PlanningResult approved) throws InterruptedException;
+
+  /** Called when the run has ended. */
+  default void ended(RunResult result) {}
 
   /**
    * Leaves the plan unchanged. This is suitable for steps that check the current state themselves.

@@ -19,6 +19,7 @@ import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.SnapshotRail;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.MemoryLedger;
@@ -62,6 +63,51 @@ final class RailGuard implements StepGuard {
 
   @Override
   public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
+    Step change = changeProtectedBy(step);
+    if (change != null) {
+      List<Verdict> ahead =
+          checkNow(change, node, guest).stream()
+              .filter(one -> one.rail() != Rail.SNAPSHOT)
+              .toList();
+      ledger.release(change.id());
+      if (!ahead.isEmpty()) {
+        return ahead;
+      }
+    }
+    return checkNow(step, node, guest);
+  }
+
+  /**
+   * Returns the change that follows if this is the first step that protects a guest; otherwise
+   * null. If the change would be refused, the guest gets no new snapshot and keeps its earlier one.
+   */
+  private @Nullable Step changeProtectedBy(Step step) {
+    if (!protects(step)) {
+      return null;
+    }
+    SortedSet<String> finished = finished();
+    for (Step one : reviewed.plan().steps()) {
+      if (one.vmid() != step.vmid()) {
+        continue;
+      }
+      if (protects(one) && finished.contains(one.id())) {
+        return null;
+      }
+      if (!protects(one) && !finished.contains(one.id())) {
+        return SnapshotRail.changes(one.operation()) ? one : null;
+      }
+    }
+    return null;
+  }
+
+  private static boolean protects(Step step) {
+    return switch (step.operation()) {
+      case Operation.TakeSnapshot _, Operation.DeleteSnapshot _, Operation.Backup _ -> true;
+      default -> false;
+    };
+  }
+
+  private List<Verdict> checkNow(Step step, String node, @Nullable ObservedGuest guest) {
     List<Verdict> verdicts =
         check(step, node, guest, forCopying(step, reading(MAX_AGE)), PlanningNeeds.nothing());
     SortedSet<Integer> freed = freed();

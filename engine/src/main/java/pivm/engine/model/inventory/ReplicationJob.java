@@ -22,8 +22,18 @@ public record ReplicationJob(
    * @param lastSync the last successful run; null if there was none
    * @param failures the number of runs that have failed since then
    * @param error the reason why the last run failed; null if it didn't
+   * @param lastRollback the end of the guest's last rollback; null if none is known since the last
+   *     successful run
    */
-  public record Status(@Nullable Instant lastSync, int failures, @Nullable String error) {}
+  public record Status(
+      @Nullable Instant lastSync,
+      int failures,
+      @Nullable String error,
+      @Nullable Instant lastRollback) {
+    public Status(@Nullable Instant lastSync, int failures, @Nullable String error) {
+      this(lastSync, failures, error, null);
+    }
+  }
 
   /** Reads a job from its fields. Pass null for any field that isn't set. */
   public static ReplicationJob of(String id, Function<String, @Nullable String> fields) {

@@ -8,6 +8,9 @@ public enum ChangeEffect {
   NONE,
   /** Takes effect immediately. */
   LIVE,
+  /** The running VM stands still while the step runs. */
+  PAUSE,
+
   /** The change is pending until the guest is stopped and started again. */
   PENDING,
   /** The change takes effect when this plan restarts the guest. */

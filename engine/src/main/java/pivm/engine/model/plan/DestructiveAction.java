@@ -18,6 +18,9 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     SHUTDOWN(false),
     /** A reboot, or a shutdown followed by a start. */
     RESTART(true),
+    /** A running VM stands still for a time that depends on the size of its disks. */
+    PAUSE(true),
+
     ROLLBACK(false),
     /**
      * A rollback to the snapshot that the same run took before the update. This only discards that
@@ -65,6 +68,11 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     /** True if the action destroys guest data that can only be restored from a backup. */
     public boolean losesData() {
       return this == DESTROY || this == DELETE_VOLUME || this == ROLLBACK;
+    }
+
+    /** True if the guest is unavailable for a while, and then carries on. */
+    public boolean interruptsBriefly() {
+      return this == RESTART || this == PAUSE;
     }
 
     /** True if {@code "restart": "allowed"} approves the action. */

@@ -78,4 +78,8 @@ public record Step(
   public Step withAfter(SortedSet<String> others) {
     return new Step(id, others, operation, node, effect, memory, lanes);
   }
+
+  public Step withEffect(ChangeEffect other) {
+    return new Step(id, after, operation, node, other, memory, lanes);
+  }
 }

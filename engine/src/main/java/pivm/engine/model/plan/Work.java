@@ -21,6 +21,7 @@ public sealed interface Work extends Operation
         PatchOperation,
         ReattachOperation,
         RehearsalOperation,
+        ReplicationRun,
         PowerOperation,
         SetupHandOver,
         SetupOperation,
@@ -90,6 +91,7 @@ public sealed interface Work extends Operation
     words.putAll(PatchOperation.JOURNAL_WORDS);
     words.putAll(ReattachOperation.JOURNAL_WORDS);
     words.putAll(RehearsalOperation.JOURNAL_WORDS);
+    words.putAll(ReplicationRun.JOURNAL_WORDS);
     words.putAll(PowerOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);
     return words;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param requireBackupBeforeDestroy true to block the destruction of a guest without a recent
  *     backup, false to only report it
  * @param fallbackBackupMaxAge maximum age of a PIVM backup that is used in place of a snapshot
- * @param backupStorage storage for fallback backups; null for the one with the most free space
+ * @param backupStorage storage for fallback backups; null for the one that has the guest's last
+ *     such backup, or else the most free space
  * @param keepUpdateSnapshot how long the snapshot from before an update is kept, whatever follows
  * @param blastSharePercent share of the managed guests that a run may restart or change without
  *     approval

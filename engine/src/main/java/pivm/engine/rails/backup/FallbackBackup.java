@@ -207,12 +207,14 @@ sealed interface FallbackBackup {
         candidates.add(storage);
       }
     }
+    // Free space changes all the time, so a guest's safety backups stay where the last one went.
+    String usual = OwnBackups.usualStorage(guest, served.inventory());
     candidates.sort(
-        Comparator.<Storage>comparingLong(
-                one -> {
-                  Long free = available(one, node);
-                  return free == null ? 0 : -free;
-                })
+        Comparator.comparing((Storage one) -> !one.id().equals(usual))
+            .thenComparingLong(one -> {
+              Long free = available(one, node);
+              return free == null ? 0 : -free;
+            })
             .thenComparing(Storage::id));
     return candidates.isEmpty() ? null : candidates.getFirst();
   }

@@ -1,6 +1,7 @@
 package pivm.engine.rails.backup;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -8,8 +9,10 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
@@ -106,7 +109,7 @@ public final class GuestProtection {
   }
 
   private void decide(ObservedGuest of, List<Snapshot> snapshots) {
-    var own = new SnapshotSteps(of, snapshots, description(), safeguards);
+    var own = new SnapshotSteps(of, snapshots, request, safeguards);
     List<String> others = names(snapshots, false);
     boolean strict =
         changes.stream().anyMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
@@ -157,17 +160,34 @@ public final class GuestProtection {
               "remove it first: pivm snapshot " + vmid + " " + others.getFirst() + " --delete"));
       return;
     }
-    boolean blocksMove = taken ? snapshotPreventsMove(of, running(move)) : !hinder.isEmpty();
-    if (!blocksMove || !own.removeBefore(List.of(move), "-before-move")) {
-      return;
+    List<String> old = names(hinder, true);
+    boolean all = taken && snapshotPreventsMove(of, running(move));
+    List<String> removed =
+        own.removeBefore(
+            List.of(move), name -> all || old.contains(name), "-before-move", effect(of, move));
+    if (!removed.isEmpty()) {
+      safeguards.allowed(
+          move,
+          vmid
+              + " "
+              + SpelledNumbers.list(removed)
+              + (removed.size() == 1 ? " is" : " are")
+              + " removed before the move, because "
+              + (removed.size() == 1 ? "it uses" : "they use")
+              + " a volume that only exists on "
+              + of.node());
     }
-    safeguards.allowed(
-        move,
-        vmid
-            + " "
-            + OwnSnapshot.NAME
-            + " is removed before the move, because it uses a volume that only exists on "
-            + of.node());
+  }
+
+  /** The effect of taking or deleting a snapshot right before a step. */
+  private ChangeEffect effect(ObservedGuest of, Step before) {
+    boolean running = of.running();
+    for (Step earlier : steps.subList(0, steps.indexOf(before))) {
+      running =
+          earlier.operation() instanceof Operation.Start
+              || (running && !earlier.operation().stopsGuest());
+    }
+    return SnapshotAbility.effect(of, running, request.inventory());
   }
 
   /** True if taking a snapshot of the guest now would prevent a migration. */
@@ -196,18 +216,23 @@ public final class GuestProtection {
           .add("no snapshot is possible (" + reason + ")");
       return false;
     }
-    boolean exists = own.exists();
-    own.take(changes);
+    ChangeEffect effect = effect(of, changes.getFirst());
+    if (effect == ChangeEffect.PAUSE
+        && new SmallEdit(vmid, changes, request).proceedsWithoutPause(safeguards)) {
+      return false;
+    }
+    SnapshotSteps.Taken taken = own.take(changes, description(), effect);
     safeguards.allowed(
         changes.getFirst(),
         vmid
             + " "
-            + OwnSnapshot.NAME
+            + taken.name()
             + " before the change"
-            + (exists ? ", replacing the older one" : "")
+            + (taken.replaces() ? ", replacing the older one" : "")
             + " ("
             + consistency(of)
-            + ")");
+            + ")"
+            + taken.remarks().stream().map(remark -> "; " + remark).collect(Collectors.joining()));
     return true;
   }
 
@@ -229,7 +254,7 @@ public final class GuestProtection {
     }
     new BackupSteps(of, changes, request, safeguards)
         .add("Proxmox doesn't allow this change on a guest with snapshots");
-    own.removeBefore(strict, "");
+    own.removeBefore(strict, _ -> true, "", effect(of, strict.getFirst()));
   }
 
   private static String consistency(ObservedGuest of) {
@@ -246,11 +271,13 @@ public final class GuestProtection {
   }
 
   private String description() {
-    return OwnSnapshot.MARK
-        + "before the changes of plan "
-        + request.plan().id()
-        + " ("
-        + request.actor().label()
-        + ")";
+    boolean update =
+        changes.stream().anyMatch(step -> step.operation() instanceof PatchOperation.Upgrading);
+    return new OwnSnapshot.Label(
+            update ? OwnSnapshot.Purpose.UPDATE : OwnSnapshot.Purpose.CHANGE,
+            request.plan().id(),
+            request.actor().label(),
+            "")
+        .description();
   }
 }

@@ -1,7 +1,9 @@
 package pivm.engine.rails.backup;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,17 @@ final class OwnBackups {
       }
     }
     return List.copyOf(found);
+  }
+
+  /** The storage with the latest backup that PIVM made of the guest; null if there is none. */
+  static @Nullable String usualStorage(ObservedGuest guest, Inventory inventory) {
+    return KnownBackups.of(guest.vmid(), inventory)
+        .filter(volume ->
+            begins(volume.notes(), mark(guest))
+                || BackupPurpose.of(Objects.requireNonNullElse(volume.notes(), "")).precedesLoss())
+        .max(Comparator.comparingLong(Storage.Volume::created))
+        .map(volume -> volume.id().split(":", 2)[0])
+        .orElse(null);
   }
 
   private static List<String> among(SortedMap<String, Storage.Volume> volumes, ObservedGuest of) {

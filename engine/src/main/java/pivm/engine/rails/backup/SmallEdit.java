@@ -1,6 +1,7 @@
 package pivm.engine.rails.backup;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
@@ -19,6 +20,8 @@ import pivm.engine.rails.VerdictDetail.Substitute;
  * previous values, so a user can choose to skip the backup.
  */
 final class SmallEdit {
+  private static final Set<String> NOTES = Set.of("tags", "description");
+
   private final int vmid;
   private final List<Step> changes;
   private final ReviewRequest request;
@@ -69,6 +72,28 @@ final class SmallEdit {
             + vmid
             + " is changed without a backup, as its manifest says (snapshot: disks-only): no disk is affected, and pivm undo restores the old values",
         new Protection(Substitute.NONE, ""));
+    return true;
+  }
+
+  /**
+   * True if the changes are made without a snapshot, because taking one would pause the VM. Tags
+   * and the description are notes about a guest; it runs the same whatever they say.
+   */
+  boolean proceedsWithoutPause(GuestSafeguards safeguards) {
+    String why = "a snapshot would pause it";
+    if (!small
+        || !changes.stream()
+            .allMatch(
+                step -> NOTES.containsAll(SnapshotRail.touched(step.operation(), List.of())))) {
+      return proceedsWithoutBackup(safeguards, why);
+    }
+    safeguards.allowed(
+        changes.getFirst(),
+        vmid
+            + " gets no snapshot: "
+            + why
+            + ", only its tags or description change, and pivm undo restores those",
+        new Protection(Substitute.NOT_NEEDED, ""));
     return true;
   }
 

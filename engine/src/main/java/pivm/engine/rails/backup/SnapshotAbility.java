@@ -2,12 +2,16 @@ package pivm.engine.rails.backup;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -21,6 +25,8 @@ import pivm.proxmox.config.GuestConfig;
  *     is possible
  */
 public record SnapshotAbility(List<String> obstacles) {
+  private static final long LVM_EXTENT = 4L << 20;
+
   public SnapshotAbility {
     obstacles = List.copyOf(obstacles);
   }
@@ -48,7 +54,42 @@ public record SnapshotAbility(List<String> obstacles) {
         obstacles.add(disk.key() + " " + obstacle);
       }
     }
+    if (guest.running()
+        && hasOldMachine(config)
+        && uses(guest, inventory, SnapshotMethod::isChain)) {
+      obstacles.add("volume chains need machine version 10.0 or later while the VM runs");
+    }
     return new SnapshotAbility(obstacles);
+  }
+
+  /** See {@code qemu_volume_snapshot} in qemu-server (src/PVE/QemuServer.pm). */
+  private static boolean hasOldMachine(GuestConfig config) {
+    String machine = config.value("machine");
+    return machine != null && machine.matches(".*\\b(?:pc-i440fx|pc-q35|pc|virt)-\\d\\.\\d.*");
+  }
+
+  static boolean uses(ObservedGuest guest, Inventory inventory, Predicate<SnapshotMethod> method) {
+    return GuestDisk.of(guest).stream()
+        .anyMatch(disk -> method.test(SnapshotMethod.of(disk, inventory)));
+  }
+
+  /**
+   * Returns the disks that make a running VM stand still while a snapshot is taken or deleted. The
+   * disks for EFI variables and the TPM are too small to matter.
+   */
+  public static List<GuestDisk> pausing(ObservedGuest guest, Inventory inventory) {
+    return GuestDisk.of(guest).stream()
+        .filter(disk ->
+            guest.type() == GuestType.QEMU
+                && !disk.key().equals("efidisk0")
+                && !disk.key().equals("tpmstate0"))
+        .filter(disk -> SnapshotMethod.of(disk, inventory).pausesVm())
+        .toList();
+  }
+
+  /** Returns the effect of taking or deleting a snapshot. */
+  public static ChangeEffect effect(ObservedGuest guest, boolean running, Inventory inventory) {
+    return running && !pausing(guest, inventory).isEmpty() ? ChangeEffect.PAUSE : ChangeEffect.NONE;
   }
 
   /** Returns why the disk can't be included in a snapshot; null if it can. */
@@ -81,20 +122,35 @@ public record SnapshotAbility(List<String> obstacles) {
           Storage.Use use = storage == null ? null : storage.use().get(guest.node());
           Long total = use == null ? null : use.total();
           Long available = use == null ? null : use.available();
-          if (total != null && available != null && available < needed(total)) {
+          long needed = total == null ? 0 : needed(id, total, guest, inventory);
+          if (available != null && available < needed) {
             full.add(
                 id
                     + " has "
                     + SpelledNumbers.size(available)
                     + " free, but a snapshot needs "
-                    + SpelledNumbers.size(needed(total)));
+                    + SpelledNumbers.size(needed));
           }
         });
     return full;
   }
 
-  /** A snapshot is small at first and grows with all data written afterwards. */
-  private static long needed(long total) {
-    return Math.min(total / 20, 10L << 30);
+  /**
+   * Most snapshots are small at first, and grow with all data written afterwards. On LVM, each
+   * takes the disk's full size at once, plus qcow2's metadata (pve-storage,
+   * src/PVE/Storage/LVMPlugin.pm).
+   */
+  private static long needed(
+      @Nullable String storage, long total, ObservedGuest guest, Inventory inventory) {
+    long allocated = 0;
+    for (GuestDisk disk : GuestDisk.of(guest)) {
+      Long size = disk.size();
+      if (size != null
+          && Objects.equals(disk.storage(), storage)
+          && SnapshotMethod.of(disk, inventory) == SnapshotMethod.LVM_CHAIN) {
+        allocated += size + size / 2048 + LVM_EXTENT;
+      }
+    }
+    return allocated > 0 ? allocated : Math.min(total / 20, 10L << 30);
   }
 }

@@ -43,7 +43,7 @@ public record WayBack(
       DateTimeFormatter.ofPattern("d MMM yyyy HH:mm 'UTC'", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
-  /** The history names a run by the last characters of its plan's id. */
+  /** The history names a run by the last characters of its id. */
   private static final int RUN_NAME = 4;
 
   public WayBack {
@@ -185,9 +185,15 @@ public record WayBack(
   public static String moment(Snapshot snapshot) {
     Instant taken = snapshot.taken();
     String when = taken == null ? "an unknown time" : time(taken);
-    if (!OwnSnapshot.is(snapshot)) {
-      return when;
-    }
+    return OwnSnapshot.is(snapshot) ? "before " + event(snapshot) : when;
+  }
+
+  /**
+   * The run that a safety snapshot was taken for: {@code the update of 26 Dec 2026 10:56 UTC (…)}.
+   */
+  public static String event(Snapshot snapshot) {
+    Instant taken = snapshot.taken();
+    String when = taken == null ? "an unknown time" : time(taken);
     OwnSnapshot.Label label = OwnSnapshot.Label.of(snapshot.description());
     String what =
         switch (label.purpose()) {
@@ -196,10 +202,14 @@ public record WayBack(
           case EMPTY_UPDATE -> "the check for updates";
           case UNKNOWN -> "the change or update";
         };
-    String plan = label.plan();
-    String run = plan.substring(Math.max(0, plan.length() - RUN_NAME));
-    String by = label.actor().isEmpty() ? "" : ", " + label.actor();
-    return "before " + what + " of " + when + (run.isEmpty() ? "" : " (run " + run + by + ")");
+    String id = label.run();
+    String run =
+        !id.isEmpty()
+            ? "run " + id.substring(Math.max(0, id.length() - RUN_NAME))
+            : label.plan().matches("\\p{XDigit}{1,16}") ? "plan " + label.plan() : "";
+    // Anyone who may take snapshots can write a description, so no free text is repeated.
+    String by = label.actor().matches("[a-z]+:[\\w@.!-]{1,40}") ? ", " + label.actor() : "";
+    return what + " of " + when + (run.isEmpty() ? "" : " (" + run + by + ")");
   }
 
   /** Approvals are bound to these words, so they don't depend on the reader's time zone. */

@@ -316,7 +316,7 @@ public final class RailChecks {
     var destroyed = new TreeSet<Integer>();
     for (Step step : steps) {
       if (step.operation() instanceof Operation.TakeSnapshot taken
-          && taken.name().equals(OwnSnapshot.NAME)) {
+          && OwnSnapshot.isLastingName(taken.name())) {
         snapshots.add(step.vmid());
       } else if (step.operation() instanceof Operation.Backup) {
         backups.add(step.vmid());

@@ -15,7 +15,6 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.GuestDisk;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
@@ -76,10 +75,8 @@ public final class DestructiveActions {
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
       case Operation.Rollback rollback ->
           obvious(Kind.ROLLBACK, "roll back to " + rollback.name() + taken(rollback, before), "");
-      case Operation.DeleteSnapshot delete ->
-          snapshotIsOurs(delete, before)
-              ? List.of()
-              : one(Kind.DELETE_SNAPSHOT, "delete the snapshot " + delete.name());
+      case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(delete, before);
+      case Operation.TakeSnapshot take -> SnapshotActions.taking(take, before);
       case Operation.DeleteVolume delete ->
           one(Kind.DELETE_VOLUME, "delete the volume " + delete.key());
       case Operation.ConvertToTemplate _ -> one(Kind.TEMPLATE, "make a template");
@@ -100,7 +97,6 @@ public final class DestructiveActions {
           Operation.Resize _,
           Operation.MoveDisk _,
           Operation.HandOver _,
-          Operation.TakeSnapshot _,
           Operation.Backup _,
           Operation.RemoveBackup _,
           Operation.Start _,
@@ -164,16 +160,6 @@ public final class DestructiveActions {
 
   private static List<DestructiveAction> one(Kind kind, String words) {
     return List.of(new DestructiveAction(kind, words));
-  }
-
-  private static boolean snapshotIsOurs(Operation.DeleteSnapshot delete, ProjectedCluster before) {
-    var guest = before.inventory().guest(delete.vmid());
-    if (guest == null || guest.snapshots() == null || !OwnSnapshot.isName(delete.name())) {
-      return false;
-    }
-    return guest.snapshots().stream()
-        .filter(one -> one.name().equals(delete.name()))
-        .allMatch(OwnSnapshot::is);
   }
 
   private static List<DestructiveAction> configure(

@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
@@ -28,11 +29,21 @@ public final class HoldRail implements RailRule {
             && request.actor() instanceof Actor.Human
             && (request.named().contains(step.vmid())
                 || request.overrides().reset().contains(step.vmid()));
-    if (proceeds) {
+    if (proceeds || rollsBackAgain(step, hold, request)) {
       return List.of();
     }
     return List.of(
         Verdict.blocked(Rail.HOLD, step.id(), before.subject(step), hold.finding())
             .advising(Advice.guest(". Release it: ", "release", step.vmid())));
+  }
+
+  /**
+   * A hold after a rollback keeps the manifest from being applied; it allows going further back.
+   */
+  private static boolean rollsBackAgain(Step step, Hold hold, ReviewRequest request) {
+    return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
+        && request.plan().steps().stream()
+            .anyMatch(
+                one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Rollback);
   }
 }

@@ -7,7 +7,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
@@ -50,7 +49,9 @@ public final class WindowRail implements RailRule {
                 Rail.WINDOW,
                 step.id(),
                 before.subject(step),
-                (approved ? "restarts" : "may only restart")
+                (step.effect() == ChangeEffect.PAUSE
+                        ? "may only be paused for a snapshot"
+                        : approved ? "restarts" : "may only restart")
                     + " in the maintenance window, which "
                     + closed(window, takes))
             .advising(advice(window)));
@@ -87,7 +88,7 @@ public final class WindowRail implements RailRule {
     ProjectedGuest guest = before.guest(step.vmid());
     boolean restarts =
         DestructiveActions.of(step, before).stream()
-            .anyMatch(one -> one.kind() == DestructiveAction.Kind.RESTART);
+            .anyMatch(one -> one.kind().interruptsBriefly());
     return restarts || (step.effect() == ChangeEffect.RESTART && guest != null && guest.running());
   }
 

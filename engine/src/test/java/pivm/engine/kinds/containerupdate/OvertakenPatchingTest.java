@@ -78,11 +78,24 @@ class OvertakenPatchingTest {
     waitingFor(world, "{}");
     PatchingWorld.Overtaken run = world.patchRenewing("{}");
     assertThat(run.told()).containsExactly(202);
-    assertThat(done(run))
-        .containsExactly(
-            "202/interim", "202/snapshot-remove", "202/snapshot", "202/interim-remove");
+    assertThat(done(run)).containsExactly("202/snapshot");
     assertThat(run.result().steps().getLast().message()).contains("the upgrade failed");
     world.system(202, system -> assertThat(system.begun()).isEqualTo(2));
+  }
+
+  @Test
+  void anUpdateThatFindsNothingAddsNoSnapshotToKeep() throws InterruptedException {
+    var world = new PatchingWorld(folder, 202);
+    for (int day = 0; day < 3; day++) {
+      world.patch("{}");
+      world.proxmox.sleep(java.time.Duration.ofDays(1));
+    }
+    List<String> names =
+        world.proxmox.call(ApiCall.get("/nodes/pve-02/lxc/202/snapshot")).objects().stream()
+            .map(one -> one.text("name", ""))
+            .toList();
+    assertThat(names)
+        .containsExactlyInAnyOrder("pre_automation_backup", "pre_automation_backup_3", "current");
   }
 
   @Test

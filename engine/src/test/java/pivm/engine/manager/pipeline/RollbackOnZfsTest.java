@@ -58,15 +58,15 @@ class RollbackOnZfsTest {
   private boolean goesBack() throws InterruptedException {
     var named = new TreeSet<>(List.of(209));
     var action = new GuestActionPlanner.Rollback(OwnSnapshot.NAME);
-    return manager
-        .run(
+    var result =
+        manager.run(
             manager.pipeline.planDirectly(
                 Manager.read("[]"),
                 named,
                 (inventory, _) ->
                     action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
-                Pipeline.ReviewInput.forGuests(named)))
-        .succeeded();
+                Pipeline.ReviewInput.forGuests(named)));
+    return !result.steps().isEmpty() && result.succeeded();
   }
 
   @Test

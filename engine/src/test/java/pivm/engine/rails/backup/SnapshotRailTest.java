@@ -58,7 +58,7 @@ public class SnapshotRailTest {
                 GuestType.QEMU,
                 310,
                 "pre_automation_backup",
-                "PIVM before the changes of plan 7f3c2a (human:root)"));
+                "PIVM before a change of plan 7f3c2a (human:root)"));
     assertThat(said(reviewed, Rail.SNAPSHOT, "310/configure"))
         .isEqualTo(
             "allowed: 310 pre_automation_backup before the change (crash consistent: there"
@@ -107,14 +107,14 @@ public class SnapshotRailTest {
   }
 
   @Test
-  void oneThatAPersonMadeUnderThatNameIsOnlyRemovedWhenConfirmed() {
+  void oneThatAPersonMadeUnderThatNameStays() {
     ReviewedPlan reviewed =
         vm("thin:vm-310-disk-0,size=8G")
             .snapshots(310, snapshot("pre_automation_backup", ""))
             .configure(310, "cores=4")
             .review();
-    assertThat(said(reviewed, Rail.DESTRUCTIVE, "310/snapshot-remove")).startsWith("confirm: ");
-    assertThat(reviewed.runnable()).isEmpty();
+    assertThat(ids(reviewed.runnable())).containsExactly("310/snapshot", "310/configure");
+    assertThat(said(reviewed, Rail.SNAPSHOT, "310/configure")).contains("pre_automation_backup_2");
   }
 
   @Test

@@ -36,6 +36,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.ReplicationRun;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
 import pivm.engine.model.plan.SetupOperation;
@@ -165,6 +166,7 @@ class OperationFormTest {
             new GuestAttachment(GuestAttachment.Kind.REPLICATION_JOB, "1-0", new TreeMap<>()),
             List.of("zfs:vm-1-disk-0"),
             ReattachOperation.RenewReplica.Means.NEW_JOB),
+        new ReplicationRun(GuestType.LXC, 1, List.of("1-0")),
         new ObjectOperation(
             ClusterCollections.POOLS.kind(),
             "a/b",

@@ -88,6 +88,10 @@ final class PowerApi {
         task -> {
           String word = action.equals("stop") ? "stop" : action;
           task.log("Requesting HA " + word + " for " + kind.label() + " " + guest.vmid());
+          if (ha.crmState().equals("error")) {
+            throw ApiError.die(
+                "service '" + ha.sid() + "' in error state, must be disabled and fixed first");
+          }
           task.after(Pace.QUICK, t -> request(call, ha, state));
         });
   }

@@ -1,10 +1,12 @@
 package pivm.simulator.api.guest;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Locks;
@@ -27,6 +29,9 @@ import pivm.simulator.state.Task;
 final class SnapshotApi {
   private static final Set<String> NOT_COPIED =
       Set.of("lock", "description", "vmstate", "snaptime");
+
+  private static final long ROLLBACK_BYTES_PER_SECOND = 4L << 30;
+  private static final Duration HA_PATIENCE = Duration.ofMinutes(1);
 
   private final Kind kind;
   private final String path;
@@ -83,7 +88,8 @@ final class SnapshotApi {
     if (kind == Kind.QEMU) {
       doc.put("vmstate", snapshot.containsKey("vmstate") ? 1 : 0);
     }
-    return doc.putIfPresent("parent", snapshot.get("parent"));
+    return doc.putIfPresent("parent", snapshot.get("parent"))
+        .putIfPresent("snapstate", snapshot.get("snapstate"));
   }
 
   private Doc config(Call call) {
@@ -211,7 +217,14 @@ final class SnapshotApi {
         task.log("snapshotting 'drive-" + entry.getKey() + "' (" + drive.volume() + ")");
         var volume = cluster.storages().find(guest.node(), drive.volume());
         if (guest.isRunning() && volume != null && volume.format().equals("qcow2")) {
-          task.log("internal qemu snapshot");
+          boolean chain = Volumes.storageOf(cluster, volume).rules().isChain(volume.format());
+          if (chain && String.valueOf(guest.config().get("machine")).matches(".*-\\d\\.\\d.*")) {
+            throw ApiError.die(
+                "storage for '"
+                    + volume.id()
+                    + "' is configured for snapshots as a volume chain - this requires QEMU machine version >= 10.0. See https://pve.proxmox.com/wiki/QEMU_Machine_Version_Upgrade");
+          }
+          task.log((chain ? "external" : "internal") + " qemu snapshot");
         }
       }
     }
@@ -274,21 +287,36 @@ final class SnapshotApi {
   private String rollback(Call call) {
     String name = call.need("snapname");
     boolean start = call.flag("start");
+    if (start) {
+      call.permissions().check("/vms/" + call.vmid(), "VM.PowerMgmt");
+    }
     return task(
         call,
         "rollback",
         (task, guest) -> {
-          guest.checkLock();
+          if (guest.isTemplate()) {
+            throw ApiError.die("you can't rollback if vm is a template");
+          }
           var snapshot = existing(guest, name);
+          activateStorages(call.cluster(), guest, snapshot);
           call.cluster().replication().prepareRollback(guest, name, snapshot, task::log);
           GuestVolumes.checkRollback(call.cluster(), guest, name, snapshot);
+          if (snapshot.containsKey("snapstate")) {
+            throw ApiError.die(
+                "unable to rollback to incomplete snapshot (snapstate = "
+                    + snapshot.get("snapstate")
+                    + ")");
+          }
+          guest.checkLock();
           boolean withRam = snapshot.containsKey("vmstate");
+          Duration takes = rollbackTime(call.cluster(), guest, snapshot);
+          guest.stopped();
           guest.config().put("lock", "rollback");
           task.onEnd(() -> guest.config().remove("lock"));
+          surpriseHa(call.cluster(), guest, takes);
           task.after(
-              Pace.SNAPSHOT,
+              takes,
               t -> {
-                guest.stopped();
                 guest.system().restore(name);
                 GuestVolumes.rollBack(call.cluster(), guest, name, snapshot);
                 restore(call.cluster(), guest.config(), snapshot, name);
@@ -300,7 +328,79 @@ final class SnapshotApi {
         });
   }
 
-  private static void restore(
+  private void activateStorages(Cluster cluster, Guest guest, Map<String, String> snapshot) {
+    snapshot.forEach((key, value) -> {
+      var storage =
+          Keys.isDrive(kind, key) && !Drive.parse(value).isCdrom()
+              ? Drive.parse(value).storage()
+              : null;
+      if (storage != null) {
+        cluster.storages().active(storage, guest.node());
+      }
+    });
+  }
+
+  /** RBD and qcow2 rewrite a disk's data, so the time depends on its size. */
+  private static Duration rollbackTime(Cluster cluster, Guest guest, Map<String, String> snapshot) {
+    long bytes = 0;
+    for (var volume : GuestVolumes.disks(cluster, guest, snapshot)) {
+      var storage = Volumes.storageOf(cluster, volume);
+      boolean internal =
+          volume.format().equals("qcow2") && !storage.rules().isChain(volume.format());
+      bytes += internal || storage.type().equals("rbd") ? volume.size() : 0;
+    }
+    return Pace.SNAPSHOT.plusSeconds(bytes / ROLLBACK_BYTES_PER_SECOND);
+  }
+
+  /**
+   * HA isn't told about a rollback. It starts the guest again, or gives up if the guest stays
+   * locked (pve-ha-manager, src/PVE/HA/LRM.pm and Manager.pm).
+   */
+  private void surpriseHa(Cluster cluster, Guest guest, Duration locked) {
+    var resource = cluster.haResources().get((kind == Kind.QEMU ? "vm:" : "ct:") + guest.vmid());
+    if (resource == null || !resource.requestedState().equals("started")) {
+      return;
+    }
+    if (locked.compareTo(HA_PATIENCE) < 0) {
+      HaApi.act(cluster, resource, locked.plusSeconds(10));
+    } else {
+      cluster.time().after(HA_PATIENCE, () -> resource.crmState("error"));
+    }
+  }
+
+  /**
+   * Disks that were added after the snapshot stay as unused disks, and those in it are in use
+   * again.
+   */
+  private void keepAddedDisks(Map<String, String> now, Map<String, String> restored) {
+    Set<String> attached = volumes(restored);
+    restored
+        .entrySet()
+        .removeIf(one -> Keys.isUnused(one.getKey()) && attached.contains(one.getValue()));
+    int number = 0;
+    for (String volume : volumes(now)) {
+      if (!attached.contains(volume)) {
+        while (restored.containsKey("unused" + number)) {
+          number++;
+        }
+        restored.put("unused" + number, volume);
+      }
+    }
+  }
+
+  private Set<String> volumes(Map<String, String> section) {
+    var volumes = new TreeSet<String>();
+    section.forEach((key, value) -> {
+      if (Keys.isDrive(kind, key)
+          && !Drive.parse(value).isCdrom()
+          && Drive.parse(value).storage() != null) {
+        volumes.add(Drive.parse(value).volume());
+      }
+    });
+    return volumes;
+  }
+
+  private void restore(
       Cluster cluster, GuestConfig config, Map<String, String> snapshot, String name) {
     var values = new TreeMap<String, String>();
     config
@@ -317,6 +417,7 @@ final class SnapshotApi {
     });
     values.computeIfPresent("vmgenid", (k, old) -> cluster.random().uuid());
     values.put("parent", name);
+    keepAddedDisks(config.values(), values);
     List.copyOf(config.pending().keySet()).forEach(config::removePending);
     List.copyOf(config.pendingDelete().keySet()).forEach(config::keep);
     config.replaceWith(values);

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -62,5 +63,10 @@ public final class StepChain {
 
   public List<Step> steps() {
     return List.copyOf(steps);
+  }
+
+  /** Replaces the step that was added last. */
+  public void changeLast(UnaryOperator<Step> change) {
+    steps.add(change.apply(steps.removeLast()));
   }
 }

@@ -289,8 +289,7 @@ public final class RecreationPlanner {
               + " --delete";
         }
         var remove = new Operation.DeleteSnapshot(type, vmid, snapshot.name(), false);
-        String name =
-            snapshot.name().equals(OwnSnapshot.NAME) ? "snapshot-remove" : "interim-remove";
+        String name = OwnSnapshot.removalStep(snapshot.name());
         last = add(vmid, name, remove, node, 0, List.of(last)).id();
       }
       if (createKeeper != null) {

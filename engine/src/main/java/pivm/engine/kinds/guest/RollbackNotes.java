@@ -1,0 +1,89 @@
+package pivm.engine.kinds.guest;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.WayBack;
+import pivm.proxmox.config.GuestConfig;
+
+/** Says which moment a rollback returns to, what has happened since, and where else it could go. */
+final class RollbackNotes {
+
+  private static final int MOST_WAYS = 8;
+
+  /** Keys that describe the snapshot itself, or that a rollback doesn't restore. */
+  private static final Set<String> NOT_RESTORED =
+      Set.of(
+          "description", "digest", "lock", "parent", "snapstate", "snaptime", "vmgenid", "vmstate");
+
+  private RollbackNotes() {}
+
+  static List<String> of(WayBack way, ObservedGuest guest, Inventory inventory) {
+    List<String> notes = new ArrayList<>();
+    notes.add("it goes back to " + way.moment());
+    List<String> runs = runsSince(way.snapshot(), guest);
+    if (!runs.isEmpty()) {
+      notes.add("this also undoes " + SpelledNumbers.list(runs));
+    }
+    List<String> keys = changedKeys(way.snapshot(), guest);
+    if (!keys.isEmpty()) {
+      notes.add("changed since then: " + String.join(", ", keys));
+    }
+    notes.addAll(way.costs());
+    String others = otherWays(guest, way.snapshot().name(), inventory);
+    if (others != null) {
+      notes.add(others);
+    }
+    return notes;
+  }
+
+  /** Each later safety snapshot stands for a run that changed the guest. */
+  private static List<String> runsSince(Snapshot target, ObservedGuest guest) {
+    List<Snapshot> all = Objects.requireNonNullElse(guest.snapshots(), List.of());
+    return SnapshotTree.descendants(target, all).reversed().stream()
+        .filter(one -> OwnSnapshot.is(one) && OwnSnapshot.isLastingName(one.name()))
+        .map(WayBack::event)
+        .toList();
+  }
+
+  private static List<String> changedKeys(Snapshot target, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    if (config == null || target.config().isEmpty()) {
+      return List.of();
+    }
+    var keys = new TreeSet<>(config.values().keySet());
+    keys.addAll(target.config().keySet());
+    return keys.stream()
+        .filter(key -> !NOT_RESTORED.contains(key) && !GuestDisk.isUnused(key))
+        .filter(key ->
+            !key.startsWith("running") && !key.startsWith("lxc") && !key.equals("cipassword"))
+        .filter(key -> !Objects.equals(config.value(key), target.config().get(key)))
+        .toList();
+  }
+
+  /** Names the other snapshots that a rollback would work for; null if there are none. */
+  static @Nullable String otherWays(ObservedGuest guest, String target, Inventory inventory) {
+    List<String> others =
+        Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.<WayBack>of()).stream()
+            .filter(one -> one.works() && !one.snapshot().name().equals(target))
+            .map(one -> "--to " + one.snapshot().name() + " goes back to " + one.moment())
+            .toList();
+    if (others.isEmpty()) {
+      return null;
+    }
+    int more = others.size() - MOST_WAYS;
+    return "other ways back: "
+        + String.join("; ", others.stream().limit(MOST_WAYS).toList())
+        + (more > 0 ? "; pivm guest show " + guest.vmid() + " lists " + more + " more" : "");
+  }
+}

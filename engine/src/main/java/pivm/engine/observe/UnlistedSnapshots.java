@@ -1,0 +1,77 @@
+package pivm.engine.observe;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.WayBack;
+import pivm.proxmox.command.NodeShell;
+
+/** Finds ZFS snapshots that other tools have taken. Proxmox's API doesn't list them. */
+public final class UnlistedSnapshots {
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** A rollback removes the snapshots of replication jobs by itself. */
+  private static final String OF_REPLICATION = "__replicate_";
+
+  private UnlistedSnapshots() {}
+
+  /**
+   * Returns the unlisted snapshots that prevent a rollback, as {@code DATASET@NAME}. Without a root
+   * shell on the guest's node, none are found.
+   */
+  public static List<String> after(
+      String name, ObservedGuest guest, Inventory inventory, NodeShell shell) {
+    List<Snapshot> listed = Objects.requireNonNullElse(guest.snapshots(), List.of());
+    Snapshot target = SnapshotTree.named(name, listed);
+    if (target == null || !shell.reaches(guest.node())) {
+      return List.of();
+    }
+    List<String> found = new ArrayList<>();
+    for (GuestDisk disk : WayBack.disks(target, guest)) {
+      String id = disk.storage();
+      Storage storage = id == null ? null : inventory.storage(id);
+      String pool =
+          storage == null || !storage.type().equals("zfspool")
+              ? null
+              : storage.fields().get("pool");
+      if (pool != null) {
+        String dataset = pool + "/" + disk.volume().replaceFirst(".*[:/]", "");
+        oldestFirst(dataset, guest.node(), shell).stream()
+            .dropWhile(one -> !one.equals(name))
+            .filter(
+                one -> SnapshotTree.named(one, listed) == null && !one.startsWith(OF_REPLICATION))
+            .forEach(one -> found.add(dataset + "@" + one));
+      }
+    }
+    return found;
+  }
+
+  private static List<String> oldestFirst(String dataset, String node, NodeShell shell) {
+    var list =
+        NodeShell.Task.of(
+            "zfs", "list", "-H", "-o", "name", "-t", "snapshot", "-s", "createtxg", dataset);
+    try {
+      return shell
+          .run(node, list.within(LIMIT))
+          .output()
+          .lines()
+          .filter(line -> line.startsWith(dataset + "@"))
+          .map(line -> line.substring(dataset.length() + 1).strip())
+          .toList();
+    } catch (IOException unreachable) {
+      return List.of();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package pivm.engine.rails.backup;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.rails.GuestDisk;
+
+/**
+ * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that
+ * lacks a snapshot of each replication job (pve-guest-common, src/PVE/AbstractConfig.pm). A volume
+ * lacks one before its first replication, and after a rollback.
+ */
+final class SnapshotReplication {
+
+  private SnapshotReplication() {}
+
+  /** Returns a job that has to run before a snapshot can be deleted; null if none is known. */
+  static @Nullable String awaited(ObservedGuest guest, Inventory inventory) {
+    for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
+      ReplicationJob.Status status = job.status();
+      if (status != null && isBehind(status, guest)) {
+        return job.id();
+      }
+    }
+    return null;
+  }
+
+  private static boolean isBehind(ReplicationJob.Status status, ObservedGuest guest) {
+    Instant synced = status.lastSync();
+
+    return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
+  }
+
+  private static boolean gainedVolumeAfter(Instant synced, ObservedGuest guest) {
+    List<String> now = GuestDisk.of(guest).stream().map(GuestDisk::volume).toList();
+    return Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()
+        .filter(one -> one.taken() != null && !one.taken().isBefore(synced))
+        .anyMatch(one -> !WayBack.volumes(one, guest).containsAll(now));
+  }
+}
