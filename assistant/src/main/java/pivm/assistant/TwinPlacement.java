@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.Observer;
-import pivm.engine.rails.move.GuestMovability;
 import pivm.engine.rails.move.NodePlacement;
 
 /** Chooses a node for a guest that is modelled on another, so that they don't fail together. */
@@ -52,11 +51,10 @@ record TwinPlacement(ToolContext context) {
             node.shortage() != null
                 || (source != null && !isListed(read.storage(source.id()), node.name())));
     var volumes = new TreeSet<>(Stream.ofNullable(image).toList());
-    NodePlacement.Requirements requirements = GuestMovability.need(guest);
+
     NodePlacement.Choice choice =
         NodePlacement.choose(
-            new NodePlacement.Requirements(
-                requirements.memory(), requirements.storages(), requirements.bridges(), volumes),
+            NodePlacement.Requirements.like(guest, volumes),
             read.withNodes(suitable),
             context.workspace().settings().railPolicy(),
             Map.of());

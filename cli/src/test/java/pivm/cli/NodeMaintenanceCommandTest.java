@@ -30,8 +30,11 @@ class NodeMaintenanceCommandTest {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(100));
     simulation
         .cluster()
-        .change(all ->
-            Objects.requireNonNull(all.findGuest(103)).config().put("hostpci0", "0000:01:00.0"));
+        .change(all -> {
+          var guest = Objects.requireNonNull(all.findGuest(103));
+          guest.config().put("hostpci0", "0000:01:00.0");
+          all.node(guest.node()).hardware().provide(guest.config().values());
+        });
     pivm =
         InProcess.in(folder)
             .with(

@@ -80,6 +80,7 @@ public final class Seeding {
     Guest guest = cluster.addGuest(vmid, config, node);
     makeVolumes(cluster, guest);
     GuestVolumes.seedSnapshots(cluster, guest);
+    cluster.node(node).hardware().provide(config.values());
     if (running) {
       cluster.startProcess(guest);
     }

@@ -72,7 +72,10 @@ class MigrationTest {
         "serial0 | socket",
       })
   void aVmIsNotHeldByWhatEveryNodeHas(String key, String value) {
-    assertThat(migrate(vm(false, key + ": " + value), "qemu/100")).contains("TASK OK");
+    Lab lab = vm(false, key + ": " + value);
+    lab.ask(
+        "POST", "/cluster/mapping/usb", Map.of("id", "stick", "map", "node=pve-2,id=1234:5678"));
+    assertThat(migrate(lab, "qemu/100")).contains("TASK OK");
   }
 
   @Test
@@ -85,8 +88,19 @@ class MigrationTest {
 
   @Test
   void aRunningVmIsHeldByAMappedDevice() {
-    assertThat(migrate(vm(true, "usb0: mapping=stick"), "qemu/100", "online", "with-local-disks"))
+    Lab lab = vm(true, "usb0: mapping=stick");
+    assertThat(migrate(lab, "qemu/100", "online", "with-local-disks"))
+        .contains("can't migrate to 'pve-2': missing mapped devices usb0");
+    lab.ask(
+        "POST", "/cluster/mapping/usb", Map.of("id", "stick", "map", "node=pve-2,id=1234:5678"));
+    assertThat(migrate(lab, "qemu/100", "online", "with-local-disks"))
         .contains("can't live migrate running VM which uses following mapped devices: usb0:stick");
+  }
+
+  @Test
+  void aContainerArrivesButDoesNotStartWithoutItsDevice() {
+    assertThat(migrate(container(true, "dev0: /dev/ttyUSB0"), "lxc/200", "restart"))
+        .contains("Device /dev/ttyUSB0 does not exist", "TASK ERROR: migration problems");
   }
 
   @ParameterizedTest

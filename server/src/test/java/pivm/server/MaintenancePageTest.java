@@ -44,7 +44,9 @@ class MaintenancePageTest {
       site.simulation
           .cluster()
           .change(cluster -> {
-            Objects.requireNonNull(cluster.findGuest(103)).config().put("hostpci0", "0000:01:00.0");
+            var guest = Objects.requireNonNull(cluster.findGuest(103));
+            guest.config().put("hostpci0", "0000:01:00.0");
+            cluster.node(guest.node()).hardware().provide(guest.config().values());
             cluster.access().addUser("viewer@pve").password("viewer");
             cluster.access().grant(new Access.Entry("/", "user", "viewer@pve", "PVEAuditor", true));
           });

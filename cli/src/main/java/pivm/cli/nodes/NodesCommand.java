@@ -21,6 +21,7 @@ import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.LoadReader;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
@@ -65,6 +66,7 @@ public final class NodesCommand implements Command {
   public ExitCode run(CommandCall call) {
     RailPolicy policy = call.settings().railPolicy();
     Inventory seen;
+    RebalancingMove relief;
     Map<String, NodeLoad> loads = new TreeMap<>();
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
@@ -74,6 +76,8 @@ public final class NodesCommand implements Command {
       new LoadReader(connection.proxmox())
           .nodes(online)
           .forEach(load -> loads.put(load.node(), load));
+      relief =
+          call.output().json() ? null : MoveReading.relief(connection.observer(), seen, policy);
     }
     List<NodeCapacity> nodes = new ArrayList<>();
     seen.nodes().values().forEach(node -> nodes.add(NodeCapacity.of(seen, node, policy)));
@@ -85,7 +89,7 @@ public final class NodesCommand implements Command {
     output.line(answer(nodes, seen, loads, new LoadText(output.dates())));
     output.line("");
     output.table(table(nodes, seen, policy, loads));
-    RebalancingMove relief = RebalancingMove.of(seen, policy);
+
     if (relief != null) {
       call.printProgress(
           "\nNext: "

@@ -56,11 +56,17 @@ final class FilesystemReading {
     return status;
   }
 
-  /** The folder of a removed node may still contain guests; that node is reported as offline. */
+  /**
+   * The folder of a removed node may still contain guests; that node is reported as offline. An
+   * empty folder is left out.
+   */
   SortedMap<String, Node> nodes() {
     Json.Obj list = members.get("nodelist").asObject();
     var nodes = new TreeMap<String, Node>();
     var names = files.nodes();
+    if (!list.members().isEmpty() && !list.members().keySet().containsAll(names)) {
+      names.retainAll(files.guestFiles().stream().map(ClusterFilesystem.GuestFile::node).toList());
+    }
     names.addAll(list.members().keySet());
     for (String name : names) {
       boolean online = list.members().isEmpty() || list.get(name).asObject().flag("online");

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /** Calculates the memory allocated to guests, in bytes. */
@@ -62,5 +63,14 @@ public final class GuestMemory {
       case Setting.Unset _ -> ConfiguredMemory.DEFAULT;
       case Setting.Secret _ -> null;
     };
+  }
+
+  /**
+   * Returns the memory that a guest takes on the target of a migration, in bytes; 0 if unknown. A
+   * running VM keeps its memory, whereas a container's restart applies pending changes.
+   */
+  public static long afterMove(ObservedGuest guest) {
+    Long memory = guest.type() == GuestType.QEMU ? current(guest) : next(guest);
+    return memory == null ? 0 : memory;
   }
 }

@@ -1,6 +1,7 @@
 package pivm.engine.rails;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -29,7 +30,7 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
       case Operation.Reboot _ -> reboot(step, guest, node);
       case Operation.SetHa ha when ha.starts() -> start(step, guest, node);
       case Operation.Configure configure -> configure(step, configure, guest, node);
-      case Operation.Migrate migrate -> migrate(migrate, guest, node);
+      case Operation.Migrate migrate -> migrate(migrate, guest, node, before);
       default -> new MemoryEffect(node, Math.max(0, step.memory()), 0, null);
     };
   }
@@ -69,14 +70,24 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
 
   /**
    * A running VM keeps its current memory; a container is restarted, which applies pending changes.
+   * The guests that HA moves along count too.
    */
   private static MemoryEffect migrate(
-      Operation.Migrate migrate, @Nullable ProjectedGuest guest, String node) {
-    if (guest == null || !guest.running()) {
-      return new MemoryEffect(migrate.target(), 0L, 0, null);
+      Operation.Migrate migrate,
+      @Nullable ProjectedGuest guest,
+      String node,
+      ProjectedCluster before) {
+    long along =
+        before.partners(migrate).stream()
+            .filter(partner -> partner.power() != PowerState.STOPPED)
+            .mapToLong(GuestMemory::afterMove)
+            .sum();
+    if (guest == null || !guest.running() || node.equals(migrate.target())) {
+      return new MemoryEffect(migrate.target(), along, 0, null);
     }
     Long memory = migrate.type() == GuestType.QEMU ? guest.current() : guest.next();
-    return new MemoryEffect(migrate.target(), memory, 0, node);
+    return new MemoryEffect(
+        migrate.target(), memory == null ? null : (Long) (memory + along), 0, node);
   }
 
   /** Uses the planned or the observed memory increase, whichever is larger. */

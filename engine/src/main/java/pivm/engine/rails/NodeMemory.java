@@ -91,8 +91,12 @@ public sealed interface NodeMemory {
     Long total = node.memoryTotal();
     Long used = node.memoryUsed();
     if (total == null || total <= 0 || used == null) {
-      return new Unknown(
-          name, "its memory could not be read (this requires Sys.Audit on /nodes/" + name + ")");
+      String path = "/nodes/" + name;
+      String cause =
+          inventory.rights().has(path, "Sys.Audit")
+              ? "the node doesn't report it; run there: systemctl status pvestatd"
+              : "this requires Sys.Audit on " + path;
+      return new Unknown(name, "its memory could not be read (" + cause + ")");
     }
     var running = new TreeMap<Integer, Long>();
     for (ObservedGuest guest : guests) {

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription.Trait;
+import pivm.engine.rails.move.MoveChecker;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 
@@ -42,6 +43,7 @@ public final class ProjectedCluster {
   private final Map<String, List<Freed>> freed = new TreeMap<>();
 
   private @Nullable AddressUse addresses;
+  private @Nullable MoveChecker moves;
 
   public ProjectedCluster(ReviewRequest request) {
     this.request = request;
@@ -94,6 +96,31 @@ public final class ProjectedCluster {
       addresses = known;
     }
     return known;
+  }
+
+  /** Returns a checker that knows where the steps reviewed so far have moved the guests. */
+  public MoveChecker moves() {
+    MoveChecker known = moves;
+    if (known == null) {
+      known = new MoveChecker(inventory(), this::node, false);
+      moves = known;
+    }
+    return known;
+  }
+
+  private String node(ObservedGuest observed) {
+    ProjectedGuest guest = guest(observed.vmid());
+    return guest == null ? observed.node() : guest.node();
+  }
+
+  /** Returns the other guests that HA moves when it is asked for this migration. */
+  public List<ObservedGuest> partners(Operation.Migrate move) {
+    ObservedGuest guest = inventory().guest(move.vmid());
+    return guest == null || !guest.byHa()
+        ? List.of()
+        : moves().together(guest).stream()
+            .filter(other -> !node(other).equals(move.target()))
+            .toList();
   }
 
   /** Returns a node's memory before the plan. */
@@ -164,6 +191,11 @@ public final class ProjectedCluster {
 
   private void project(Step step) {
     ProjectedGuest guest = guest(step.vmid());
+    if (step.operation() instanceof Operation.Migrate move) {
+      for (ObservedGuest partner : partners(move)) {
+        guests.computeIfPresent(partner.vmid(), (_, along) -> along.on(move.target()));
+      }
+    }
     switch (step.operation()) {
       case Operation.Create create -> guests.put(create.vmid(), created(create, step.node()));
       case Operation.Clone clone -> guests.put(clone.vmid(), cloned(clone, step.node()));

@@ -22,6 +22,8 @@ public enum Rail {
   MANAGERS("managers"),
   EXISTENCE("existence"),
   ADDRESSES("addresses"),
+  /** Checks that a guest can be migrated to a node, and can run there. */
+  MOVE("move"),
   RAM("ram"),
   SNAPSHOT("snapshot"),
   DESTRUCTIVE("destructive"),

@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.move.MoveTargets;
+import pivm.engine.rails.move.MovedData;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 
@@ -106,11 +106,11 @@ public final class PlanNotes {
         .filter(Objects::nonNull)
         .map(seen::guest)
         .filter(Objects::nonNull)
-        .filter(guest -> !MoveTargets.copied(guest, seen).isEmpty())
+        .filter(guest -> !new MovedData(guest, guest.node(), seen).copied().isEmpty())
         .map(guest ->
             guest.subject()
                 + " has disks on the local storage "
-                + String.join(", ", MoveTargets.copied(guest, seen).keySet())
+                + String.join(", ", new MovedData(guest, guest.node(), seen).copied().keySet())
                 + ", so HA can only start it on another node if they are replicated there");
   }
 

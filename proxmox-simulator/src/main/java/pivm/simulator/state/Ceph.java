@@ -15,6 +15,8 @@ import pivm.simulator.json.Doc;
  * contain the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {
+
+  private String bucketSuffix = "";
   private static final int GROUPS = 129;
   private static final int OBJECTS_IN_GROUP = 100;
 
@@ -127,14 +129,28 @@ public final class Ceph {
           Doc.of("id", id)
               .put("name", "osd." + id)
               .put("type", "osd")
-              .put("host", node.name())
+              .put("host", node.name() + bucketSuffix)
               .put("status", node.isOnline() ? "up" : "down")
               .put("in", 1)
               .put("leaf", 1);
-      hosts.add(bucket(-3 - 2 * id, node.name(), "host", List.of(osd)));
+      hosts.add(bucket(-3 - 2 * id, node.name() + bucketSuffix, "host", List.of(osd)));
     }
     return Doc.of(
         "root", Doc.of("leaf", 0).put("children", List.of(bucket(-1, "default", "root", hosts))));
+  }
+
+  /** Gives each node's bucket in the CRUSH map a name other than the node's: {@code pve-1-ssd}. */
+  public void bucketSuffix(String suffix) {
+    bucketSuffix = suffix;
+  }
+
+  /** The metadata of the daemons; only that of the OSDs is simulated. */
+  public Doc metadata(Cluster cluster) {
+    List<Doc> osds = new ArrayList<>();
+    cluster
+        .nodes()
+        .forEach(node -> osds.add(Doc.of("id", osds.size()).put("hostname", node.name())));
+    return Doc.of("osd", osds);
   }
 
   private static Doc bucket(int id, String name, String type, List<Doc> children) {

@@ -2,6 +2,10 @@ package pivm.simulator.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What is built into a node or plugged into it. */
 public final class Hardware {
@@ -61,6 +65,52 @@ public final class Hardware {
               new Pci("0000:00:01.0", "1af4:1045", "Virtio 1.0 balloon"),
               new Pci("0000:00:02.0", "1af4:1042", "Virtio 1.0 block device"),
               new Pci("0000:00:03.0", "1af4:1041", "Virtio 1.0 network device")));
+
+  private final Set<String> deviceFiles =
+      new TreeSet<>(List.of("/dev/fuse", "/dev/kvm", "/dev/net/tun", "/dev/null"));
+
+  /** The files in /dev that a container can be given; mutable. */
+  public Set<String> deviceFiles() {
+    return deviceFiles;
+  }
+
+  /**
+   * @param address with or without its function
+   */
+  public boolean hasPci(String address) {
+    return pci.stream().anyMatch(device -> device.address().startsWith(address));
+  }
+
+  /** Plugs in the devices that a guest's configuration names, unless they are there. */
+  public void provide(Map<String, String> config) {
+    config.forEach((key, value) -> {
+      if (key.matches("dev\\d+")) {
+        deviceFiles.add(devicePath(value));
+      }
+      for (String address : key.matches("hostpci\\d+") ? pciAddresses(value) : List.<String>of()) {
+        if (!hasPci(address)) {
+          pci.add(
+              new Pci(
+                  address.contains(".") ? address : address + ".0",
+                  "10de:1c82",
+                  "Simulated device"));
+        }
+      }
+    });
+  }
+
+  /** Returns the addresses in the value of {@code hostpciN}, each with its domain. */
+  public static List<String> pciAddresses(String value) {
+    return Stream.of(value.replace("host=", "").split("[,;]", -1))
+        .filter(part -> !part.contains("="))
+        .map(address -> address.matches("\\w{4,}:.*") ? address : "0000:" + address)
+        .toList();
+  }
+
+  /** Returns the path in the value of {@code devN}. */
+  public static String devicePath(String value) {
+    return value.replaceFirst("^.*?(/dev/[^,]*).*$", "$1");
+  }
 
   public Cpu cpu() {
     return cpu;

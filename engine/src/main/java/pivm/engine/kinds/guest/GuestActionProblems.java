@@ -10,9 +10,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.rails.move.MigrationObstacles;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /** Finds the reason why an action is impossible for a guest. */
 final class GuestActionProblems {
@@ -33,7 +31,7 @@ final class GuestActionProblems {
   private static @Nullable String problem(
       GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
     return switch (action) {
-      case GuestActionPlanner.Migrate(String target) -> immobile(guest, target, inventory);
+      case GuestActionPlanner.Migrate(String target) -> unknownNode(target, inventory);
       case GuestActionPlanner.Start _ when guest.template() ->
           "it is a template, which can't be started; clone it instead";
       case GuestActionPlanner.SetUp _ when !guest.running() ->
@@ -56,25 +54,14 @@ final class GuestActionProblems {
     };
   }
 
-  private static @Nullable String immobile(
-      ObservedGuest guest, String target, Inventory inventory) {
+  private static @Nullable String unknownNode(String target, Inventory inventory) {
     if (inventory.node(target) == null) {
       return "there is no node "
           + target
           + "; the cluster has "
           + String.join(", ", inventory.nodes().keySet());
     }
-    GuestConfig config = guest.config();
-    List<MigrationObstacles.MigrationObstacle> found =
-        config == null
-            ? List.of()
-            : MigrationObstacles.obstacles(guest, config, guest.running(), target, inventory);
-    return found.isEmpty()
-        ? null
-        : "it can't be moved to "
-            + target
-            + ": "
-            + String.join(". Also, ", found.stream().map(one -> one.sentence()).toList());
+    return null;
   }
 
   private static boolean agent(ObservedGuest guest) {

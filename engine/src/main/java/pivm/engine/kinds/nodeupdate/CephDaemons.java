@@ -2,6 +2,8 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -22,7 +24,9 @@ record CephDaemons(Proxmox proxmox, String node) {
   List<Json.Obj> osds(String host) {
     List<Json.Obj> found = new ArrayList<>();
     try {
-      collect(get("osd").asObject().get("root").asObject(), host, found);
+      collect(get("osd").asObject().get("root").asObject(), found);
+      Set<Long> own = runningOn(host, found);
+      found.removeIf(osd -> !host.equals(osd.text("host")) && !own.contains(osd.integer("id", -1)));
     } catch (ProxmoxException refused) {
       if (!CephHealth.isAbsent(refused)) {
         throw refused;
@@ -32,11 +36,31 @@ record CephDaemons(Proxmox proxmox, String node) {
   }
 
   /** Walks the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm {@code index}). */
-  private static void collect(Json.Obj bucket, String host, List<Json.Obj> found) {
-    if ("osd".equals(bucket.text("type")) && host.equals(bucket.text("host"))) {
+  private static void collect(Json.Obj bucket, List<Json.Obj> found) {
+    if ("osd".equals(bucket.text("type"))) {
       found.add(bucket);
     }
-    bucket.get("children").objects().forEach(child -> collect(child, host, found));
+    bucket.get("children").objects().forEach(child -> collect(child, found));
+  }
+
+  /**
+   * Returns the IDs of the OSDs whose daemons run on a host. In the tree, {@code host} is the name
+   * of a CRUSH bucket, which may be {@code pve1-ssd}; only the metadata names the machine
+   * (pve-manager, PVE/API2/Cluster/Ceph.pm {@code metadata}).
+   */
+  private Set<Long> runningOn(String host, List<Json.Obj> all) {
+    if (all.isEmpty()) {
+      return Set.of();
+    }
+    return proxmox
+        .call(ApiCall.get("/cluster/ceph/metadata"))
+        .asObject()
+        .get("osd")
+        .objects()
+        .stream()
+        .filter(osd -> host.equals(osd.text("hostname", "").split("\\.", 2)[0]))
+        .map(osd -> osd.integer("id", -1))
+        .collect(Collectors.toSet());
   }
 
   /**

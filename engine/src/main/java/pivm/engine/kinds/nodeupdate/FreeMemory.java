@@ -12,11 +12,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.GuestGroups;
-import pivm.engine.rails.move.GuestMovability;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.rails.move.NodePlacement;
@@ -143,7 +143,7 @@ final class FreeMemory {
     if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
       return new Placement(null, "its memory is unknown", guest, seen);
     }
-    long memory = GuestMovability.need(guest).memory();
+    long memory = GuestMemory.afterMove(guest);
     var claim = new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory);
     String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
     return new Placement(
@@ -188,7 +188,23 @@ final class FreeMemory {
     Inventory seen = context.observer().observe(ObservationRequest.of(named));
     var nodes = new TreeSet<>(seen.nodes().keySet());
     var needs = new PlanningNeeds(named, named, new TreeMap<>(), nodes);
-    return context.observer().details(seen, needs);
+    return MoveReading.forGuests(
+        context.observer(), context.observer().details(seen, needs), named, nodes);
+  }
+
+  /**
+   * Returns those HA guests for which HA's maintenance mode may choose a node that doesn't work.
+   */
+  List<Integer> notForHa(List<Integer> vmids, GuestRelations declared, WorkContext context) {
+    if (vmids.isEmpty()) {
+      return List.of();
+    }
+    Inventory seen = observe(vmids, context);
+    MoveTargets targets = targets(seen, declared.groupsIn(seen), context.now());
+    return seen.guests().values().stream()
+        .filter(guest -> vmids.contains(guest.vmid()) && !targets.anyChoiceOfHaWorks(guest))
+        .map(ObservedGuest::vmid)
+        .toList();
   }
 
   /** Ends the reservation after a successful migration, once the statistics include the guest. */

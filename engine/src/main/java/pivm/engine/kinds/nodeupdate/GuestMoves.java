@@ -2,6 +2,7 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -9,12 +10,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.rails.PendingChange;
-import pivm.engine.rails.move.GuestMovability;
 import pivm.engine.rails.move.GuestRelations;
+import pivm.engine.rails.move.MoveCheck;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
@@ -57,17 +59,26 @@ final class GuestMoves {
    * Checks the guest before a migration, and removes PIVM's own snapshots if they would prevent the
    * migration.
    */
-  @Nullable String prepare(Guest guest, GuestMovability movability) {
-    if (!movability.obstacles().isEmpty()) {
-      return guest.subject()
-          + " can't be moved: "
-          + String.join(". Also, ", movability.obstacles());
+  @Nullable String prepare(Guest guest, MoveCheck check, String target, Inventory seen) {
+    if (!check.possible()) {
+      return guest.subject() + " can't be moved: " + check.reasons();
     }
+    String problem = prepare(guest, check.ownSnapshots());
+    for (ObservedGuest partner : check.partners()) {
+      Guest along = node.find(partner.vmid());
+      if (problem == null && along != null) {
+        problem = prepare(along, MoveCheck.of(seen, partner, target).ownSnapshots());
+      }
+    }
+    return problem;
+  }
+
+  private @Nullable String prepare(Guest guest, List<String> snapshots) {
     String loss = guest.vm() ? null : loss(guest);
     if (loss != null) {
       return loss;
     }
-    for (String name : movability.own()) {
+    for (String name : snapshots) {
       String snapshot = "the snapshot " + name + " of " + guest.subject();
       context.log(snapshot + " is removed because it can't be migrated with the guest");
       TaskEnd end = tried(ApiCall.delete(guest.path() + "/snapshot/" + name));
@@ -81,13 +92,15 @@ final class GuestMoves {
   /** Waits for the end of a migration; returns the problem, or null. */
   @Nullable String finish(SentMigration move, FreeMemory room) {
     Guest guest = move.guest();
-    TaskEnd end = tried(() -> node.follow(move.task()));
-    String problem = null;
-    if (!end.ok()) {
-      problem =
-          guest.subject() + " could not be moved to " + move.target() + ": " + end.exitStatus();
-    } else if (!await(guest, now -> now.node().equals(move.target()), "move to " + move.target())) {
-      problem = guest.subject() + " did not arrive on " + move.target() + " in time";
+    List<String> log = new ArrayList<>();
+    TaskEnd end = tried(() -> follow(move, log));
+    String problem = end.ok() ? arrival(guest, move.target()) : failure(move, end);
+    if (problem != null && !log.isEmpty()) {
+      context.log("log of the move of " + guest.subject() + ":");
+      log.forEach(context::log);
+    }
+    for (Guest partner : node.find(move.partners())) {
+      problem = problem == null ? arrival(partner, move.target()) : problem;
     }
     if (problem == null) {
       room.done(guest.vmid(), context.now());
@@ -95,6 +108,48 @@ final class GuestMoves {
       room.release(guest.vmid());
     }
     return problem;
+  }
+
+  /** Several migrations run at once, so only the log of one that fails is shown. */
+  private TaskEnd follow(SentMigration move, List<String> log) {
+    Upid task = move.task();
+    return task == null ? node.follow(null) : context.follow(task, log::add);
+  }
+
+  private @Nullable String arrival(Guest guest, String target) {
+    return await(guest, now -> now.node().equals(target), "move to " + target)
+        ? null
+        : guest.subject() + " did not arrive on " + target + " in time";
+  }
+
+  /**
+   * Returns the problem after a failed task; null if the guest has moved and runs anyway. The task
+   * also fails if a container arrives but is slow to start, or if cleaning up the old node fails
+   * (pve-guest-common, src/PVE/AbstractMigrate.pm).
+   */
+  private @Nullable String failure(SentMigration move, TaskEnd end) {
+    Guest guest = move.guest();
+    Guest now = node.find(guest.vmid());
+    if (now == null || !now.node().equals(move.target())) {
+      return guest.subject() + " could not be moved to " + move.target() + ": " + end.exitStatus();
+    }
+    if (guest.active() && !await(now, node::runs, "start")) {
+      return guest.subject()
+          + " was moved to "
+          + move.target()
+          + ", but did not start there ("
+          + end.exitStatus()
+          + "); start it with: pivm guest start "
+          + guest.vmid();
+    }
+    context.log(
+        "warning: "
+            + guest.subject()
+            + " was moved to "
+            + move.target()
+            + ", but its task ended with: "
+            + end.exitStatus());
+    return null;
   }
 
   /**

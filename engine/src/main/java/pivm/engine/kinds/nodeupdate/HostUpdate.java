@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.VoteReader;
@@ -234,8 +235,8 @@ public final class HostUpdate {
       return detailed;
     }
     var nodes = new TreeSet<>(detailed.nodes().keySet());
-    return observer.details(
-        detailed, new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes));
+    var needs = new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes);
+    return MoveReading.forGuests(observer, observer.details(detailed, needs), running, nodes);
   }
 
   /** The reason why a node's package lists could not be updated; null on success. */

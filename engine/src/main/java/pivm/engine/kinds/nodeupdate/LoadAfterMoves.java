@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.GuestGroups;
-import pivm.engine.rails.move.GuestMovability;
 
 /** Describes the effects of emptying a node on the nodes that take its guests. */
 record LoadAfterMoves(Evacuation guests, Inventory inventory) {
@@ -45,7 +45,7 @@ record LoadAfterMoves(Evacuation guests, Inventory inventory) {
   private List<String> memory(List<GuestMove> placed, boolean withoutHa) {
     var added = new TreeMap<String, Long>();
     placed.forEach(
-        move -> added.merge(move.target(), GuestMovability.need(move.guest()).memory(), Long::sum));
+        move -> added.merge(move.target(), GuestMemory.afterMove(move.guest()), Long::sum));
     List<String> shares = new ArrayList<>();
     added.forEach((node, more) -> {
       NodeMemory.Known memory = NodeMemory.of(inventory, node).known();

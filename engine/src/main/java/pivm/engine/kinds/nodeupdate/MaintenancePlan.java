@@ -165,7 +165,10 @@ final class MaintenancePlan {
   }
 
   private Plan with(MaintenanceOperation operation, String from, String to) {
+    boolean begun =
+        operation instanceof MaintenanceOperation.Empty && inventory.cluster().isOutOfService(node);
     ChangeEffect effect = operation.restarts().isEmpty() ? ChangeEffect.LIVE : ChangeEffect.RESTART;
+    remarks.addAll(guests.notes(inventory));
     String snapshots = guests.snapshotWarning(inventory);
     if (snapshots != null) {
       remarks.add(snapshots);
@@ -178,9 +181,14 @@ final class MaintenancePlan {
                 node,
                 ChangeAction.CHANGE,
                 "asked",
-                List.of(new FieldChange("state", from, to, effect, "")),
+                List.of(
+                    new FieldChange(
+                        "state", begun ? "out of service, but not empty" : from, to, effect, "")),
                 notes)
             .withMomentary(snapshots);
+    for (String note : guests.notes(inventory)) {
+      change = change.withMomentary(note);
+    }
     var step =
         new Step(
             MaintenanceOperation.stepId(node, operation instanceof MaintenanceOperation.BringBack),

@@ -3,12 +3,13 @@ package pivm.engine.kinds.nodeupdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.move.GuestGroups;
-import pivm.engine.rails.move.GuestMovability;
+import pivm.engine.rails.move.MoveCheck;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 
@@ -44,8 +45,8 @@ final class MigrationQueue {
      */
     FreeMemory.@Nullable Placement find(Guest guest, boolean last);
 
-    /** Called right before the migration. */
-    default void begins(Guest guest) {}
+    /** Called right before a migration, with the guest and those that HA moves along. */
+    default void begins(List<Integer> vmids) {}
   }
 
   /**
@@ -129,6 +130,7 @@ final class MigrationQueue {
 
   private @Nullable Guest next(List<Guest> waiting) {
     return waiting.stream()
+        .filter(guest -> moving.stream().noneMatch(move -> move.partners().contains(guest.vmid())))
         .filter(guest ->
             guest.vm()
                 || moving.stream()
@@ -157,14 +159,16 @@ final class MigrationQueue {
     if (target == null) {
       return guest.subject() + " stays on " + guest.node() + ": " + placement.reason();
     }
-    String problem = moves.prepare(guest, GuestMovability.of(seen, placement.seen()));
+    MoveCheck check = MoveCheck.of(placement.seen(), seen, target);
+    String problem = moves.prepare(guest, check, target, placement.seen());
     if (problem != null) {
       settings.room().release(guest.vmid());
       return problem;
     }
-    route.begins(guest);
+    List<Integer> partners = check.partners().stream().map(ObservedGuest::vmid).toList();
+    route.begins(Stream.concat(Stream.of(guest.vmid()), partners.stream()).toList());
     context.log(guest.subject() + " moves to " + target);
-    moving.add(SentMigration.send(context.proxmox(), guest, target));
+    moving.add(SentMigration.send(context.proxmox(), guest, target, partners));
     return null;
   }
 

@@ -67,10 +67,21 @@ final class NodeDrain {
     Set<Integer> early = shutDownEarly(parameters);
     List<String> problems = shutDown(guest -> early.contains(guest.vmid()), parameters);
     if (problems.isEmpty() && parameters.ha()) {
+      List<Integer> managed =
+          node.running().stream()
+              .filter(guest -> guest.ha() && parameters.moves().test(guest))
+              .map(Guest::vmid)
+              .toList();
+      List<Integer> steered =
+          settings.room().notForHa(managed, settings.declared(), node.context());
+      problems.addAll(migrate(guest -> steered.contains(guest.vmid()), parameters));
+    }
+    if (problems.isEmpty() && parameters.ha()) {
       problems.addAll(leaveToHa(parameters));
     }
     if (problems.isEmpty() || parameters.persists()) {
-      problems.addAll(migrate(parameters));
+      problems.addAll(
+          migrate(guest -> !(parameters.ha() && guest.ha() && guest.active()), parameters));
     }
     if (problems.isEmpty()) {
       problems.addAll(shutDown(guest -> parameters.shutDown().test(guest.vmid()), parameters));
@@ -132,12 +143,13 @@ final class NodeDrain {
   }
 
   /** Large guests move first, but a container only moves after the containers it depends on. */
-  private List<String> migrate(Parameters parameters) throws InterruptedException {
+  private List<String> migrate(Predicate<Guest> which, Parameters parameters)
+      throws InterruptedException {
     List<Guest> guests =
         node.present().stream()
             .filter(guest ->
                 parameters.moves().test(guest) && !parameters.shutDown().test(guest.vmid()))
-            .filter(guest -> !(parameters.ha() && guest.ha() && guest.active()))
+            .filter(which)
             .sorted(Comparator.comparingLong(guest -> -guest.memory()))
             .toList();
     if (guests.isEmpty()) {
@@ -170,8 +182,8 @@ final class NodeDrain {
           }
 
           @Override
-          public void begins(Guest guest) {
-            drainLog.add(GuestList.MOVED, List.of(guest.vmid()));
+          public void begins(List<Integer> vmids) {
+            drainLog.add(GuestList.MOVED, vmids);
           }
         };
     var queue = new MigrationQueue(context, moves, settings, groups, route, guests.size());

@@ -18,6 +18,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.WindowState;
@@ -342,12 +343,8 @@ public record NodeMaintenance(
     var vmids = new TreeSet<Integer>();
     observer.listed().stream().filter(which).forEach(guest -> vmids.add(guest.vmid()));
     Inventory seen = observer.observe(ObservationRequest.of(vmids));
-    return observer.details(
-        seen,
-        new PlanningNeeds(
-            vmids,
-            fresh ? vmids : new TreeSet<>(),
-            new TreeMap<>(),
-            new TreeSet<>(seen.nodes().keySet())));
+    var nodes = new TreeSet<>(seen.nodes().keySet());
+    var needs = new PlanningNeeds(vmids, fresh ? vmids : new TreeSet<>(), new TreeMap<>(), nodes);
+    return MoveReading.forGuests(observer, observer.details(seen, needs), vmids, nodes);
   }
 }

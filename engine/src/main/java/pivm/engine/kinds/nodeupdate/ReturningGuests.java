@@ -9,10 +9,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.Evacuation.MoveMethod;
-import pivm.engine.rails.move.MigrationObstacles;
+import pivm.engine.rails.move.MoveCheck;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Decides how each guest returns to a node at the end of its maintenance.
@@ -49,12 +48,15 @@ record ReturningGuests(
           : new GuestMove(guest, MoveMethod.STAYS, "", "", 0);
     }
     List<String> found = new ArrayList<>();
-    GuestConfig config = guest.config();
+
     if (!inventory.online(guest.node())) {
       found.add("its node " + guest.node() + " is offline");
-    } else if (config != null) {
-      MigrationObstacles.obstacles(guest, config, guest.running(), node, inventory)
-          .forEach(one -> found.add(one.sentence()));
+    } else if (!guest.node().equals(node)) {
+      MoveCheck check = MoveCheck.of(inventory, guest, node);
+      check.obstacles().forEach(one -> found.add(one.sentence()));
+      check.partners().stream()
+          .filter(partner -> chosen.has(partner.vmid()))
+          .forEach(partner -> found.add("HA would move " + partner.subject() + " with it"));
     }
     String reason = noRestart.get(guest.vmid());
     if (reason != null && guest.type() == GuestType.LXC && guest.running()) {

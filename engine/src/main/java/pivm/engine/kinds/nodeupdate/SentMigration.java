@@ -1,5 +1,6 @@
 package pivm.engine.kinds.nodeupdate;
 
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -17,11 +18,14 @@ import pivm.proxmox.json.Json;
  * A migration in progress. The API returns a task immediately, but a command run on a node only
  * returns when the migration has finished, and may not report a task. The call is therefore sent
  * from a separate thread.
+ *
+ * @param partners the guests that HA moves along
  */
-record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
+record SentMigration(
+    Guest guest, String target, List<Integer> partners, ApiCall call, FutureTask<Json> answer) {
   private static final int ANSWER_SECONDS = 3;
 
-  static SentMigration send(Proxmox proxmox, Guest guest, String target) {
+  static SentMigration send(Proxmox proxmox, Guest guest, String target, List<Integer> partners) {
     ApiCall plain = ApiCall.post(guest.path() + "/migrate").with("target", target);
     ApiCall call =
         guest.vm()
@@ -36,7 +40,7 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    return new SentMigration(guest, target, call, answer);
+    return new SentMigration(guest, target, partners, call, answer);
   }
 
   /**

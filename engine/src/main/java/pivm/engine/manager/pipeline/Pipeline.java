@@ -34,11 +34,13 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.History;
@@ -297,8 +299,14 @@ public final class Pipeline {
       Function<Inventory, Plan> plan,
       ReviewInput input)
       throws InterruptedException {
-    Inventory detailed = detailed(observed.inventory(), needs);
-    Plan orderedPlan = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
+    Inventory first = detailed(observed.inventory(), needs);
+    Plan made = plan.apply(first);
+    Inventory detailed = MoveReading.forNewGuests(context.observer(), first, made.steps());
+    if (!detailed.hosting().equals(first.hosting())) {
+      made = plan.apply(detailed);
+    }
+    detailed = MoveReading.forSteps(context.observer(), detailed, made.steps());
+    Plan orderedPlan = NeedsOrdering.of(MoveNotes.in(made, detailed), StartOrder.of(desired));
     Inventory inventory =
         Rails.needUses(orderedPlan.steps()) ? context.observer().withUses(detailed) : detailed;
     if (Rails.needAddresses(orderedPlan, inventory)) {

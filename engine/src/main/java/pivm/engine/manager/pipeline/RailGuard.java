@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Hold;
@@ -257,7 +258,8 @@ final class RailGuard implements StepGuard {
     if (Rails.needUses(List.of(step))) {
       current = context.observer().withUses(current);
     }
-    return needs.isEmpty() ? current : context.observer().details(current, needs);
+    current = needs.isEmpty() ? current : context.observer().details(current, needs);
+    return MoveReading.forSteps(context.observer(), current, List.of(step));
   }
 
   /** HA starts a guest automatically when its requested state becomes "started". */

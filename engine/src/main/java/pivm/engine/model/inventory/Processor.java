@@ -26,4 +26,10 @@ public record Processor(String vendor, String model, Set<String> flags) {
   public boolean isNotFrom(String other) {
     return !vendor.isEmpty() && !other.isEmpty() && !vendor.equals(other);
   }
+
+  /** True if this is the same model as the other CPU, or is known to have all of its features. */
+  public boolean canReplace(Processor other) {
+    return model.equals(other.model)
+        || (!isNotFrom(other.vendor) && !other.flags.isEmpty() && flags.containsAll(other.flags));
+  }
 }

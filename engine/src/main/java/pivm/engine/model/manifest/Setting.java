@@ -30,4 +30,15 @@ public sealed interface Setting {
   static Setting of(String text) {
     return new Value(text);
   }
+
+  /** Returns the settings whose values are plain text. */
+  static SortedMap<String, String> texts(Map<String, Setting> settings) {
+    var texts = new TreeMap<String, String>();
+    settings.forEach((key, setting) -> {
+      if (setting instanceof Value(String text)) {
+        texts.put(key, text);
+      }
+    });
+    return texts;
+  }
 }

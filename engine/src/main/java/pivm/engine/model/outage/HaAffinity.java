@@ -1,11 +1,15 @@
 package pivm.engine.model.outage;
 
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
@@ -14,7 +18,7 @@ import pivm.engine.model.inventory.Inventory;
  * The HA rules as they apply to each service. Services that must stay together share all their
  * rules (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/ResourceAffinity.pm).
  */
-final class HaAffinity {
+public final class HaAffinity {
   /** The priority of nodes that a non-strict rule doesn't list. */
   private static final int UNNAMED = -1;
 
@@ -22,13 +26,17 @@ final class HaAffinity {
   private final Map<String, Set<String>> antiAffinity = new HashMap<>();
   private final Map<String, HaRule> nodeRules = new HashMap<>();
 
-  HaAffinity(Inventory inventory) {
+  private final SortedMap<String, HaRule> named;
+
+  public HaAffinity(Inventory inventory) {
     var all = new TreeMap<>(inventory.cluster().haRules());
     HaManager manager = inventory.hosting().ha();
     if (manager != null) {
       all.keySet().removeAll(manager.droppedRules());
     }
-    List<HaRule> rules = all.values().stream().filter(HaRule::enabled).toList();
+    all.values().removeIf(rule -> !rule.enabled());
+    named = all;
+    Collection<HaRule> rules = all.values();
     for (HaRule rule : rules) {
       if (rule.type().equals(HaRule.RESOURCE_AFFINITY) && !rule.apart()) {
         Set<String> group = withCompanions(rule.services());
@@ -62,11 +70,33 @@ final class HaAffinity {
   }
 
   /** Returns the services that must run on the same node, including this one. */
-  Set<String> together(String service) {
+  public Set<String> together(String service) {
     return together.getOrDefault(service, Set.of(service));
   }
 
-  Set<String> antiAffinity(String service) {
+  /** Returns the name of the rule that names a service's nodes; empty if there is none. */
+  public String nodeRule(String service) {
+    return name(rule -> rule.equals(nodeRules.get(service)));
+  }
+
+  /** Returns the name of a rule that keeps two services apart; empty if there is none. */
+  public String apartRule(String one, String other) {
+    return name(rule ->
+        rule.apart()
+            && !Collections.disjoint(rule.services(), together(one))
+            && !Collections.disjoint(rule.services(), together(other)));
+  }
+
+  private String name(Predicate<HaRule> wanted) {
+    return named.entrySet().stream()
+        .filter(one -> wanted.test(one.getValue()))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns the services that must run on other nodes than this one. */
+  public Set<String> antiAffinity(String service) {
     return antiAffinity.getOrDefault(service, Set.of());
   }
 
@@ -74,7 +104,7 @@ final class HaAffinity {
    * Returns the allowed nodes with the highest priority. HA doesn't fall back to nodes with a lower
    * priority.
    */
-  List<String> preferred(String service, List<String> nodes) {
+  public List<String> preferred(String service, List<String> nodes) {
     HaRule rule = nodeRules.get(service);
     if (rule == null) {
       return nodes;

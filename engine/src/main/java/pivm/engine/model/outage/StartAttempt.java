@@ -114,11 +114,14 @@ final class StartAttempt {
       return null;
     }
     if (storage == null || !storage.usableOn(node)) {
+      boolean defined = storage != null && storage.onNode(node);
       fails(
           Cause.STORAGE,
           item.key(),
-          "storage " + id + " is not available on " + node,
-          storage != null && storage.onNode(node)
+          disksArrive && !defined
+              ? node + " has no storage " + id
+              : "storage " + id + " is not available on " + node,
+          defined
               ? "find out why it isn't active there"
               : "put " + item.key() + " on a storage that " + node + " has");
       return null;

@@ -21,6 +21,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     /** A running VM stands still for a time that depends on the size of its disks. */
     PAUSE(true),
 
+    /** Restarts a guest that HA moves along, which the moved guest's entry can't allow. */
+    RESTART_PARTNER(false),
     ROLLBACK(false),
     /**
      * A rollback to the snapshot that the same run took before the update. This only discards that

@@ -19,8 +19,8 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.move.MovedSnapshots;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 
 /**
@@ -102,7 +102,7 @@ public final class GuestProtection {
     changes.forEach(
         step -> safeguards.blocked(step, unread + ", so it can't be protected", advice));
     for (Step move : moves) {
-      if (SnapshotRail.refusesToMove(of, running(move), request.inventory())) {
+      if (movedSnapshots(of, move).anyBlocks()) {
         safeguards.blocked(move, unread + ", and one of them could prevent the migration", advice);
       }
     }
@@ -143,9 +143,12 @@ public final class GuestProtection {
    * @param taken true if this plan creates PIVM's snapshot before the migration
    */
   private void beforeMove(ObservedGuest of, Step move, SnapshotSteps own, boolean taken) {
+    if (movedSnapshots(of, move).missesReplica()) {
+      // Removing snapshots wouldn't help; the rail for moves names the real obstacle.
+      return;
+    }
     List<Snapshot> known = of.snapshots() == null ? List.of() : of.snapshots();
-    List<Snapshot> hinder =
-        SnapshotRail.blockingSnapshots(of, known, running(move), request.inventory());
+    List<Snapshot> hinder = movedSnapshots(of, move).blocking(known);
     List<String> others = names(hinder, false);
     if (!others.isEmpty()) {
       safeguards.blocked(
@@ -161,7 +164,7 @@ public final class GuestProtection {
       return;
     }
     List<String> old = names(hinder, true);
-    boolean all = taken && snapshotPreventsMove(of, running(move));
+    boolean all = taken && movedSnapshots(of, move).newOneBlocks();
     List<String> removed =
         own.removeBefore(
             List.of(move), name -> all || old.contains(name), "-before-move", effect(of, move));
@@ -190,17 +193,9 @@ public final class GuestProtection {
     return SnapshotAbility.effect(of, running, request.inventory());
   }
 
-  /** True if taking a snapshot of the guest now would prevent a migration. */
-  private boolean snapshotPreventsMove(ObservedGuest of, boolean running) {
-    GuestConfig config = of.config();
-    return SnapshotRail.refusesToMove(of, running, request.inventory())
-        || (of.type() == GuestType.QEMU
-            && config != null
-            && SnapshotRail.holdsMedium(config.values(), request.inventory()));
-  }
-
-  private static boolean running(Step move) {
-    return move.operation() instanceof Operation.Migrate migrate && migrate.running();
+  private MovedSnapshots movedSnapshots(ObservedGuest of, Step move) {
+    var migrate = (Operation.Migrate) move.operation();
+    return new MovedSnapshots(of, migrate.running(), migrate.target(), request.inventory());
   }
 
   /**

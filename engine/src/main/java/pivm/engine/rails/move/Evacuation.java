@@ -1,6 +1,7 @@
 package pivm.engine.rails.move;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,9 @@ public record Evacuation(String node, List<GuestMove> fates) {
   /** The decision for a guest that moves to another node. */
   public static GuestMove move(
       ObservedGuest guest, MoveMethod method, String target, Inventory inventory) {
-    long disks = MoveTargets.copied(guest, inventory).values().stream().mapToLong(one -> one).sum();
+    long disks =
+        new MovedData(guest, target, inventory)
+            .copied().values().stream().mapToLong(one -> one).sum();
     FileSystemUse root = guest.root();
     long unused = root == null ? 0 : root.total() - root.used();
     long copied =
@@ -103,13 +106,38 @@ public record Evacuation(String node, List<GuestMove> fates) {
     List<String> guests =
         fates.stream()
             .filter(GuestMove::moves)
+            .filter(move ->
+                !MoveCheck.of(inventory, move.guest(), move.target()).ownSnapshots().isEmpty())
             .map(GuestMove::guest)
-            .filter(guest -> !GuestMovability.of(guest, inventory).own().isEmpty())
             .map(ObservedGuest::subject)
             .toList();
     return guests.isEmpty()
         ? null
         : "warning: PIVM removes its safety snapshots of these guests, because their storage can't migrate snapshots: "
             + String.join(", ", guests);
+  }
+
+  /**
+   * Names the stopped guests that HA moves along, and what could not be checked about the moves.
+   */
+  public List<String> notes(Inventory inventory) {
+    var checker = new MoveChecker(inventory);
+    List<Integer> moving = vmids(GuestMove::moves);
+    var notes = new LinkedHashSet<String>();
+    for (GuestMove move : fates) {
+      if (move.moves()) {
+        MoveCheck check = checker.check(move.guest(), move.target());
+        check.partners().stream()
+            .filter(partner -> !moving.contains(partner.vmid()))
+            .forEach(partner ->
+                notes.add(
+                    partner.subject()
+                        + " moves too, because an HA rule keeps it with another guest"));
+        check
+            .doubts()
+            .forEach(doubt -> notes.add("warning: " + move.guest().subject() + ": " + doubt));
+      }
+    }
+    return List.copyOf(notes);
   }
 }

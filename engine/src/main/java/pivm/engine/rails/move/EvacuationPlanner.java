@@ -66,7 +66,7 @@ public record EvacuationPlanner(
       if (!guest.node().equals(node) || moves.containsKey(guest.vmid())) {
         continue;
       }
-      String obstacle = stoppedObstacle(guest);
+      String obstacle = stoppedObstacle(guest, targets);
       switch (obstacle == null
           ? targets.choose(guest, null)
           : new NodePlacement.NoneSuitable(obstacle)) {
@@ -81,14 +81,14 @@ public record EvacuationPlanner(
     return new Evacuation(node, List.copyOf(moves.values()));
   }
 
-  private @Nullable String stoppedObstacle(ObservedGuest guest) {
+  private @Nullable String stoppedObstacle(ObservedGuest guest, MoveTargets targets) {
     if (guest.template()) {
       return "it is a template";
     }
     if (chosen.has(guest.vmid())) {
       return "you chose not to move it";
     }
-    return guest.lock() != null ? "it is locked (" + guest.lock() + ")" : obstacle(guest);
+    return guest.lock() != null ? "it is locked (" + guest.lock() + ")" : obstacle(guest, targets);
   }
 
   private MoveTargets targets() {
@@ -105,7 +105,8 @@ public record EvacuationPlanner(
   }
 
   private GuestMove planMove(ObservedGuest guest, MoveTargets targets) {
-    String obstacle = obstacle(guest);
+    String obstacle = obstacle(guest, targets);
+    boolean byHa = haMaintenance && guest.byHa() && targets.anyChoiceOfHaWorks(guest);
     String target = "";
     if (obstacle == null) {
       switch (targets.choose(guest, null)) {
@@ -114,18 +115,39 @@ public record EvacuationPlanner(
             obstacle = "there is no room on other nodes: " + reason;
       }
     }
+    if (obstacle == null && haMaintenance && guest.byHa() && !byHa) {
+      // The guest has to leave before HA's maintenance mode begins, while HA still prefers its
+      // node.
+      MoveCheck early = MoveCheck.of(inventory, guest, target);
+      obstacle =
+          early.possible()
+              ? null
+              : "HA's maintenance mode may choose a node on which it can't run, and "
+                  + early.reasons();
+    }
     if (obstacle != null || chosen.has(guest.vmid())) {
       return staying(guest, obstacle == null ? "" : obstacle);
     }
     targets.take(guest, target);
-    return Evacuation.move(
-        guest,
-        haMaintenance && guest.byHa() ? MoveMethod.BY_HA : MoveMethod.MOVES,
-        target,
-        inventory);
+    return Evacuation.move(guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, target, inventory);
   }
 
-  private @Nullable String obstacle(ObservedGuest guest) {
+  private @Nullable String obstacle(ObservedGuest guest, MoveTargets targets) {
+    String own = hindrance(guest);
+    if (own != null) {
+      return own;
+    }
+    for (ObservedGuest partner : targets.checker().together(guest)) {
+      String theirs = chosen.has(partner.vmid()) ? "you chose not to move it" : hindrance(partner);
+      if (theirs != null && partner.node().equals(guest.node()) && !chosen.has(guest.vmid())) {
+        return "HA would move " + partner.subject() + " with it, but " + theirs;
+      }
+    }
+    return targets.obstacles(guest);
+  }
+
+  /** Returns what keeps a guest on its node, whichever node it would move to. */
+  private @Nullable String hindrance(ObservedGuest guest) {
     if (guest.config() == null) {
       return "its configuration could not be read";
     }
@@ -134,8 +156,7 @@ public record EvacuationPlanner(
         && bound.containsKey(guest.vmid())) {
       return "moving restarts it, and " + bound.get(guest.vmid());
     }
-    List<String> found = GuestMovability.of(guest, inventory).obstacles();
-    return found.isEmpty() ? null : String.join(". Also, ", found);
+    return null;
   }
 
   private GuestMove staying(ObservedGuest guest, String reason) {

@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
 import pivm.engine.rails.GuestDisk;
-import pivm.engine.rails.backup.SnapshotRail;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
@@ -32,8 +31,7 @@ import pivm.proxmox.config.GuestConfig;
  * Running containers require {@code restart}. If a container's volumes can't be copied, Proxmox
  * only notices after it has shut the container down.
  *
- * <p>{@link MovedDevices} checks devices and {@link SnapshotRail} checks snapshots. Resource
- * mappings and replication are known only to the nodes, so Proxmox checks them itself.
+ * <p>{@link MoveChecker} combines this with all other checks.
  */
 public final class MigrationObstacles {
   /** Storage types whose volumes {@code pvesm export} can copy to another node. */
@@ -71,7 +69,7 @@ public final class MigrationObstacles {
    * @param config the configuration at the time of the migration
    * @param running true if the guest runs when it is migrated
    */
-  public static List<MigrationObstacle> obstacles(
+  static List<MigrationObstacle> obstacles(
       ObservedGuest guest,
       GuestConfig config,
       boolean running,
@@ -88,7 +86,8 @@ public final class MigrationObstacles {
               ability.disk(key, waiting.value());
             }
           });
-      ability.found.addAll(new MovedDevices(config, running, guest.ha() != null).obstacles());
+      ability.found.addAll(
+          new MovedDevices(config, running, inventory.hosting().mappings()).obstacles());
     }
     return List.copyOf(ability.found);
   }

@@ -1,23 +1,23 @@
 package pivm.engine.rails.move;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.HaResource;
-import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.plan.OperationCalls;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.rails.GuestDisk;
-import pivm.proxmox.config.GuestConfig;
+import pivm.engine.rails.GuestMemory;
 
 /**
  * Chooses nodes for guests that have to move, and tracks how much memory and disk space the guests
@@ -31,7 +31,7 @@ public final class MoveTargets {
   private final Inventory inventory;
   private final RailPolicy policy;
   private final GuestGroups groups;
-  private final boolean haMaintenance;
+  private final MoveChecker checker;
   private final Map<String, Long> memory;
   private final Map<List<String>, Long> space = new HashMap<>();
   private final Map<Integer, String> taken = new HashMap<>();
@@ -49,30 +49,48 @@ public final class MoveTargets {
     this.groups = groups;
     this.inventory = inventory;
     this.policy = policy;
-    this.haMaintenance = haMaintenance;
+    this.checker = new MoveChecker(inventory, this::node, haMaintenance);
     this.memory = new HashMap<>(promised);
   }
 
-  /** The size of the disks that a migration copies, in bytes by storage. */
-  public static SortedMap<String, Long> copied(ObservedGuest guest, Inventory inventory) {
-    var copied = new TreeMap<String, Long>();
-    for (GuestDisk disk : GuestDisk.of(guest)) {
-      String id = disk.storage();
-      Storage storage = id == null ? null : inventory.storage(id);
-      Long size = disk.size();
-      if (storage != null && !storage.shared() && size != null) {
-        copied.merge(storage.id(), size, Long::sum);
-      }
-    }
-    return copied;
+  public MoveChecker checker() {
+    return checker;
   }
 
   /**
-   * Chooses a node.
+   * Returns why no other node can take the guest, whatever room it has; null if one can, or if none
+   * is online. The reasons are those of the node with the fewest.
+   */
+  public @Nullable String obstacles(ObservedGuest guest) {
+    return inventory.nodes().keySet().stream()
+        .filter(node -> inventory.online(node) && !node.equals(guest.node()))
+        .map(node -> checker.check(guest, node))
+        .min(Comparator.comparingInt(check -> check.obstacles().size()))
+        .filter(check -> !check.possible())
+        .map(MoveCheck::reasons)
+        .orElse(null);
+  }
+
+  /**
+   * True if HA's maintenance mode can be left to choose the guest's node. HA only looks at its
+   * rules, so it may choose a node on which the guest can't run.
+   */
+  public boolean anyChoiceOfHaWorks(ObservedGuest guest) {
+    var now = new MoveChecker(inventory, ObservedGuest::node, true);
+    return now.ha().choices(guest).stream().allMatch(node -> now.check(guest, node).possible());
+  }
+
+  /**
+   * Chooses a node for a guest and for the guests that HA keeps together with it. Nodes that hold
+   * its replica come first.
    *
    * @param preferred the node to take if it is suitable; null for none
    */
   public NodePlacement.Choice choose(ObservedGuest guest, @Nullable String preferred) {
+    String settled = taken.get(guest.vmid());
+    if (settled != null) {
+      return new NodePlacement.Chosen(settled, "HA keeps it together with another guest");
+    }
     var nodes = new TreeMap<String, Node>();
     List<String> excluded = new ArrayList<>();
     for (Node node : inventory.nodes().values()) {
@@ -95,6 +113,13 @@ public final class MoveTargets {
             instanceof NodePlacement.Chosen chosen) {
       return chosen;
     }
+    var replicas = new TreeMap<>(nodes);
+    replicas
+        .keySet()
+        .removeIf(node -> inventory.cluster().replicationTo(guest.vmid(), node) == null);
+    if (!replicas.isEmpty() && among(guest, replicas) instanceof NodePlacement.Chosen chosen) {
+      return chosen;
+    }
     NodePlacement.Choice choice = among(guest, nodes);
     if (choice instanceof NodePlacement.NoneSuitable(String reason)) {
       excluded.addFirst(reason);
@@ -104,28 +129,38 @@ public final class MoveTargets {
   }
 
   private NodePlacement.Choice among(ObservedGuest guest, SortedMap<String, Node> nodes) {
+    long needed = withPartners(guest).stream().mapToLong(MoveTargets::memory).sum();
     return NodePlacement.choose(
-        need(guest),
+        new NodePlacement.Requirements(
+            needed, StartNeeds.of(guest.type(), Map.of()), new TreeSet<>()),
         inventory.withNodes(nodes),
         policy,
         new NodePlacement.Allocations(memory, siblings(guest)));
   }
 
   /** A stopped guest needs no memory. */
-  private static NodePlacement.Requirements need(ObservedGuest guest) {
-    NodePlacement.Requirements requirements = GuestMovability.need(guest);
-    return guest.power() == PowerState.STOPPED
-        ? new NodePlacement.Requirements(
-            0, requirements.storages(), requirements.bridges(), requirements.volumes())
-        : requirements;
+  private static long memory(ObservedGuest guest) {
+    return guest.power() == PowerState.STOPPED ? 0 : GuestMemory.afterMove(guest);
   }
 
-  /** Records a guest's resource usage on its new node. */
+  /** Returns the guest, and the guests on its node that HA moves along. */
+  private List<ObservedGuest> withPartners(ObservedGuest guest) {
+    return Stream.concat(
+            Stream.of(guest),
+            checker.together(guest).stream().filter(other -> node(other).equals(guest.node())))
+        .toList();
+  }
+
+  /** Records the resource usage of a guest and its partners on their new node. */
   public void take(ObservedGuest guest, String target) {
-    taken.put(guest.vmid(), target);
-    memory.merge(target, need(guest).memory(), Long::sum);
-    copied(guest, inventory)
-        .forEach((storage, size) -> space.merge(List.of(target, storage), size, Long::sum));
+    for (ObservedGuest one : withPartners(guest)) {
+      if (taken.putIfAbsent(one.vmid(), target) == null) {
+        memory.merge(target, memory(one), Long::sum);
+        new MovedData(one, target, inventory)
+            .copied()
+            .forEach((storage, size) -> space.merge(List.of(target, storage), size, Long::sum));
+      }
+    }
   }
 
   /** The number of other running guests of the same group, by node. */
@@ -151,21 +186,30 @@ public final class MoveTargets {
     if (!inventory.online(target)) {
       return "is offline";
     }
-    GuestConfig config = guest.config();
-    if (config != null) {
-      var found =
-          MigrationObstacles.obstacles(
-              guest, config, guest.power() != PowerState.STOPPED, target, inventory);
-      if (!found.isEmpty()) {
-        return "can't take it: " + found.getFirst().why();
+    for (ObservedGuest partner : checker.together(guest)) {
+      String there = node(partner);
+      if (!there.equals(guest.node()) && !there.equals(target)) {
+        return "can't take it: HA keeps it together with a guest on " + there;
       }
     }
-    String rule = guest.byHa() ? ruleAgainst(guest, target) : null;
-    return rule == null ? spaceShortage(guest, target) : "is ruled out by the HA rule " + rule;
+    MoveCheck check = checker.check(guest, target);
+    if (check.possible()) {
+      return spaceShortage(guest, target);
+    }
+    String why = check.obstacles().getFirst().why();
+    return why.startsWith(target + " ")
+        ? why.substring(target.length() + 1)
+        : "can't take it: " + why;
   }
 
   private @Nullable String spaceShortage(ObservedGuest guest, String target) {
-    for (var disks : copied(guest, inventory).entrySet()) {
+    var copied = new TreeMap<String, Long>();
+    for (ObservedGuest one : withPartners(guest)) {
+      new MovedData(one, target, inventory)
+          .copied()
+          .forEach((storage, size) -> copied.merge(storage, size, Long::sum));
+    }
+    for (var disks : copied.entrySet()) {
       Storage storage = inventory.storage(disks.getKey());
       Storage.Use use = storage == null ? null : storage.use().get(target);
       Long total = use == null ? null : use.total();
@@ -178,39 +222,5 @@ public final class MoveTargets {
       }
     }
     return null;
-  }
-
-  /**
-   * HA won't move a guest to a node that is excluded by a strict rule or a negative affinity rule.
-   * Outside of maintenance mode, HA also moves a guest back to a node with a higher priority
-   * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
-   */
-  private @Nullable String ruleAgainst(ObservedGuest guest, String target) {
-    String service = OperationCalls.serviceId(guest.type(), guest.vmid());
-    HaResource ha = guest.ha();
-    boolean returns = !haMaintenance && ha != null && !Boolean.FALSE.equals(ha.failback());
-    for (var named : inventory.cluster().haRules().entrySet()) {
-      HaRule rule = named.getValue();
-      if (!rule.enabled() || !rule.services().contains(service)) {
-        continue;
-      }
-      int targetPriority = rule.nodes().getOrDefault(target, -1);
-      boolean against =
-          rule.type().equals(HaRule.NODE_AFFINITY)
-              ? (rule.strict() && targetPriority < 0)
-                  || (returns && targetPriority < rule.nodes().getOrDefault(guest.node(), -1))
-              : rule.apart() && hosts(target, rule);
-      if (against) {
-        return named.getKey();
-      }
-    }
-    return null;
-  }
-
-  private boolean hosts(String target, HaRule rule) {
-    return inventory.guests().values().stream()
-        .filter(other -> other.byHa() && node(other).equals(target))
-        .anyMatch(other ->
-            rule.services().contains(OperationCalls.serviceId(other.type(), other.vmid())));
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -16,22 +17,19 @@ import pivm.proxmox.schema.GuestKeys;
  * Finds devices that tie a VM to its node (qemu-server, src/PVE/QemuMigrate/Helpers.pm {@code
  * check_local_resources} and {@code check_non_migratable_resources}, src/PVE/QemuMigrate.pm {@code
  * prepare}). VMs with host devices can't be migrated at all. VMs with mapped devices can be
- * migrated offline; live migration requires an option on the mapping. That option is rarely used
- * and isn't visible in the VM's configuration. HA migrates VMs with {@code force} (pve-ha-manager,
- * src/PVE/HA/Resources/PVEVM.pm), which permits unmapped devices.
+ * migrated offline; live migration requires an option on the mapping. HA migrates VMs with {@code
+ * force} (pve-ha-manager, src/PVE/HA/Resources/PVEVM.pm), which skips some of these checks, but the
+ * device is still missing on the target.
  */
 final class MovedDevices {
   private final GuestConfig config;
   private final boolean running;
-  private final boolean forced;
+  private final Map<String, HostingFacts.Mapping> mappings;
 
-  /**
-   * @param forced true if HA migrates the VM
-   */
-  MovedDevices(GuestConfig config, boolean running, boolean forced) {
+  MovedDevices(GuestConfig config, boolean running, Map<String, HostingFacts.Mapping> mappings) {
     this.config = config;
     this.running = running;
-    this.forced = forced;
+    this.mappings = mappings;
   }
 
   List<MigrationObstacle> obstacles() {
@@ -50,7 +48,12 @@ final class MovedDevices {
           new MigrationObstacle(
               one.getKey(),
               one.getKey() + " " + one.getValue(),
-              running ? "remove it, or stop the VM first" : "remove it first"));
+              running
+                      && new MovedDevices(config, false, mappings)
+                              .device(one.getKey(), config.values().getOrDefault(one.getKey(), ""))
+                          == null
+                  ? "remove it, or stop the VM first"
+                  : "remove it first"));
     }
     return found;
   }
@@ -59,19 +62,25 @@ final class MovedDevices {
     return switch (key.replaceAll("\\d+$", "")) {
       case "usb" -> usb(key, value);
       case "hostpci" -> pci(key, value);
-      case "serial" -> value.equals("socket") ? null : nodes("is a serial device on its node");
-      case "parallel" -> nodes("is a parallel device on its node");
-      case "hostusb" -> nodes("is a USB device on its node");
-      case "ivshmem" -> nodes("is shared memory on its node");
+      case "serial" -> value.equals("socket") ? null : "is a serial device on its node";
+      case "parallel" -> "is a parallel device on its node";
+      case "hostusb" -> "is a USB device on its node";
+      case "ivshmem" -> "is shared memory on its node";
       case "virtiofs" ->
           running ? "is a directory on its node, which prevents live migration" : null;
-      case "amd-sev", "intel-tdx" -> running && !forced ? "prevents live migration" : null;
+      case "amd-sev", "intel-tdx" -> running ? "prevents live migration" : null;
+      case "vga" ->
+          running && value.contains("clipboard=vnc") && hasOldMachine()
+              ? "uses the VNC clipboard, which prevents live migration before machine version 10.1"
+              : null;
       default -> null;
     };
   }
 
-  private @Nullable String nodes(String reason) {
-    return forced ? null : reason;
+  /** Without a pinned version, the VM runs with the newest machine of the QEMU that started it. */
+  private boolean hasOldMachine() {
+    String machine = config.value("machine");
+    return machine != null && machine.matches(".*-(\\d\\.\\d+|10\\.0)\\b.*");
   }
 
   private @Nullable String usb(String key, String value) {
@@ -79,19 +88,24 @@ final class MovedDevices {
       return null;
     }
     if (part(key, value, "mapping") == null) {
-      return nodes("is a USB device on its node");
+      return "is a USB device on its node";
     }
     return running ? "is a mapped USB device, which prevents live migration" : null;
   }
 
   private @Nullable String pci(String key, String value) {
-    if (part(key, value, "mapping") == null) {
-      return nodes("is a PCI device on its node");
+    String name = part(key, value, "mapping");
+    if (name == null) {
+      return "is a PCI device on its node";
     }
-    return running
-        ? "is a mapped PCI device; live migration requires a mapping marked"
-            + " live-migration-capable, but the VM's configuration doesn't show whether its mapping has that mark"
-        : null;
+    HostingFacts.Mapping mapping = mappings.get("pci/" + name);
+    if (!running || (mapping != null && mapping.live())) {
+      return null;
+    }
+    return "is a mapped PCI device; live migration requires a mapping marked live-migration-capable, "
+        + (mapping == null
+            ? "and PIVM can't read the mapping " + name + " without Mapping.Audit"
+            : "and " + name + " isn't");
   }
 
   private static @Nullable String part(String name, String value, String part) {

@@ -10,10 +10,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.GuestConfig;
 
 /** Chooses a node for a guest if its manifest entry doesn't specify one. */
 public final class NodePlacement {
@@ -24,20 +30,23 @@ public final class NodePlacement {
    * The requirements that a node must meet to host the guest.
    *
    * @param memory memory allocated to the guest in bytes; 0 if it won't run
-   * @param storages storages of its disks
-   * @param bridges bridges of its network devices
+   * @param needs what it needs in order to start
    * @param volumes images or templates ({@code local:vztmpl/FILE}) that must be available on the
    *     node
    */
-  public record Requirements(
-      long memory,
-      SortedSet<String> storages,
-      SortedSet<String> bridges,
-      SortedSet<String> volumes) {
+  public record Requirements(long memory, StartNeeds needs, SortedSet<String> volumes) {
+
     public Requirements {
-      storages = Collections.unmodifiableSortedSet(new TreeSet<>(storages));
-      bridges = Collections.unmodifiableSortedSet(new TreeSet<>(bridges));
       volumes = Collections.unmodifiableSortedSet(new TreeSet<>(volumes));
+    }
+
+    /** Returns the requirements of a guest like this one, as far as its configuration was read. */
+    public static Requirements like(ObservedGuest guest, SortedSet<String> volumes) {
+      GuestConfig config = guest.config();
+      return new Requirements(
+          GuestMemory.afterMove(guest),
+          StartNeeds.of(guest.type(), config == null ? Map.of() : config.nextValues()),
+          volumes);
     }
   }
 
@@ -80,9 +89,8 @@ public final class NodePlacement {
   public record Allocations(Map<String, Long> promised, Map<String, Integer> newGuests) {}
 
   /**
-   * Chooses the node with the most free memory among the online nodes that have the required
-   * storages, bridges and volumes. A node that is short of CPU time, memory or disk throughput is
-   * avoided.
+   * Chooses the node with the most free memory among the online nodes on which the guest can start.
+   * A node that is short of CPU time, memory or disk throughput is avoided.
    */
   public static Choice choose(
       Requirements requirements,
@@ -100,7 +108,7 @@ public final class NodePlacement {
     for (Node node : inventory.nodes().values()) {
       String unmet = unmetRequirement(requirements, node, inventory);
       if (unmet != null) {
-        reasons.add(node.name() + " " + unmet);
+        reasons.add(unmet);
         continue;
       }
       switch (NodeMemory.of(inventory, node.name())) {
@@ -173,34 +181,25 @@ public final class NodePlacement {
   private static @Nullable String unmetRequirement(
       Requirements requirements, Node node, Inventory inventory) {
     if (!node.online()) {
-      return "is offline";
+      return node.name() + " is offline";
     }
     if (inventory.cluster().isOutOfService(node.name())) {
-      return "is out of service";
+      return node.name() + " is out of service";
     }
-    for (String id : requirements.storages()) {
-      Storage storage = inventory.storage(id);
-      if (storage == null || !usable(storage, node.name())) {
-        return "has no storage " + id;
-      }
-    }
-    SortedSet<String> bridges = node.bridges();
-    for (String bridge : requirements.bridges()) {
-      if (bridges != null && !bridges.contains(bridge)) {
-        return "has no bridge " + bridge;
+    for (StartCheck.Finding one :
+        StartCheck.arriving(inventory, null, requirements.needs(), node.name())
+            .with(StartCheck.Answer.NO)) {
+      // The plan may still fetch an ISO image; the images that must be there are among the volumes.
+      if (one.cause() != GuestOutcome.Cause.ISO) {
+        return one.reason();
       }
     }
     for (String volume : requirements.volumes()) {
       if (!has(inventory, node.name(), volume)) {
-        return "has no " + volume;
+        return node.name() + " has no " + volume;
       }
     }
     return null;
-  }
-
-  private static boolean usable(Storage storage, String node) {
-    Storage.Use use = storage.use().get(node);
-    return storage.onNode(node) && (use == null || use.active());
   }
 
   /**
@@ -209,7 +208,7 @@ public final class NodePlacement {
    */
   private static boolean has(Inventory inventory, String node, String volume) {
     Storage storage = inventory.storage(volume.split(":", 2)[0]);
-    if (storage == null || !usable(storage, node)) {
+    if (storage == null || !storage.usableOn(node)) {
       return false;
     }
     if (storage.shared() && !storage.volumes().isEmpty()) {

@@ -13,10 +13,10 @@ import pivm.proxmox.GuestType;
 
 /**
  * Suggests the most useful migration away from a node that has allocated more memory than the rail
- * allows. Only memory is considered; everything else is checked when the migration is planned.
+ * allows. Only guests that can run on the target, and that move alone, are suggested.
  *
  * @param guest preferably a VM, as it keeps running
- * @param target the node with the most free memory
+ * @param target of the nodes that can take it, the one with the most free memory
  */
 public record RebalancingMove(ObservedGuest guest, String target) {
 
@@ -47,7 +47,11 @@ public record RebalancingMove(ObservedGuest guest, String target) {
 
   private static @Nullable RebalancingMove of(
       String node, Map<String, Long> rooms, Inventory seen) {
-    var target = rooms.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
+    var targets =
+        rooms.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .toList();
+    var checker = new MoveChecker(seen);
     long over = -rooms.getOrDefault(node, 0L);
     // Prefers the smallest guest whose migration frees enough memory. If there is no such guest,
     // chooses the largest guest.
@@ -59,9 +63,18 @@ public record RebalancingMove(ObservedGuest guest, String target) {
             .thenComparingInt(ObservedGuest::vmid);
     return seen.guests().values().stream()
         .filter(guest -> guest.node().equals(node) && guest.running() && !guest.template())
-        .filter(guest -> guest.maxMemory() <= target.getValue())
-        .min(enough)
-        .map(guest -> new RebalancingMove(guest, target.getKey()))
+        .sorted(enough)
+        .flatMap(guest ->
+            targets.stream()
+                .filter(target -> guest.maxMemory() <= target.getValue())
+                .map(target -> new RebalancingMove(guest, target.getKey())))
+        .filter(move -> move.isPossible(checker))
+        .findFirst()
         .orElse(null);
+  }
+
+  private boolean isPossible(MoveChecker checker) {
+    MoveCheck check = checker.check(guest, target);
+    return check.possible() && check.partners().isEmpty();
   }
 }

@@ -27,6 +27,7 @@ import pivm.engine.rails.rule.HoldRail;
 import pivm.engine.rails.rule.LockRail;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.MissingGuestRail;
+import pivm.engine.rails.rule.MoveRail;
 import pivm.engine.rails.rule.NamingRail;
 import pivm.engine.rails.rule.OutOfServiceRail;
 import pivm.engine.rails.rule.QuorumRail;
@@ -142,6 +143,7 @@ public final class Rails {
     rules.add(new LockRail(atOnce));
     rules.add(new HoldRail());
     rules.add(new OutOfServiceRail());
+    rules.add(new MoveRail(atOnce));
     if (!atOnce) {
       rules.add(new DiskKeeperRail());
       rules.add(new MissingGuestRail());

@@ -25,12 +25,10 @@ import pivm.engine.rails.Verdicts;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotRail;
-import pivm.engine.rails.move.MigrationObstacles;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.WindowRail;
-import pivm.proxmox.config.GuestConfig;
 
 /** Checks a step again right before it runs. */
 final class StepRecheck {
@@ -171,35 +169,10 @@ final class StepRecheck {
         }
       }
       case Operation.Backup backup -> room(backup, worse);
-      case Operation.Migrate migrate -> {
-        if (SnapshotRail.refusesToMove(guest, migrate.running(), facts.inventory())) {
-          checkSnapshots(guest, worse);
-        }
-        immobile(guest, migrate, worse);
-      }
       default -> {
         if (SnapshotRail.refusesSnapshots(step.operation())) {
           checkSnapshots(guest, worse);
         }
-      }
-    }
-  }
-
-  private void immobile(ObservedGuest of, Operation.Migrate migrate, List<Verdict> worse) {
-    GuestConfig config = of.config();
-    if (config != null) {
-      for (MigrationObstacles.MigrationObstacle obstacle :
-          MigrationObstacles.obstacles(
-              of, config, migrate.running(), migrate.target(), facts.inventory())) {
-        worse.add(
-            Verdict.blocked(
-                Rail.EXISTENCE,
-                step.id(),
-                of.subject()
-                    + " can no longer be moved to "
-                    + migrate.target()
-                    + ": "
-                    + obstacle.sentence()));
       }
     }
   }

@@ -32,21 +32,24 @@ public final class DestructiveActions {
   public static Question.Loss loss(List<DestructiveAction> actions) {
     return actions.stream().anyMatch(one -> one.kind().losesData())
         ? Question.Loss.DATA
-        : actions.stream().allMatch(one -> one.kind() == Kind.RESTART)
+        : actions.stream()
+                .allMatch(one -> one.kind() == Kind.RESTART || one.kind() == Kind.RESTART_PARTNER)
             ? Question.Loss.RESTART
             : Question.Loss.SERVICE;
   }
 
   /** Returns the destructive actions of a step; empty if there are none. */
   public static List<DestructiveAction> of(Step step, ProjectedCluster before) {
-    List<DestructiveAction> own = ofItself(step, before);
+    List<DestructiveAction> own =
+        Stream.concat(ofItself(step, before).stream(), MovedPartners.actions(step, before).stream())
+            .toList();
     List<DestructiveAction> pending =
         PendingRemovals.of(step, before).stream().map(DestructiveActions::pending).toList();
     return pending.isEmpty() ? own : Stream.concat(own.stream(), pending.stream()).toList();
   }
 
   /** A permission in a manifest never covers pending changes that someone made manually. */
-  private static DestructiveAction pending(PendingChange change) {
+  static DestructiveAction pending(PendingChange change) {
     boolean deletes = change.losing() == PendingChange.Removal.DESTROYS;
     return new DestructiveAction(deletes ? Kind.DELETE_VOLUME : Kind.DETACH, change.loss());
   }

@@ -59,7 +59,9 @@ public final class HaWatch {
     while (true) {
       ObservedGuest guest = guests.find(flight.operation().vmid());
       if (Postcondition.holdsAlready(flight.operation(), guest) && unlocked(guest)) {
-        return null;
+        return flight.operation() instanceof Operation.Migrate move
+            ? awaitPartners(move, waiting)
+            : null;
       }
       String failure = failure(flight, guest, log);
       if (failure != null) {
@@ -76,6 +78,42 @@ public final class HaWatch {
               + ", until "
               + until.truncatedTo(ChronoUnit.SECONDS));
       waits.whileRunning(limits.lockPoll());
+    }
+  }
+
+  /** Waits for the guests that HA moves along; returns the reason if one doesn't arrive. */
+  private @Nullable String awaitPartners(Operation.Migrate move, Consumer<String> waiting) {
+    for (String service : partners(move)) {
+      Instant until = waits.now().plus(limits.haWait());
+      int vmid = Integer.parseInt(service.substring(service.indexOf(':') + 1));
+      for (ObservedGuest partner = guests.find(vmid);
+          partner != null && !(partner.node().equals(move.target()) && unlocked(partner));
+          partner = guests.find(vmid)) {
+        if (inError(service) || !waits.now().isBefore(until)) {
+          return "it was moved, but "
+              + partner.subject()
+              + ", which HA keeps together with it, has not followed; see: ha-manager status";
+        }
+        waiting.accept("for HA to move " + service + " too");
+        waits.whileRunning(limits.lockPoll());
+      }
+    }
+    return null;
+  }
+
+  private List<String> partners(Operation.Migrate move) {
+    String path =
+        "/nodes/" + move.target() + "/" + move.type().apiName() + "/" + move.vmid() + "/migrate";
+    try {
+      return proxmox.call(ApiCall.get(path)).asObject().list("dependent-ha-resources").stream()
+          .map(one -> String.valueOf(one.asText()))
+          .filter(service -> service.matches("\\w+:\\d{1,9}"))
+          .toList();
+    } catch (ProxmoxException refused) {
+      if (refused.concernsAllCalls()) {
+        throw refused;
+      }
+      return List.of();
     }
   }
 

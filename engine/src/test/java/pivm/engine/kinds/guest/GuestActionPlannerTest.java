@@ -102,9 +102,6 @@ class GuestActionPlannerTest {
         .contains("no snapshot other");
     assertThat(refuses(310, new GuestActionPlanner.Migrate("pve-9")))
         .startsWith("there is no node pve-9");
-    world.runningVm(310, "name: db\nscsi0: /dev/sdb\n");
-    assertThat(refuses(310, new GuestActionPlanner.Migrate("pve-02")))
-        .startsWith("it can't be moved to pve-02: scsi0 is /dev/sdb of pve-01");
   }
 
   @Test

@@ -32,6 +32,8 @@ class HostUpdateCephTest extends HostUpdateScene {
   void nooutIsSetForEachRestartAndALongRecoveryIsWaitedForWhileItProgresses()
       throws InterruptedException {
     cluster.change(state -> state.ceph().install(Duration.ofMinutes(5)));
+    // The buckets of the CRUSH map needn't be named like the nodes.
+    cluster.change(state -> state.ceph().bucketSuffix("-ssd"));
     List<Boolean> noout = new ArrayList<>();
     cluster.intercept((request, answer) -> {
       if (request.method().equals("POST") && request.path().matches(".*/nodes/[^/]+/status")) {

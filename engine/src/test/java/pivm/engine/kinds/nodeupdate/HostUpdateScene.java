@@ -195,6 +195,10 @@ abstract class HostUpdateScene {
   }
 
   void config(int vmid, String key, String value) {
-    cluster.change(state -> Objects.requireNonNull(state.findGuest(vmid)).config().put(key, value));
+    cluster.change(state -> {
+      var guest = Objects.requireNonNull(state.findGuest(vmid));
+      guest.config().put(key, value);
+      state.node(guest.node()).hardware().provide(guest.config().values());
+    });
   }
 }

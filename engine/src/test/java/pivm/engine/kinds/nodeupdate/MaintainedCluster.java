@@ -29,6 +29,8 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.NodeMemory;
@@ -226,10 +228,7 @@ final class MaintainedCluster {
                 Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara")))),
         proxmox,
         new FileStore(state),
-        (guest, _) -> {
-          throw new IllegalStateException(
-              "no question is about a single guest: " + guest.subject());
-        },
+        new PreflightReader(connection, ContainerShell.over(shell), proxmox)::read,
         ClusterLock.none(),
         shell);
   }
@@ -241,8 +240,11 @@ final class MaintainedCluster {
 
   /** Approves a plan and runs its only step. */
   StepResult run(Plan plan) throws InterruptedException {
+    return run(review(plan));
+  }
+
+  StepResult run(PlanningResult asked) throws InterruptedException {
     PipelineContext context = context();
-    PlanningResult asked = review(plan);
     assertThat(asked.reviewed().blocked()).as(asked.reviewed().verdicts().toString()).isFalse();
     List<Answer> answers =
         asked.reviewed().openConfirmations().stream()

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Question;
@@ -26,6 +27,7 @@ import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.api.guest.HaApi;
@@ -133,7 +135,8 @@ class NodeMaintenanceTest extends MaintenanceScene {
           .anyMatch(one -> one.isBlocked() && one.rail() == Rail.MAINTENANCE);
     }
     var need =
-        new NodePlacement.Requirements(1 << 20, new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        new NodePlacement.Requirements(
+            1 << 20, StartNeeds.of(GuestType.QEMU, Map.of()), new TreeSet<>());
     assertThat(NodePlacement.choose(need, seen, RailPolicy.defaults(), Map.of()))
         .isInstanceOfSatisfying(
             NodePlacement.Chosen.class, chosen -> assertThat(chosen.node()).isNotEqualTo(NODE));

@@ -31,32 +31,32 @@ class MovedDevicesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'usb0: host=1234:5678',         true,  true,  false",
-    "'usb0: host=spice',             false, false, false",
-    "'usb0: mapping=stick',          true,  false, true",
-    "'hostpci0: 0000:01:00.0',       true,  true,  false",
-    "'hostpci0: mapping=gpu',        true,  false, true",
-    "'serial0: /dev/ttyS0',          true,  true,  false",
-    "'serial0: socket',              false, false, false",
-    "'parallel0: /dev/parport0',     true,  true,  false",
-    "'ivshmem: size=1',              true,  true,  false",
-    "'virtiofs0: data',              true,  false, true",
-    "'amd-sev: type=std',            true,  false, false",
-    "'intel-tdx: type=tdx',          true,  false, false",
-    "'onboot: 1',                    false, false, false"
+    "'usb0: host=1234:5678',         true,  true",
+    "'usb0: host=spice',             false, false",
+    "'usb0: mapping=stick',          true,  false",
+    "'hostpci0: 0000:01:00.0',       true,  true",
+    "'hostpci0: mapping=gpu',        true,  false",
+    "'serial0: /dev/ttyS0',          true,  true",
+    "'serial0: socket',              false, false",
+    "'parallel0: /dev/parport0',     true,  true",
+    "'ivshmem: size=1',              true,  true",
+    "'virtiofs0: data',              true,  false",
+    "'amd-sev: type=std',            true,  false",
+    "'intel-tdx: type=tdx',          true,  false",
+    "'onboot: 1',                    false, false"
   })
-  void itIsHeld(String line, boolean running, boolean atRest, boolean runningByHa) {
+  void itIsHeld(String line, boolean running, boolean atRest) {
     assertThat(hindrances(line, true, false)).hasSize(running ? 1 : 0);
     assertThat(hindrances(line, false, false)).hasSize(atRest ? 1 : 0);
-    assertThat(hindrances(line, true, true)).hasSize(runningByHa ? 1 : 0);
+    assertThat(hindrances(line, true, true)).hasSize(running ? 1 : 0);
   }
 
   @Test
-  void stoppingAVmThatRunsIsAWayOut() {
-    assertThat(hindrances("hostpci0: 0000:01:00.0", true, false))
+  void stoppingAVmIsOnlyAdvisedWhereItHelps() {
+    assertThat(hindrances("hostpci0: mapping=gpu", true, false))
         .singleElement()
         .satisfies(one -> assertThat(one.remedy()).isEqualTo("remove it, or stop the VM first"));
-    assertThat(hindrances("hostpci0: 0000:01:00.0", false, false))
+    assertThat(hindrances("hostpci0: 0000:01:00.0", true, false))
         .singleElement()
         .satisfies(one -> assertThat(one.remedy()).isEqualTo("remove it first"));
   }

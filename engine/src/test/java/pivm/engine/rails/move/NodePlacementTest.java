@@ -6,13 +6,16 @@ import static pivm.engine.rails.World.set;
 
 import java.time.Instant;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.Shortage;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.World;
+import pivm.proxmox.GuestType;
 
 class NodePlacementTest {
   private static final String TEMPLATE = "local:vztmpl/debian-13.tar.zst";
@@ -32,7 +35,7 @@ class NodePlacementTest {
   }
 
   private static NodePlacement.Requirements need(long memory) {
-    return new NodePlacement.Requirements(memory, set("fast"), set("vmbr0"), set(TEMPLATE));
+    return requirements(memory, set("fast"), set("vmbr0"), set(TEMPLATE));
   }
 
   private static NodePlacement.Choice choose(World world, NodePlacement.Requirements need) {
@@ -86,7 +89,7 @@ class NodePlacementTest {
   void everyNodeThatWillNotDoIsNamedWithItsReason() {
     World world = world().offline("pve-03");
     NodePlacement.Requirements need =
-        new NodePlacement.Requirements(30 * GIB, set("nowhere"), set("vmbr7"), set(TEMPLATE));
+        requirements(30 * GIB, set("nowhere"), set("vmbr7"), set(TEMPLATE));
     assertThat(choose(world, need))
         .isInstanceOfSatisfying(
             NodePlacement.NoneSuitable.class,
@@ -94,8 +97,7 @@ class NodePlacementTest {
                 assertThat(none.reason())
                     .contains("pve-01 has no storage nowhere")
                     .contains("pve-03 is offline"));
-    NodePlacement.Requirements bridge =
-        new NodePlacement.Requirements(GIB, set("fast"), set("vmbr7"), set(TEMPLATE));
+    NodePlacement.Requirements bridge = requirements(GIB, set("fast"), set("vmbr7"), set(TEMPLATE));
     assertThat(choose(world, bridge))
         .isInstanceOfSatisfying(
             NodePlacement.NoneSuitable.class,
@@ -109,7 +111,7 @@ class NodePlacementTest {
   @Test
   void aGuestThatIsNotToRunNeedsNoMemory() {
     World world = new World().node("pve-01", 100, 95).storage("fast", "zfspool", "rootdir");
-    NodePlacement.Requirements need = new NodePlacement.Requirements(0, set("fast"), set(), set());
+    NodePlacement.Requirements need = requirements(0, set("fast"), set(), set());
     assertThat(choose(world, need))
         .isEqualTo(new NodePlacement.Chosen("pve-01", "the only node that fits: 5 % free after"));
   }
@@ -134,7 +136,7 @@ class NodePlacementTest {
         .isInstanceOfSatisfying(
             NodePlacement.NoneSuitable.class,
             none -> assertThat(none.reason()).contains("pve-02 has no " + TEMPLATE));
-    var elsewhere = new NodePlacement.Requirements(GIB, set(), set(), set("nowhere:vztmpl/a.tar"));
+    var elsewhere = requirements(GIB, set(), set(), set("nowhere:vztmpl/a.tar"));
     assertThat(choose(world(), elsewhere))
         .isInstanceOfSatisfying(
             NodePlacement.NoneSuitable.class,
@@ -145,7 +147,7 @@ class NodePlacementTest {
   void aTemplateOnSharedStorageIsThereForAllNodes() {
     World world = world().storage("nfs", "nfs", true, "vztmpl");
     String shared = "nfs:vztmpl/a.tar";
-    var need = new NodePlacement.Requirements(GIB, set(), set(), set(shared));
+    var need = requirements(GIB, set(), set(), set(shared));
     assertThat(choose(world, need)).isInstanceOf(NodePlacement.NoneSuitable.class);
     world.volume("pve-01", new Storage.Volume(shared, "vztmpl", null, 1, "tar", 0));
     assertThat(choose(world, need))
@@ -208,5 +210,16 @@ class NodePlacementTest {
                 planned))
         .extracting("node")
         .isEqualTo("pve-03");
+  }
+
+  private static NodePlacement.Requirements requirements(
+      long memory,
+      SortedSet<String> storages,
+      SortedSet<String> bridges,
+      SortedSet<String> volumes) {
+    var values = new TreeMap<String, String>();
+    storages.forEach(id -> values.put("mp" + values.size(), id + ":8,mp=/data"));
+    bridges.forEach(name -> values.put("net" + values.size(), "name=eth0,bridge=" + name));
+    return new NodePlacement.Requirements(memory, StartNeeds.of(GuestType.LXC, values), volumes);
   }
 }

@@ -149,7 +149,7 @@ class StepRecheckTest {
 
     world.snapshots(310, snapshot("mine", ""));
     assertThat(again(reviewed, world, "310/migrate"))
-        .anySatisfy(said -> assertThat(said).contains("now has the snapshot mine"));
+        .anySatisfy(said -> assertThat(said).contains("pve-02: its snapshot mine"));
 
     World medium = world("scsi0: thin:vm-310-disk-0", "ide2: local:iso/a.iso,media=cdrom");
     assertThat(again(reviewed, medium, "310/migrate"))

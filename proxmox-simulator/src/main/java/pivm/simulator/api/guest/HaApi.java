@@ -2,10 +2,13 @@ package pivm.simulator.api.guest;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
@@ -16,6 +19,7 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
+import pivm.simulator.state.Task;
 
 /** {@code /cluster/ha}: the resources of the HA manager, and its actions. */
 public final class HaApi {
@@ -159,13 +163,67 @@ public final class HaApi {
 
   private static Doc migrate(Call call) {
     var resource = existing(call);
-    var guest = guestOf(call.cluster(), resource.sid());
     String target = call.need("node");
     call.cluster().node(target);
-    if (guest != null) {
-      later(call.cluster(), resource, guest, target);
+    var rules = new HaChoice(call.cluster(), Set.of());
+    var answer = new Doc().put("sid", resource.sid()).put("requested-node", target);
+    List<String> partners = rules.partners(resource.sid());
+    List<String> rivals = rules.rivals(resource.sid(), target);
+    if (!partners.isEmpty()) {
+      answer.put("comigrated-resources", partners);
     }
-    return new Doc().put("sid", resource.sid()).put("requested-node", target);
+    if (rivals.isEmpty()) {
+      withPartners(call.cluster(), resource, target);
+    } else {
+      answer.put(
+          "blocking-resources",
+          rivals.stream()
+              .map(sid -> Doc.of("sid", sid).put("cause", "resource-affinity"))
+              .toList());
+    }
+    return answer;
+  }
+
+  /** {@code ha-manager migrate}, which fails if a negative rule forbids the move. */
+  static void requestByCommand(Cluster cluster, HaResource resource, String target, Task task) {
+    List<String> rivals = new HaChoice(cluster, Set.of()).rivals(resource.sid(), target);
+    if (!rivals.isEmpty()) {
+      task.log("cannot migrate resource '%s' to node '%s':".formatted(resource.sid(), target));
+      rivals.forEach(sid ->
+          task.log(
+              "- resource '%s' on target node '%s' in negative affinity with resource '%s'"
+                  .formatted(sid, target, resource.sid())));
+      throw ApiError.die(
+          "command 'ha-manager migrate "
+              + resource.sid()
+              + " "
+              + target
+              + "' failed: exit code 255");
+    }
+    withPartners(cluster, resource, target);
+  }
+
+  /** Moves a resource, and all that a positive rule keeps with it. */
+  private static void withPartners(Cluster cluster, HaResource resource, String target) {
+    List<String> sids = new ArrayList<>(List.of(resource.sid()));
+    sids.addAll(new HaChoice(cluster, Set.of()).partners(resource.sid()));
+    for (String sid : sids) {
+      var member = cluster.haResources().get(sid);
+      var guest = guestOf(cluster, sid);
+      if (member != null && guest != null) {
+        later(cluster, member, guest, target);
+      }
+    }
+  }
+
+  /** After a migration, HA moves a resource again if a node rule prefers another node. */
+  private static void settle(Cluster cluster, HaResource resource, Guest guest, String target) {
+    resource.crmState(guest.isRunning() ? "started" : "stopped");
+    var rules = new HaChoice(cluster, Set.of());
+    if (guest.isRunning() && guest.node().equals(target) && rules.leaves(resource, target)) {
+      later(
+          cluster, resource, guest, Objects.requireNonNull(rules.node(resource.sid(), List.of())));
+    }
   }
 
   /**
@@ -178,10 +236,12 @@ public final class HaApi {
         .after(
             ROUND,
             () -> {
-              if (cluster.findGuest(guest.vmid()) == guest && !guest.node().equals(target)) {
+              if (cluster.findGuest(guest.vmid()) == guest
+                  && !guest.node().equals(target)
+                  && !"migrate".equals(guest.lock())) {
                 resource.crmState("migrate");
                 Migration.byHa(cluster, guest, target)
-                    .afterwards(() -> resource.crmState(guest.isRunning() ? "started" : "stopped"));
+                    .afterwards(() -> settle(cluster, resource, guest, target));
               }
             });
   }
@@ -248,21 +308,29 @@ public final class HaApi {
             ROUND,
             () -> {
               node.maintenance(on);
-              List<String> placed = new ArrayList<>();
+              Map<String, String> placed = new HashMap<>();
+              var rules = new HaChoice(cluster, Set.of());
               for (var resource : cluster.haResources().values()) {
                 var guest = guestOf(cluster, resource.sid());
                 if (guest == null) {
                   continue;
                 }
                 if (on && guest.node().equals(name) && guest.isRunning()) {
-                  cluster.nodes().stream()
-                      .filter(other -> other.isOnline() && !other.inMaintenance())
-                      .min(Comparator.comparingLong(other -> load(cluster, other.name(), placed)))
-                      .ifPresent(other -> {
-                        placed.add(other.name());
-                        resource.options().put("comment", "from " + name);
-                        later(cluster, resource, guest, other.name());
-                      });
+                  String target =
+                      rules.partners(resource.sid()).stream()
+                          .filter(placed::containsKey)
+                          .map(placed::get)
+                          .findFirst()
+                          .orElseGet(() ->
+                              rules.node(
+                                  resource.sid(),
+                                  List.of(),
+                                  other -> load(cluster, other, placed.values())));
+                  if (target != null) {
+                    placed.put(resource.sid(), target);
+                    resource.options().put("comment", "from " + name);
+                    later(cluster, resource, guest, target);
+                  }
                 } else if (!on && ("from " + name).equals(resource.options().remove("comment"))) {
                   later(cluster, resource, guest, name);
                 }
@@ -274,7 +342,7 @@ public final class HaApi {
    * Returns the number of HA services on a node. The default scheduler chooses nodes based on this
    * number.
    */
-  private static long load(Cluster cluster, String node, List<String> placed) {
+  private static long load(Cluster cluster, String node, Collection<String> placed) {
     return Collections.frequency(placed, node)
         + cluster.haResources().keySet().stream()
             .map(sid -> guestOf(cluster, sid))

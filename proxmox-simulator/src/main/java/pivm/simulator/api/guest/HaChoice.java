@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.json.Doc;
@@ -23,6 +24,13 @@ import pivm.simulator.state.Node;
 record HaChoice(Cluster cluster, Set<String> moved) {
   /** Returns null if the rules exclude every node. */
   @Nullable String node(String sid, List<String> tried) {
+    return node(sid, tried, this::load);
+  }
+
+  /**
+   * @param load decides among the nodes that the rules allow
+   */
+  @Nullable String node(String sid, List<String> tried, ToLongFunction<String> load) {
     Set<String> group = group(sid);
     List<String> nodes = new ArrayList<>();
     cluster.nodes().stream()
@@ -48,9 +56,50 @@ record HaChoice(Cluster cluster, Set<String> moved) {
     return nodes.stream()
         .min(
             Comparator.comparingLong((String node) -> -count(group, node))
-                .thenComparingLong(this::load)
+                .thenComparingLong(load)
                 .thenComparing(node -> node))
         .orElse(null);
+  }
+
+  /** Returns the other resources that a positive rule keeps with this one. */
+  List<String> partners(String sid) {
+    return group(sid).stream()
+        .filter(other -> !other.equals(sid) && isManaged(other))
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the resources on a node that a negative rule keeps apart from this one. */
+  List<String> rivals(String sid, String node) {
+    Set<String> group = group(sid);
+    return rules("resource-affinity", "negative").stream()
+        .map(HaChoice::members)
+        .filter(members -> !Collections.disjoint(members, group))
+        .flatMap(List::stream)
+        .filter(other -> !group.contains(other) && isManaged(other))
+        .filter(other -> {
+          var guest = HaApi.guestOf(cluster, other);
+          return guest != null && guest.node().equals(node);
+        })
+        .distinct()
+        .toList();
+  }
+
+  /** True if a node rule makes HA move a running resource away from this node. */
+  boolean leaves(HaResource resource, String node) {
+    String best = node(resource.sid(), List.of());
+    boolean failback = !"0".equals(resource.options().get("failback"));
+    return best != null
+        && rules("node-affinity", null).stream()
+            .filter(rule -> !Collections.disjoint(members(rule), group(resource.sid())))
+            .anyMatch(rule ->
+                ("1".equals(rule.text("strict")) && priority(rule, node) < 0)
+                    || (failback && priority(rule, node) < priority(rule, best)));
+  }
+
+  private boolean isManaged(String sid) {
+    var resource = cluster.haResources().get(sid);
+    return resource != null && !resource.requestedState().equals("ignored");
   }
 
   private Set<String> group(String sid) {

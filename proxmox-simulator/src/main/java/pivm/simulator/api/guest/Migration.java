@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
@@ -16,6 +17,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.HaResource;
 import pivm.simulator.state.ReplicationJob;
 import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
@@ -62,6 +64,11 @@ final class Migration {
       }
     }
     var doc = new Doc().put("running", guest.isRunning() ? 1 : 0);
+    var managed = managed(call.cluster(), guest);
+    if (managed != null) {
+      doc.put(
+          "dependent-ha-resources", new HaChoice(call.cluster(), Set.of()).partners(managed.sid()));
+    }
     if (guest.kind() == Kind.LXC) {
       return doc.put("allowed-nodes", others).put("not-allowed-nodes", new Doc());
     }
@@ -109,6 +116,14 @@ final class Migration {
     return disks;
   }
 
+  /** Returns null if HA leaves the guest to its users. */
+  private static @Nullable HaResource managed(Cluster cluster, Guest guest) {
+    var resource = cluster.haOf(guest);
+    return resource == null || resource.requestedState().equals("ignored") || cluster.isHaIgnoring()
+        ? null
+        : resource;
+  }
+
   static String request(Call call, Guest guest) {
     String target = call.need("target");
     if (target.equals(guest.node())) {
@@ -126,7 +141,7 @@ final class Migration {
     String targetStorage = targetStorage(call);
     boolean withLocalDisks = call.flag("with-local-disks");
     new MigrationScan(call.cluster(), guest, target, targetStorage, withLocalDisks).request();
-    var ha = call.cluster().haOf(guest);
+    var ha = managed(call.cluster(), guest);
     if (ha != null) {
       return call.task(
           "hamigrate",
@@ -139,7 +154,7 @@ final class Migration {
                     + guest.vmid()
                     + " to node "
                     + target);
-            task.after(Pace.QUICK, t -> HaApi.later(call.cluster(), ha, guest, target));
+            task.after(Pace.QUICK, t -> HaApi.requestByCommand(call.cluster(), ha, target, t));
           });
     }
     var migration =
@@ -268,6 +283,9 @@ final class Migration {
                 : "found local volume '" + volume.id() + "' (in current VM config)");
       }
     }
+    if (guest.isRunning()) {
+      startOnTarget(task);
+    }
     if (!local.isEmpty() && guest.kind() == Kind.QEMU) {
       log(task, "copying local disk images");
     }
@@ -285,11 +303,22 @@ final class Migration {
           if (job != null || guest.kind() == Kind.QEMU) {
             cluster.replication().migrated(guest, from);
           }
+          if (guest.isRunning()
+              && new HostNeeds(cluster, guest, cluster.node(target))
+                  .crashesComingFrom(cluster.node(from))) {
+            Power.halt(cluster, guest);
+            throw problems(t, "resume failed - VM " + guest.vmid() + " not running");
+          }
           if (guest.isRunning()) {
             cluster.startProcessKeepingTime(guest);
           }
           if (restarts) {
             log(t, "start container on target node");
+            try {
+              Power.checkNode(cluster, guest, cluster.node(target));
+            } catch (ApiError failed) {
+              throw problems(t, String.valueOf(failed.getMessage()));
+            }
             cluster.startProcess(guest);
           }
           log(t, "migration finished successfully (duration " + duration() + ")");
@@ -305,6 +334,23 @@ final class Migration {
     }
     log(task, "replicating disk images");
     return cluster.replication().run(job, guest, line -> log(task, line));
+  }
+
+  /** A live migration starts the VM on the target first. If that fails, the VM keeps running. */
+  private void startOnTarget(Task task) {
+    try {
+      Power.checkNode(cluster, guest, cluster.node(target));
+    } catch (ApiError failed) {
+      log(task, "[" + target + "] " + failed.getMessage());
+      throw ApiError.die("online migrate failure - remote command failed with exit code 255");
+    }
+  }
+
+  /** Ends a migration that failed after the guest had moved. */
+  private ApiError problems(Task task, String reason) {
+    log(task, "ERROR: " + reason);
+    log(task, "ERROR: migration finished with problems (duration " + duration() + ")");
+    return ApiError.die("migration problems");
   }
 
   private void carry(Task task, Volume volume) {

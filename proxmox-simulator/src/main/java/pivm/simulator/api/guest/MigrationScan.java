@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.Keys;
 import pivm.simulator.config.Kind;
+import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
@@ -49,6 +50,9 @@ final class MigrationScan {
 
   /** Checks a VM in the same way as the API call does before it starts the migration task. */
   void request() {
+    if (vm()) {
+      replicaThere();
+    }
     if (!vm() || targetStorage != null) {
       return;
     }
@@ -62,6 +66,17 @@ final class MigrationScan {
             cluster.storages().enabled(storage, target);
           }
         });
+  }
+
+  private void replicaThere() {
+    if (guest.isRunning()
+        && !cluster.replication().jobsOf(guest.vmid()).isEmpty()
+        && cluster.replication().jobTo(guest.vmid(), target) == null) {
+      throw ApiError.die(
+          "Cannot live-migrate replicated VM to node '"
+              + target
+              + "' - not a replication target. Use 'force' to override.");
+    }
   }
 
   /** Checks a container in the same way as the migration task does before it changes anything. */
@@ -235,7 +250,30 @@ final class MigrationScan {
       throw ApiError.die(
           "can't migrate VM which uses local devices: " + String.join(", ", blocking));
     }
-    List<String> mapped = mappedDevices(guest);
+    List<String> missing = new ArrayList<>();
+    List<String> mapped = new ArrayList<>();
+    guest
+        .config()
+        .values()
+        .forEach((key, value) -> {
+          String kind = HostNeeds.mappingKind(key);
+          String name = HostNeeds.mappingName(key, value);
+          if (kind != null && name != null) {
+            Doc mapping = HostNeeds.mapping(cluster, kind, name);
+            if (!HostNeeds.isMapped(cluster, kind, name, target)) {
+              missing.add(key);
+            } else if (mapping == null || !"1".equals(mapping.text("live-migration-capable"))) {
+              mapped.add(key + ":" + name);
+            }
+          }
+        });
+    if (!missing.isEmpty()) {
+      throw ApiError.die(
+          "can't migrate to '"
+              + target
+              + "': missing mapped devices "
+              + String.join(", ", missing));
+    }
     if (guest.isRunning() && !mapped.isEmpty()) {
       throw ApiError.die(
           "can't live migrate running VM which uses following mapped devices: "
@@ -261,10 +299,7 @@ final class MigrationScan {
         .toList();
   }
 
-  /**
-   * Returns mapped devices as {@code KEY:NAME}. None of the simulated mappings supports live
-   * migration.
-   */
+  /** Returns mapped devices as {@code KEY:NAME}. */
   static List<String> mappedDevices(Guest guest) {
     List<String> mapped = new ArrayList<>();
     guest

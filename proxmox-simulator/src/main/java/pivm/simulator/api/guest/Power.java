@@ -62,11 +62,8 @@ public final class Power {
     }
     var node = cluster.node(guest.node());
     Pending.apply(cluster, guest);
-    if (guest.kind() == Kind.QEMU) {
-      checkHost(guest, node);
-    }
     checkVolumes(cluster, guest);
-    checkBridges(guest, node);
+    checkNode(cluster, guest, node);
     if (!hibernated) {
       CloudInitDrive.write(cluster, guest);
     }
@@ -90,6 +87,19 @@ public final class Power {
     if (guest.isTemplate()) {
       throw ApiError.die(template);
     }
+  }
+
+  /**
+   * Checks that a node has everything that a guest needs besides its volumes.
+   *
+   * @throws ApiError if it doesn't
+   */
+  static void checkNode(Cluster cluster, Guest guest, Node node) {
+    if (guest.kind() == Kind.QEMU) {
+      checkHost(guest, node);
+    }
+    checkBridges(guest, node);
+    new HostNeeds(cluster, guest, node).check();
   }
 
   private static void checkHost(Guest guest, Node node) {

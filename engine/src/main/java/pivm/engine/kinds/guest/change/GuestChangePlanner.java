@@ -87,7 +87,7 @@ public final class GuestChangePlanner {
     var protection = new DiskProtection(desired, config);
     protection.problem(differences).ifPresent(obstacles::add);
     var pinned = new PinnedNode(desired, observed, config, running && !stops(), inventory);
-    pinned.problem(differences).ifPresent(obstacles::add);
+
     if (!obstacles.isEmpty()) {
       return new GuestPlan(null, List.of(), obstacles, null);
     }

@@ -2,9 +2,8 @@ package pivm.engine.kinds.guest.change;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.EffectRules;
@@ -13,15 +12,16 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.Obstacle;
-import pivm.engine.rails.move.MigrationObstacles;
 import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
+import pivm.engine.rails.move.MoveChecker;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Checks if a guest can be migrated to the node that its manifest pins it to, and determines which
- * settings must change first.
+ * Determines which settings must change before a guest can be migrated to the node that its
+ * manifest pins it to.
  */
 final class PinnedNode {
   private final DesiredGuest desired;
@@ -59,17 +59,19 @@ final class PinnedNode {
         && desired.restart() != DesiredGuest.Restart.ALLOWED;
   }
 
-  private List<MigrationObstacle> migrationObstacles(GuestConfig having) {
+  private List<MigrationObstacle> migrationObstacles() {
     String target = target(desired, observed);
     return target == null || waits(desired, running)
         ? List.of()
-        : MigrationObstacles.obstacles(observed, having, running, target, inventory);
+        : new MoveChecker(inventory)
+            .check(observed.withConfig(config), running, target)
+            .obstacles();
   }
 
   /** The differences that must be resolved before the migration. */
   List<KeyDifference> neededBefore(List<KeyDifference> differences) {
     Set<String> keys =
-        migrationObstacles(config).stream()
+        migrationObstacles().stream()
             .map(MigrationObstacle::key)
             .collect(Collectors.toCollection(HashSet::new));
     return keys.isEmpty()
@@ -77,46 +79,10 @@ final class PinnedNode {
         : differences.stream().filter(one -> keys.contains(key(one)) && atOnce(one)).toList();
   }
 
-  /** The reason why the guest can't be migrated even after these changes. */
-  Optional<Obstacle> problem(List<KeyDifference> differences) {
-    List<MigrationObstacle> left = migrationObstacles(after(neededBefore(differences)));
-    if (left.isEmpty()) {
-      return Optional.empty();
-    }
-    String message =
-        desired.subject()
-            + " can't be moved to "
-            + desired.node()
-            + ": "
-            + left.stream().map(MigrationObstacle::sentence).collect(Collectors.joining(". Also, "))
-            + ". To leave it there: \"node\": \""
-            + observed.node()
-            + "\"";
-    return Optional.of(new Obstacle(desired.vmid(), desired.subject(), message));
-  }
-
-  private GuestConfig after(List<KeyDifference> first) {
-    if (first.isEmpty()) {
-      return config;
-    }
-    var values = new TreeMap<>(config.values());
-    for (KeyDifference difference : first) {
-      switch (difference) {
-        case KeyDifference.Set(String key, Setting.Value(String text), _, _) ->
-            values.put(key, text);
-        case KeyDifference.Move(String key, String storage, _, _, _) ->
-            values.put(key, storage + ":vm-" + desired.vmid() + "-disk-0");
-        case KeyDifference.Delete(String key, _, _) -> values.remove(key);
-        default -> {}
-      }
-    }
-    return new GuestConfig(config.type(), values, config.pending(), config.digest());
-  }
-
   private boolean atOnce(KeyDifference difference) {
     return switch (difference) {
-      case KeyDifference.Set(_, Setting.Value _, ChangeEffect effect, _) ->
-          !running || effect != ChangeEffect.PENDING;
+      case KeyDifference.Set(String key, Setting.Value(String text), ChangeEffect effect, _) ->
+          !running || (effect != ChangeEffect.PENDING && worksHere(key, text));
       case KeyDifference.Delete(_, ChangeEffect effect, _) ->
           !running || effect != ChangeEffect.PENDING;
       case KeyDifference.Move _ -> true;
@@ -131,5 +97,12 @@ final class PinnedNode {
       case KeyDifference.Move(String key, _, _, _, _) -> key;
       default -> null;
     };
+  }
+
+  /** A running guest can't be connected to a bridge that only the target has. */
+  private boolean worksHere(String key, String text) {
+    StartNeeds needs = StartNeeds.of(observed.type(), Map.of(key, text));
+    return StartCheck.arriving(inventory, observed, needs, observed.node()).answer()
+        != StartCheck.Answer.NO;
   }
 }

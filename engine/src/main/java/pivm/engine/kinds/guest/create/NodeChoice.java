@@ -1,20 +1,18 @@
 package pivm.engine.kinds.guest.create;
 
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.GuestPlan;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.move.NodePlacement;
-import pivm.proxmox.config.PropertyString;
-import pivm.proxmox.schema.GuestKey;
-import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Chooses the node for a new guest: the declared node if there is one, and otherwise the node that
@@ -59,7 +57,8 @@ final class NodeChoice {
    */
   NodeChoice choose(Map<String, Setting> settings, @Nullable String volume, long memory) {
     if (guest.node() != null) {
-      return only(guest.node(), memory);
+      only(guest.node(), memory);
+      return problem == null && memory > 0 ? checkHardware(settings) : this;
     }
     return best(settings, volume, memory);
   }
@@ -70,8 +69,7 @@ final class NodeChoice {
     if (volume != null) {
       volumes.add(volume);
     }
-    var requirements =
-        new NodePlacement.Requirements(memory, storages(settings), bridges(settings), volumes);
+    var requirements = new NodePlacement.Requirements(memory, needs(settings), volumes);
     switch (NodePlacement.choose(requirements, inventory, policy, allocations)) {
       case NodePlacement.Chosen(String chosen, String why) -> {
         node = chosen;
@@ -118,32 +116,29 @@ final class NodeChoice {
     return this;
   }
 
-  private SortedSet<String> storages(Map<String, Setting> settings) {
-    var storages = new TreeSet<String>();
-    settings.forEach((name, setting) -> {
-      if (setting instanceof Setting.Value(String text) && DiskSetting.isDisk(guest.type(), name)) {
-        String storage = DiskSetting.parse(guest.type(), name, text).storage();
-        if (storage != null) {
-          storages.add(storage);
-        }
-      }
-    });
-    return storages;
+  private StartNeeds needs(Map<String, Setting> settings) {
+    return StartNeeds.of(guest.type(), Setting.texts(settings));
   }
 
-  private SortedSet<String> bridges(Map<String, Setting> settings) {
-    var bridges = new TreeSet<String>();
-    settings.forEach((name, setting) -> {
-      GuestKey key = GuestKeys.of(guest.type()).find(name);
-      if (key != null
-          && key.pattern().equals("net[n]")
-          && setting instanceof Setting.Value(String text)) {
-        String bridge = PropertyString.parseLeniently(key, text).get("bridge");
-        if (bridge != null) {
-          bridges.add(bridge);
-        }
+  /** Storages and bridges have checks of their own, which know what else the plan creates. */
+  private NodeChoice checkHardware(Map<String, Setting> settings) {
+    for (StartCheck.Finding one :
+        StartCheck.arriving(inventory, null, needs(settings), node).with(StartCheck.Answer.NO)) {
+      if (problem == null
+          && (one.cause() == GuestOutcome.Cause.CPUS || one.cause() == GuestOutcome.Cause.DEVICE)) {
+        problem =
+            GuestPlan.obstacle(
+                guest.vmid(),
+                guest.subject(),
+                guest.subject()
+                    + " can't start on "
+                    + node
+                    + ": "
+                    + one.reason()
+                    + "; "
+                    + one.remedy());
       }
-    });
-    return bridges;
+    }
+    return this;
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.engine.kinds.guest.PlanningWorld.stepIds;
 
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,9 +13,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.rule.MoveRail;
 
 /** Plans show why a guest can't be migrated to its pinned node. */
 class PinnedNodeTest {
@@ -22,33 +30,62 @@ class PinnedNodeTest {
   private static final String CONTAINER =
       "hostname: proxy\nrootfs: local-lvm:vm-210-disk-0,size=8G\n";
 
-  private static Plan vm(boolean running, String more, String options) {
-    var world = PlanningWorld.standard();
+  private Plan vm(boolean running, String more, String options) {
+
     String config = VM + more + "\n";
-    return (running ? world.runningVm(310, config) : world.stoppedVm(310, config))
-        .plan(
-            """
-            [{"type": "vm", "vmid": 310, "hostname": "worker-01", "node": "pve-02",
-              "node_policy": "pin", "options": {%s}}]
-            """
-                .formatted(options));
+    world = PlanningWorld.standard();
+    return plan(
+        running ? world.runningVm(310, config) : world.stoppedVm(310, config),
+        """
+        [{"type": "vm", "vmid": 310, "hostname": "worker-01", "node": "pve-02",
+          "node_policy": "pin", "options": {%s}}]
+        """
+            .formatted(options));
   }
 
-  private static Plan container(boolean running, String more) {
-    var world = PlanningWorld.standard();
+  private Plan container(boolean running, String more) {
+
     String config = CONTAINER + more + "\n";
-    return (running ? world.runningContainer(210, config) : world.stoppedContainer(210, config))
-        .plan(
-            """
-            [{"type": "lxc", "vmid": 210, "hostname": "proxy", "node": "pve-02",
-              "node_policy": "pin", "restart": "allowed", "template": "local:vztmpl/EXISTING"}]
-            """);
+    world = PlanningWorld.standard();
+    return plan(
+        running ? world.runningContainer(210, config) : world.stoppedContainer(210, config),
+        """
+        [{"type": "lxc", "vmid": 210, "hostname": "proxy", "node": "pve-02",
+          "node_policy": "pin", "restart": "allowed", "template": "local:vztmpl/EXISTING"}]
+        """);
   }
 
-  private static String problem(Plan plan) {
-    assertThat(plan.steps()).isEmpty();
-    assertThat(plan.obstacles()).hasSize(1);
-    return plan.obstacles().getFirst().message();
+  private PlanningWorld world = PlanningWorld.standard();
+  private DesiredState declared = new DesiredState(List.of());
+
+  private Plan plan(PlanningWorld with, String manifest) {
+    declared = ManifestReader.read("manifest", manifest).value();
+    return with.plan(manifest);
+  }
+
+  private List<String> blocks(Plan plan) {
+    var request =
+        ReviewRequest.of(
+            plan,
+            world.inventory(),
+            declared,
+            RailPolicy.defaults(),
+            new Actor.Human("mara"),
+            Instant.EPOCH);
+    return plan.steps().stream()
+        .flatMap(step -> new MoveRail(false).check(step, new ProjectedCluster(request)).stream())
+        .map(Verdict::message)
+        .toList();
+  }
+
+  private String problem(Plan plan) {
+    assertThat(blocks(plan)).hasSize(1);
+    return blocks(plan).getFirst();
+  }
+
+  private List<String> allowedSteps(Plan plan) {
+    assertThat(blocks(plan)).isEmpty();
+    return stepIds(plan);
   }
 
   @Test
@@ -99,7 +136,7 @@ class PinnedNodeTest {
         "false | hostpci0: mapping=gpu1",
       })
   void whatIsCopiedOrEverywhereDoesNot(boolean running, String line) {
-    assertThat(stepIds(vm(running, line, ""))).containsExactly("310/migrate");
+    assertThat(allowedSteps(vm(running, line, ""))).containsExactly("310/migrate");
   }
 
   @ParameterizedTest
@@ -107,14 +144,14 @@ class PinnedNodeTest {
   void aMountOfTheNodeHoldsAContainerUnlessMarkedShared(boolean running) {
     assertThat(problem(container(running, "mp0: /srv/data,mp=/data")))
         .contains("mp0 is /srv/data of pve-01", "shared=1");
-    assertThat(stepIds(container(running, "mp0: /srv/data,mp=/data,shared=1")))
+    assertThat(allowedSteps(container(running, "mp0: /srv/data,mp=/data,shared=1")))
         .containsExactly("210/migrate");
   }
 
   @Test
   void aStorageThatTheOtherNodeLacksIsNamed() {
     Plan plan =
-        PlanningWorld.standard()
+        world
             .storageOn("fast", "zfspool", List.of("pve-01"), "rootdir")
             .stoppedContainer(210, CONTAINER + "mp0: fast:subvol-210-disk-0,mp=/data,size=1G\n")
             .plan(
@@ -135,7 +172,8 @@ class PinnedNodeTest {
             "\"ide2\": \"none,media=cdrom\", \"onboot\": 1");
 
     assertThat(plan.obstacles()).isEmpty();
-    assertThat(stepIds(plan)).containsExactly("310/configure", "310/migrate", "310/configure-2");
+    assertThat(allowedSteps(plan))
+        .containsExactly("310/configure", "310/migrate", "310/configure-2");
     assertThat(((Operation.Configure) plan.steps().getFirst().operation()).set())
         .containsOnlyKeys("ide2");
   }
@@ -143,7 +181,7 @@ class PinnedNodeTest {
   @Test
   void aDiskThatLeavesAStorageOfItsNodeIsMovedBefore() {
     Plan plan =
-        PlanningWorld.standard()
+        world
             .storageOn("fast", "zfspool", List.of("pve-01"), "images")
             .stoppedVm(310, VM + "scsi1: fast:vm-310-disk-1,size=1G\n")
             .plan(
@@ -152,31 +190,27 @@ class PinnedNodeTest {
                   "node_policy": "pin", "options": {"scsi1": "ceph:1", "onboot": 1}}]
                 """);
 
-    assertThat(stepIds(plan)).containsExactly("310/move-scsi1", "310/migrate", "310/configure");
+    assertThat(allowedSteps(plan))
+        .containsExactly("310/move-scsi1", "310/migrate", "310/configure");
   }
 
   @Test
   void whatGoesOnlyWithTheNextStopIsStillInTheWay() {
     assertThat(problem(vm(true, "usb0: host=1234:5678\nhotplug: 0", "\"usb0\": null")))
         .contains("usb0 is a USB device on its node");
-    assertThat(stepIds(vm(false, "usb0: host=1234:5678\nhotplug: 0", "\"usb0\": null")))
+    assertThat(allowedSteps(vm(false, "usb0: host=1234:5678\nhotplug: 0", "\"usb0\": null")))
         .containsExactly("310/configure", "310/migrate");
   }
 
   @Test
   void aMoveAtAPersonsWordIsJudgedTheSameWay() {
-    var world =
-        PlanningWorld.standard().runningVm(310, VM + "ide2: local:iso/debian.iso,media=cdrom\n");
+    world.runningVm(310, VM + "ide2: local:iso/debian.iso,media=cdrom\n");
     var inventory = world.inventory();
     ObservedGuest guest = requireNonNull(inventory.guest(310));
 
     Plan plan = new GuestActionPlanner.Migrate("pve-02").plan(guest, inventory);
 
-    assertThat(plan.steps()).isEmpty();
-    assertThat(plan.obstacles())
-        .extracting(Obstacle::message)
-        .first()
-        .asString()
-        .contains("it can't be moved to pve-02: ide2 contains local:iso/debian.iso");
+    assertThat(problem(plan))
+        .contains("can't be moved to pve-02: ide2 contains local:iso/debian.iso");
   }
 }

@@ -1,0 +1,139 @@
+package pivm.engine.observe;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.MoveChecker;
+import pivm.engine.rails.move.RebalancingMove;
+import pivm.proxmox.config.GuestConfig;
+
+/** Completes an inventory for a {@link MoveChecker}. */
+public final class MoveReading {
+
+  private MoveReading() {}
+
+  /** Adds the facts for the migrations among some steps. Other steps cause no call. */
+  public static Inventory forSteps(Observer observer, Inventory inventory, List<Step> steps) {
+    var vmids = new TreeSet<Integer>();
+    var targets = new TreeSet<String>();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.Migrate move) {
+        vmids.add(move.vmid());
+        targets.add(move.target());
+      }
+    }
+    return forGuests(observer, inventory, vmids, targets);
+  }
+
+  /**
+   * Adds the facts for moving some guests to any of the targets, including the configurations and
+   * snapshots of the guests that HA moves along.
+   */
+  public static Inventory forGuests(
+      Observer observer,
+      Inventory inventory,
+      Collection<Integer> vmids,
+      Collection<String> targets) {
+    List<ObservedGuest> moved =
+        new ArrayList<>(vmids.stream().map(inventory::guest).filter(Objects::nonNull).toList());
+    if (moved.isEmpty()) {
+      return inventory;
+    }
+    var checker = new MoveChecker(inventory);
+    var partners = new TreeSet<Integer>();
+    moved.forEach(guest -> checker.together(guest).forEach(other -> partners.add(other.vmid())));
+    partners.removeAll(vmids);
+    Inventory read = withPartners(observer, inventory, partners);
+    partners.stream().map(read::guest).filter(Objects::nonNull).forEach(moved::add);
+    return observer.withHosting(read, moved, targets);
+  }
+
+  private static Inventory withPartners(
+      Observer observer, Inventory inventory, SortedSet<Integer> partners) {
+    if (partners.isEmpty()) {
+      return inventory;
+    }
+    var guests = new TreeMap<>(inventory.guests());
+    for (int vmid : partners) {
+      ObservedGuest listed = guests.get(vmid);
+      if (listed != null && listed.config() == null && inventory.online(listed.node())) {
+        ObservedGuest read = observer.guest(vmid);
+        guests.put(vmid, read == null ? listed : listed.withConfig(read.config()));
+      }
+    }
+    return observer.details(
+        inventory.withGuests(guests),
+        PlanningNeeds.snapshotsOf(partners).and(PlanningNeeds.power(partners)));
+  }
+
+  /**
+   * Adds the facts for placing the guests that some steps create. Only mapped devices need more
+   * than the nodes' details; without any, the inventory itself is returned.
+   */
+  public static Inventory forNewGuests(Observer observer, Inventory inventory, List<Step> steps) {
+    List<ObservedGuest> mapped = new ArrayList<>();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.Create create) {
+        var values = Setting.texts(create.parameters());
+        if (StartNeeds.of(create.type(), values).items().stream()
+            .anyMatch(item -> item.sort() == StartNeeds.Kind.MAPPING)) {
+          mapped.add(planned(create, step.node(), values));
+        }
+      }
+    }
+    return mapped.isEmpty() ? inventory : observer.withHosting(inventory, mapped, List.of());
+  }
+
+  private static ObservedGuest planned(
+      Operation.Create create, String node, SortedMap<String, String> values) {
+    return new ObservedGuest(
+        create.type(),
+        create.vmid(),
+        "",
+        node,
+        PowerState.STOPPED,
+        false,
+        null,
+        0,
+        0,
+        0,
+        null,
+        new TreeSet<>(),
+        null,
+        GuestConfig.of(create.type(), values),
+        null);
+  }
+
+  /** Suggests a migration from a full node. Guests are only read if there is such a node. */
+  public static @Nullable RebalancingMove relief(
+      Observer observer, Inventory seen, RailPolicy policy) {
+    RebalancingMove first = RebalancingMove.of(seen, policy);
+    if (first == null) {
+      return null;
+    }
+    var vmids = new TreeSet<Integer>();
+    EvacuationPlanner.active(first.guest().node(), seen).forEach(guest -> vmids.add(guest.vmid()));
+    Inventory read =
+        observer.details(
+            observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.snapshotsOf(vmids));
+    RebalancingMove checked =
+        RebalancingMove.of(forGuests(observer, read, vmids, read.nodes().keySet()), policy);
+    return checked != null && vmids.contains(checked.guest().vmid()) ? checked : null;
+  }
+}

@@ -1,0 +1,163 @@
+package pivm.engine.rails.move;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Processor;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.outage.CpuTypes;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Decides whether guests can be migrated to a node and can run there. Every route to a migration
+ * asks here. Free memory depends on the other moves of a plan, so the memory rail and {@link
+ * MoveTargets} keep track of it.
+ */
+public final class MoveChecker {
+
+  private final Inventory inventory;
+  private final HaMoves ha;
+
+  public MoveChecker(Inventory inventory) {
+    this(inventory, ObservedGuest::node, false);
+  }
+
+  /**
+   * @param nodeOf the node that a guest is on after the moves that are already planned
+   * @param haMaintenance true if HA knows that the guests have to leave their node
+   */
+  public MoveChecker(
+      Inventory inventory, Function<ObservedGuest, String> nodeOf, boolean haMaintenance) {
+    this.inventory = inventory;
+    this.ha = new HaMoves(inventory, nodeOf, haMaintenance);
+  }
+
+  HaMoves ha() {
+    return ha;
+  }
+
+  /** Returns the guests that HA keeps on the same node as this one, wherever they are now. */
+  public List<ObservedGuest> together(ObservedGuest guest) {
+    return ha.together(guest);
+  }
+
+  /** A guest whose power state is unknown may be running. */
+  public MoveCheck check(ObservedGuest guest, String target) {
+    return check(guest, guest.power() != PowerState.STOPPED, target);
+  }
+
+  /**
+   * @param guest the guest with the configuration and the snapshots that it has when it moves
+   * @param running true if it runs when it moves
+   */
+  public MoveCheck check(ObservedGuest guest, boolean running, String target) {
+    MoveCheck own = alone(guest, running, target);
+    List<MigrationObstacle> obstacles = new ArrayList<>(own.obstacles());
+    List<String> doubts = new ArrayList<>(own.doubts());
+    obstacles.addAll(ha.obstacles(guest, target));
+    List<ObservedGuest> partners = ha.partners(guest, target);
+    for (ObservedGuest partner : partners) {
+      MoveCheck theirs = alone(partner, partner.power() != PowerState.STOPPED, target);
+      String lead = "HA moves " + partner.subject() + " with it, and for that guest, ";
+      for (MigrationObstacle one : theirs.obstacles()) {
+        obstacles.add(new MigrationObstacle("", lead + one.why(), one.remedy()));
+      }
+      theirs.doubts().forEach(doubt -> doubts.add(lead + doubt));
+    }
+    ha.unseen(guest)
+        .forEach(service -> doubts.add("HA moves " + service + " with it, which PIVM can't see"));
+    return new MoveCheck(obstacles, doubts, own.ownSnapshots(), partners);
+  }
+
+  private MoveCheck alone(ObservedGuest guest, boolean running, String target) {
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return new MoveCheck(
+          List.of(), List.of("its configuration could not be read"), List.of(), List.of());
+    }
+    var found = new MoveFindings();
+    found.addAll(MigrationObstacles.obstacles(guest, config, running, target, inventory));
+    if (!guest.template()) {
+      start(guest, config, running, target, found);
+    }
+    if (running && guest.type() == GuestType.QEMU) {
+      processors(config, guest.node(), target, found);
+    }
+    new MovedData(guest, target, inventory).check(running, found);
+    List<String> own = new ArrayList<>();
+    List<Snapshot> snapshots = guest.snapshots() == null ? List.of() : guest.snapshots();
+    for (Snapshot one : new MovedSnapshots(guest, running, target, inventory).blocking(snapshots)) {
+      if (OwnSnapshot.is(one)) {
+        own.add(one.name());
+      } else {
+        found.obstacle(
+            "",
+            "its snapshot " + one.name() + " uses a volume that only exists on " + guest.node(),
+            "remove it first: pivm snapshot " + guest.vmid() + " " + one.name() + " --delete");
+      }
+    }
+    return new MoveCheck(found.obstacles(), found.doubts(), own, List.of());
+  }
+
+  private void start(
+      ObservedGuest guest, GuestConfig config, boolean running, String target, MoveFindings found) {
+    boolean live = running && guest.type() == GuestType.QEMU;
+    StartNeeds needs = live ? StartNeeds.whileRunning(config) : StartNeeds.of(config);
+    Set<String> refused =
+        found.obstacles().stream().map(MigrationObstacle::key).collect(Collectors.toSet());
+    for (StartCheck.Finding one : StartCheck.arriving(inventory, guest, needs, target).findings()) {
+      if (refused.contains(one.key())) {
+        continue;
+      }
+      if (one.answer() == StartCheck.Answer.NO) {
+        found.obstacle(one.key(), one.reason(), one.remedy());
+      } else if (one.cause() == Cause.DEVICE && running) {
+        // Proxmox doesn't check a container's devices, so it would stop here and not start there.
+        found.obstacle(
+            one.key(), one.reason(), "remove it, or stop the guest first and " + one.remedy());
+      } else {
+        found.doubt(one.reason());
+      }
+    }
+  }
+
+  /**
+   * Proxmox doesn't compare the CPUs. If the target lacks a feature that the VM uses, the VM
+   * crashes after the migration (pve-docs, qm.adoc, "CPU Type").
+   */
+  private void processors(GuestConfig config, String source, String target, MoveFindings found) {
+    Node here = inventory.node(source);
+    Node there = inventory.node(target);
+    Processor from = here == null ? null : here.processor();
+    Processor to = there == null ? null : there.processor();
+    String type = CpuTypes.of(config.values());
+    if (from == null || to == null) {
+      if (CpuTypes.mirrorsHost(type)) {
+        found.doubt("the CPUs of " + source + " and " + target + " could not be compared");
+      }
+    } else if (CpuTypes.mirrorsHost(type) && !to.canReplace(from)) {
+      found.obstacle(
+          "cpu",
+          "it runs with cpu: %s on %s, and %s has another CPU (%s), so a live migration can crash it"
+              .formatted(type, from.model(), target, to.model()),
+          "stop the VM first, or restart it with a CPU type that both nodes provide, such as "
+              + CpuTypes.COMMON);
+    } else if (to.isNotFrom(from.vendor())) {
+      found.doubt(
+          "the CPUs of %s and %s are from different vendors, so Proxmox doesn't guarantee a live migration"
+              .formatted(source, target));
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package pivm.engine.rails.move;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+
+/**
+ * How a guest's local disks get to another node: by a last run of its replication job, or as full
+ * copies (qemu-server, src/PVE/QemuMigrate.pm {@code prepare} and {@code handle_replication};
+ * pve-container, src/PVE/LXC/Migrate.pm {@code phase1}).
+ */
+public record MovedData(ObservedGuest guest, String target, Inventory inventory) {
+
+  /** Errors of a job whose target was off or busy. They end when the target is back. */
+  private static final Pattern PASSING =
+      Pattern.compile(
+          "(?i)prepare-local-job.*exit code 255|connect|no route|unreachable|time ?out|timed out|offline|not online|interrupt|\\block");
+
+  /** Returns the job that replicates the guest to the target; null if there is none. */
+  @Nullable ReplicationJob job() {
+    return inventory.cluster().replicationTo(guest.vmid(), target);
+  }
+
+  /** True if a replication job sends this disk to the target. */
+  boolean isReplicated(GuestDisk disk, Storage storage) {
+    DiskSetting setting = disk.setting();
+    return job() != null
+        && storage.type().equals("zfspool")
+        && setting != null
+        && !Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
+  }
+
+  /** Returns the size of the disks that the target doesn't hold yet, in bytes by storage. */
+  public SortedMap<String, Long> copied() {
+    ReplicationJob job = job();
+    ReplicationJob.Status status = job == null ? null : job.status();
+    boolean synced = status != null && status.lastSync() != null;
+    var copied = new TreeMap<String, Long>();
+    for (GuestDisk disk : GuestDisk.of(guest)) {
+      String id = disk.storage();
+      Storage storage = id == null ? null : inventory.storage(id);
+      Long size = disk.size();
+      if (storage != null
+          && !storage.shared()
+          && size != null
+          && !(synced && isReplicated(disk, storage))) {
+        copied.merge(storage.id(), size, Long::sum);
+      }
+    }
+    return copied;
+  }
+
+  void check(boolean running, MoveFindings found) {
+    replication(running && guest.type() == GuestType.QEMU, found);
+    copied().forEach((storage, size) -> space(storage, size, found));
+  }
+
+  private void replication(boolean live, MoveFindings found) {
+    List<ReplicationJob> jobs = inventory.cluster().replicationOf(guest.vmid());
+    ReplicationJob job = job();
+    if (job == null) {
+      // HA forces such a migration, after which all of the VM's jobs fail.
+      if (live && !jobs.isEmpty()) {
+        found.obstacle(
+            "",
+            "it is replicated to "
+                + SpelledNumbers.list(jobs.stream().map(ReplicationJob::target).toList())
+                + ", and a running VM can only move to a node with its replica",
+            "add a replication job to " + target + ", or stop the VM first");
+      }
+      return;
+    }
+    ReplicationJob.Status status = job.status();
+    String error = status == null || status.error() == null ? "" : status.error().strip();
+    String name = "its replication job " + job.id();
+    if (job.failing() && !PASSING.matcher(error).find()) {
+      found.obstacle(
+          "",
+          name + " is failing (" + error + "), and the migration starts with a run of that job",
+          "repair the job, then run on " + guest.node() + ": pvesr run --id " + job.id());
+    } else if (job.failing()) {
+      found.doubt(name + " failed last time, and the migration fails if it does so again");
+    } else if (!job.enabled()) {
+      found.doubt(name + " is disabled or being removed, so the migration may be slow or refused");
+    }
+  }
+
+  private void space(String id, long size, MoveFindings found) {
+    Storage storage = inventory.storage(id);
+    Storage.Use there = storage == null ? null : storage.use().get(target);
+    Long free = there == null || !there.active() ? null : there.available();
+    if (storage == null || free == null || size <= free) {
+      return;
+    }
+    String figures =
+        "its disks on %s take up to %s, and only %s is free on %s"
+            .formatted(id, SpelledNumbers.size(size), SpelledNumbers.size(free), target);
+    if (isThin(storage) && usedAtHome(storage) <= free) {
+      found.doubt(figures + "; the data that they hold now fits");
+    } else {
+      found.obstacle("", figures, "free space there, or choose another node");
+    }
+  }
+
+  private boolean isThin(Storage storage) {
+    return switch (storage.type()) {
+      case "lvm" -> false;
+      case "zfspool" ->
+          guest.type() == GuestType.LXC || BooleanText.isOn(storage.fields().get("sparse"));
+      default -> true;
+    };
+  }
+
+  /** Thin disks can't hold more data than the storage on which they are now. */
+  private long usedAtHome(Storage storage) {
+    Storage.Use here = storage.use().get(guest.node());
+    Long total = here == null ? null : here.total();
+    Long free = here == null ? null : here.available();
+    return total == null || free == null ? Long.MAX_VALUE : total - free;
+  }
+}

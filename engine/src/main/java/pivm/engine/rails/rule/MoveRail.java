@@ -1,0 +1,157 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.move.MoveCheck;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Blocks a migration if it would fail, or if the guest couldn't run on the target. */
+public final class MoveRail implements RailRule {
+
+  private final boolean atOnce;
+
+  /**
+   * @param atOnce true if the step is about to run, so that the inventory shows the effects of the
+   *     earlier steps
+   */
+  public MoveRail(boolean atOnce) {
+    this.atOnce = atOnce;
+  }
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    if (!(step.operation() instanceof Operation.Migrate move)) {
+      return List.of();
+    }
+    ObservedGuest observed = before.inventory().guest(step.vmid());
+    if (observed == null || before.wasDestroyed(step.vmid())) {
+      return List.of();
+    }
+    ObservedGuest guest = atOnce ? observed : prepared(observed, step, before.plan().steps());
+    MoveCheck check = before.moves().check(guest, move.running(), move.target());
+    List<String> reasons = new ArrayList<>();
+    if (!check.possible()) {
+      reasons.add(check.reasons());
+    }
+    if (atOnce && !check.ownSnapshots().isEmpty()) {
+      reasons.add(
+          "it now has the snapshot "
+              + SpelledNumbers.list(check.ownSnapshots())
+              + ", which Proxmox can't move; plan again");
+    }
+    List<Verdict> verdicts = new ArrayList<>();
+    for (ObservedGuest partner : check.partners()) {
+      reasons.addAll(against(partner, move.target(), before));
+      Step along = MovedPartners.step(step, partner, move.target());
+      for (RailRule rule :
+          List.of(
+              new SelfProtectionRail(), new LockRail(atOnce), new HoldRail(), new WindowRail())) {
+        verdicts.addAll(rule.check(along, before));
+      }
+    }
+    if (!reasons.isEmpty()) {
+      verdicts.addFirst(blocked(step, move, guest, String.join(". Also, ", reasons), before));
+    }
+    return verdicts;
+  }
+
+  private Verdict blocked(
+      Step step,
+      Operation.Migrate move,
+      ObservedGuest guest,
+      String reasons,
+      ProjectedCluster before) {
+    DesiredGuest entry = before.request().entry(step.vmid());
+    boolean pinned = entry != null && entry.pinned() && move.target().equals(entry.node());
+    return Verdict.blocked(
+        Rail.MOVE,
+        step.id(),
+        guest.subject(),
+        (atOnce ? "can no longer" : "can't")
+            + " be moved to "
+            + move.target()
+            + ": "
+            + reasons
+            + (pinned ? ". To leave it there: \"node\": \"" + guest.node() + "\"" : ""));
+  }
+
+  /** The obstacles of a partner that only arise because it has no steps of its own. */
+  private static List<String> against(
+      ObservedGuest partner, String target, ProjectedCluster before) {
+    List<String> reasons = new ArrayList<>();
+    String lead = "HA moves " + partner.subject() + " with it, ";
+    DesiredGuest entry = before.request().entry(partner.vmid());
+    if (entry != null && entry.pinned() && entry.node() != null && !target.equals(entry.node())) {
+      reasons.add(lead + "whose entry pins it to " + entry.node() + "; change that entry too");
+    }
+    for (String name : before.moves().check(partner, target).ownSnapshots()) {
+      reasons.add(
+          "%swhose snapshot %s can't go along; remove it first: pivm snapshot %d %s --delete"
+              .formatted(lead, name, partner.vmid(), name));
+    }
+    return reasons;
+  }
+
+  /** Returns the guest as the plan's earlier steps leave it. */
+  private static ObservedGuest prepared(ObservedGuest guest, Step move, List<Step> steps) {
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return guest;
+    }
+    var values = new TreeMap<>(config.values());
+    var pending = new TreeMap<>(config.pending());
+    List<Snapshot> snapshots =
+        new ArrayList<>(guest.snapshots() == null ? List.of() : guest.snapshots());
+    for (Step step : steps.subList(0, Math.max(0, steps.indexOf(move)))) {
+      if (!step.onGuest() || step.vmid() != guest.vmid()) {
+        continue;
+      }
+      switch (step.operation()) {
+        case Operation.Configure configure -> {
+          configure.delete().forEach(values::remove);
+          configure.delete().forEach(pending::remove);
+          configure
+              .set()
+              .forEach((key, setting) -> {
+                if (setting instanceof Setting.Value(String text)) {
+                  values.put(key, text);
+                  pending.remove(key);
+                }
+              });
+        }
+        case Operation.MoveDisk disk ->
+            values.computeIfPresent(
+                disk.disk(),
+                (_, value) ->
+                    value.replaceFirst(
+                        "^[^,]*", disk.storage() + ":vm-" + guest.vmid() + "-disk-0"));
+        case Operation.Shutdown _, Operation.Stop _ when guest.type() == GuestType.QEMU -> {
+          var next = new GuestConfig(config.type(), values, pending, null).nextValues();
+          values.clear();
+          values.putAll(next);
+          pending.clear();
+        }
+        case Operation.DeleteVolume delete -> values.remove(delete.key());
+        case Operation.DeleteSnapshot delete ->
+            snapshots.removeIf(one -> one.name().equals(delete.name()));
+        default -> {}
+      }
+    }
+    return guest
+        .withConfig(new GuestConfig(config.type(), values, pending, config.digest()))
+        .withSnapshots(snapshots);
+  }
+}

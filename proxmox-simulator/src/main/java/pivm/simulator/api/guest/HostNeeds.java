@@ -1,0 +1,117 @@
+package pivm.simulator.api.guest;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.simulator.config.Kind;
+import pivm.simulator.json.Doc;
+import pivm.simulator.state.ApiError;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
+import pivm.simulator.state.Hardware;
+import pivm.simulator.state.Node;
+
+/**
+ * Checks that a node has the CPU, the devices and the hook script that a guest needs (qemu-server,
+ * src/PVE/QemuServer/PCI.pm and CPUConfig.pm; pve-container, src/PVE/LXC/Config.pm;
+ * pve-guest-common, src/PVE/GuestHelpers.pm).
+ */
+record HostNeeds(Cluster cluster, Guest guest, Node node) {
+
+  /**
+   * @throws ApiError if the guest can't start on the node
+   */
+  void check() {
+    String script = guest.config().get("hookscript");
+    if (script != null && cluster.storages().find(node.name(), script) == null) {
+      throw ApiError.die(
+          "hookscript error for %d on pre-start: script '%s' does not exist"
+              .formatted(guest.vmid(), script));
+    }
+    guest.config().values().forEach(this::device);
+    if (guest.kind() == Kind.QEMU && !"0".equals(guest.config().get("kvm")) && lacksFeatures()) {
+      throw ApiError.die("start failed: QEMU exited with code 1");
+    }
+  }
+
+  private void device(String key, String value) {
+    String kind = mappingKind(key);
+    String mapping = mappingName(key, value);
+    if (kind != null && mapping != null) {
+      if (!isMapped(cluster, kind, mapping, node.name())) {
+        throw ApiError.die(
+            switch (kind) {
+              case "pci" -> "PCI device mapping not found for '" + mapping + "'";
+              case "usb" -> "USB device mapping not found for '" + mapping + "'";
+              default -> "Directory ID " + mapping + " does not exist.";
+            });
+      }
+    } else if (key.matches("hostpci\\d+")) {
+      for (String address : Hardware.pciAddresses(value)) {
+        if (!node.hardware().hasPci(address)) {
+          throw ApiError.die("no PCI device found for '" + address + "'");
+        }
+      }
+    } else if (key.matches("dev\\d+")) {
+      String path = Hardware.devicePath(value);
+      if (!node.hardware().deviceFiles().contains(path)) {
+        throw ApiError.die("Device " + path + " does not exist");
+      }
+    }
+  }
+
+  private boolean lacksFeatures() {
+    String type = cpuType(guest);
+    Hardware.Cpu cpu = node.hardware().cpu();
+    List<String> flags = List.of(cpu.flags().split(" ", -1));
+    boolean amd = type.startsWith("EPYC");
+    boolean intel = type.matches("(Haswell|Broadwell|Skylake|Cascadelake|Icelake).*");
+    return (amd && !cpu.vendor().equals("AuthenticAMD"))
+        || (intel && !cpu.vendor().equals("GenuineIntel"))
+        || ((amd || intel || type.equals("x86-64-v3")) && !flags.contains("avx2"))
+        || (type.equals("x86-64-v4") && !flags.contains("avx512f"));
+  }
+
+  /** True if a VM that has been running on another node crashes when it resumes on this one. */
+  boolean crashesComingFrom(Node source) {
+    Hardware.Cpu from = source.hardware().cpu();
+    Hardware.Cpu to = node.hardware().cpu();
+    return cpuType(guest).matches("host|max")
+        && (!from.vendor().equals(to.vendor())
+            || !List.of(to.flags().split(" ", -1))
+                .containsAll(List.of(from.flags().split(" ", -1))));
+  }
+
+  private static String cpuType(Guest guest) {
+    return guest.config().get("cpu", "").replaceFirst("^cputype=", "").split(",", 2)[0];
+  }
+
+  static @Nullable String mappingKind(String key) {
+    return Map.of("hostpci", "pci", "usb", "usb", "virtiofs", "dir")
+        .get(key.replaceAll("\\d+$", ""));
+  }
+
+  /** Returns null if the key doesn't refer to a mapping. */
+  static @Nullable String mappingName(String key, String value) {
+    if (key.startsWith("virtiofs")) {
+      return value.replaceFirst("^dirid=", "").split(",", 2)[0];
+    }
+    for (String part : value.split(",", -1)) {
+      if (mappingKind(key) != null && part.startsWith("mapping=")) {
+        return part.substring("mapping=".length());
+      }
+    }
+    return null;
+  }
+
+  static @Nullable Doc mapping(Cluster cluster, String kind, String name) {
+    return cluster.settings().rows("/cluster/mapping/" + kind).get(name);
+  }
+
+  static boolean isMapped(Cluster cluster, String kind, String name, String node) {
+    Doc mapping = mapping(cluster, kind, name);
+    return mapping != null
+        && List.of(String.valueOf(mapping.get("map")).split("[\\[\\],\\s]+", -1))
+            .contains("node=" + node);
+  }
+}
