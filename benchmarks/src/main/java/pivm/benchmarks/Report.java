@@ -85,6 +85,7 @@ public final class Report {
       case "images" -> fetching();
       case "page" -> page.large();
       case "idle" -> page.idle();
+      case "needs" -> new ManifestLimits(processes, rounds).measure();
       case "planner" -> Files.readAllLines(jmh).forEach(Report::jmh);
       default -> throw new IllegalArgumentException("there is no part " + part);
     }

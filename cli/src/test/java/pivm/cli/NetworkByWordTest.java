@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.NetworkRollbackTimer;
 
 /** The user at the terminal confirms or reverts a node's network change by typing a word. */
@@ -137,5 +138,18 @@ class NetworkByWordTest {
     assertThat(lapsed.err())
         .contains(other, "it was not confirmed within 90 seconds")
         .doesNotContain(OFFER);
+  }
+
+  @Test
+  void aRefusedReloadLeavesNothingPending() {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.method().equals("PUT") && request.path().equals("/nodes/" + NODE + "/network")
+                ? SimResponse.empty(500, "incompatible 'ifupdown2' package version")
+                : answer.apply(request));
+    InProcess.Result refused = apply(new Typist(AGREES));
+    assertThat(refused.err()).contains("ifupdown2", "the pending changes were discarded");
+    assertThat(inUse()).isFalse();
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.text.ManifestFormatter;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.ManifestSize;
 import pivm.engine.workspace.SafeFile;
 
 /** {@code pivm fmt}. */
@@ -35,7 +36,7 @@ public final class FmtCommand implements Command {
             .flatMap(manifest -> manifest.files().stream())
             .toList();
     for (Path file : files) {
-      String text = Files.readString(file);
+      String text = Files.readString(ManifestSize.checked(call.workspace(), file));
       String formatted = formatted(call, file, text);
       if (!formatted.equals(text)) {
         different++;

@@ -27,12 +27,11 @@ public final class JobSchedules {
   }
 
   /**
-   * Validates a calendar expression and returns it.
+   * Validates a calendar expression, and returns it in a spelling that systemd accepts.
    *
    * @throws IllegalArgumentException if it is invalid
    */
   public static String checked(String calendar) {
-    CalendarExpression.parse(calendar, ZoneId.systemDefault());
-    return calendar.strip();
+    return CalendarExpression.parse(calendar, ZoneId.systemDefault()).forSystemd();
   }
 }

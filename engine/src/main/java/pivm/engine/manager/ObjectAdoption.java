@@ -45,6 +45,13 @@ public record ObjectAdoption(
     AccessRights rights =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())).rights();
     for (ClusterCollection row : rows) {
+      if (!manager.connection().hasApi()) {
+        unread.add(
+            new UnreadPart(
+                row.kind().noun() + "s",
+                "they are read through the API, which --pmxcfs alone doesn't reach; add --endpoint"));
+        continue;
+      }
       RequiredPrivileges toSee = row.toSee();
       if (!toSee.holds(rights)) {
         unread.add(

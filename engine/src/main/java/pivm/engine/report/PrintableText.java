@@ -1,6 +1,7 @@
 package pivm.engine.report;
 
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import pivm.proxmox.json.InvisibleCharacters;
 
 /**
@@ -14,6 +15,10 @@ public final class PrintableText {
 
   private static final String MARKDOWN = "\\`*[]|";
 
+  /** Forges link these even if they are escaped, but not inside a code span. */
+  private static final Pattern REFERENCE =
+      Pattern.compile("(?:(?<![A-Za-z0-9])@\\w[\\w/-]*|[#!]\\d+)++");
+
   /** Replaces invisible characters with visible symbols, except line breaks. */
   public static String text(String text) {
     return isPlain(text, one -> one == '\n') ? text : shown(text, "\n");
@@ -24,7 +29,7 @@ public final class PrintableText {
     return isPlain(text, _ -> false) ? text : shown(text, "\u21b5");
   }
 
-  /** Escapes text for Markdown: a single line without formatting or HTML. */
+  /** Escapes text for Markdown: a single line without formatting, HTML, mentions or references. */
   public static String markdown(String text) {
     var shown = new StringBuilder(text.length());
     for (char one : text(text).replace('\n', ' ').toCharArray()) {
@@ -35,7 +40,7 @@ public final class PrintableText {
         default -> shown.append(MARKDOWN.indexOf(one) < 0 ? "" : "\\").append(one);
       }
     }
-    return shown.toString();
+    return REFERENCE.matcher(shown).replaceAll("`$0`");
   }
 
   /** Escapes text for the content or an attribute of an HTML element. */

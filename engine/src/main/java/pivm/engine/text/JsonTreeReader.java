@@ -26,6 +26,8 @@ public final class JsonTreeReader {
   private static final Pattern YAML =
       Pattern.compile("(?:\\s*#.*\\R|\\s*\\R)*+\\s*(?:---|%YAML|- |[\\w.-]+:(?:\\s|$))");
 
+  private static final String EMPTY = "is empty; write a list, or [] to declare nothing";
+
   /** Thrown if the text is not valid JSON; line and column start at 1. */
   public static final class Malformed extends RuntimeException {
     private final int line;
@@ -35,6 +37,11 @@ public final class JsonTreeReader {
       super(message);
       this.line = line;
       this.column = column;
+    }
+
+    /** True if the text has nothing but white space and comments. */
+    public boolean isEmpty() {
+      return EMPTY.equals(getMessage());
     }
 
     public int line() {
@@ -65,7 +72,7 @@ public final class JsonTreeReader {
     try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), plain)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
-        throw new Malformed(1, 1, "is empty; write a list, or [] to declare nothing");
+        throw new Malformed(1, 1, EMPTY);
       }
       JsonTree tree = new JsonTreeReader(plain, parser).value(first);
       if (parser.nextToken() != null) {

@@ -40,7 +40,10 @@ public final class ManifestFile<T> {
   private ManifestFile(Workspace workspace, ResourceKind<T> kind, List<Path> files) {
     this.workspace = workspace;
     this.kind = kind;
-    this.files = files.stream().map(workspace::trusted).toList();
+    this.files =
+        files.stream()
+            .map(file -> ManifestSize.checked(workspace, workspace.trusted(file)))
+            .toList();
   }
 
   /**
@@ -199,7 +202,7 @@ public final class ManifestFile<T> {
    */
   static String text(Workspace workspace, Path file) {
     try {
-      return Files.readString(file);
+      return Files.readString(ManifestSize.checked(workspace, file));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,

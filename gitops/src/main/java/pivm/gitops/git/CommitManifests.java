@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.workspace.ManifestSize;
 
 /**
  * Writes the manifests of a commit to a folder for PIVM to read. Settings are left out: a
@@ -23,7 +24,6 @@ public final class CommitManifests {
   /** A subfolder that exists in every manifest folder. */
   private static final String GUESTS = ResourceKinds.GUESTS.location().folder();
 
-  private static final long LARGEST_MANIFEST = 64 << 20;
   private static final long LARGEST_SCRIPT = 1 << 20;
   private static final int MOST_FILES = 20_000;
   private static final long MOST_OF_OTHERS = 16 << 20;
@@ -96,10 +96,10 @@ public final class CommitManifests {
         continue;
       }
       // Don't skip the manifest, or its objects would appear to be no longer declared.
-      if (file.manifest() && (!file.regular() || file.size() > LARGEST_MANIFEST)) {
+      if (file.manifest() && (!file.regular() || file.size() > ManifestSize.LARGEST)) {
         throw new GitException(
             GitException.Kind.UNUSABLE,
-            file.path() + (file.regular() ? " is larger than 64 MiB" : " is a link, not a file"));
+            file.path() + (file.regular() ? ManifestSize.TOO_LARGE : " is a link, not a file"));
       }
       if (file.regular() && (file.manifest() || file.size() <= LARGEST_SCRIPT)) {
         wanted.add(file);

@@ -272,10 +272,24 @@ public final class FileHistory {
   private Origin origin(String id) throws GitException, InterruptedException {
     Origin known = origins.get(id);
     if (known == null) {
+      if (isCutOff(id)) {
+        throw new GitException(
+            GitException.Kind.UNUSABLE,
+            "the history of this shallow clone is cut off before the value was written; to fetch the rest: git fetch --unshallow");
+      }
       known = new Origin(commit(id), merge(id));
       origins.put(id, known);
     }
     return known;
+  }
+
+  /** A shallow clone hides the parents of its oldest commits, which then seem to add every line. */
+  private boolean isCutOff(String id) throws GitException, InterruptedException {
+    return read(git, List.of("rev-list", "--parents", "-1", id)).strip().equals(id)
+        && read(git, List.of("cat-file", "commit", id))
+            .lines()
+            .takeWhile(line -> !line.isEmpty())
+            .anyMatch(line -> line.startsWith("parent "));
   }
 
   private Commit commit(String id) throws GitException, InterruptedException {

@@ -24,6 +24,8 @@ import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.ManifestSize;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
@@ -72,6 +74,8 @@ record ManifestFolder(Workspace workspace, Path root) {
 
   /** Copies the folder. Only this user can read the copy. */
   ManifestFolder copy() throws IOException {
+    // Refuses a manifest that is too large.
+    ManifestFile.all(workspace);
     Path folder = StateFolder.of(workspace).resolve("assistant");
     OwnerOnly.makeFolder(folder);
     clear(folder);
@@ -109,7 +113,9 @@ record ManifestFolder(Workspace workspace, Path root) {
   }
 
   private void copy(Path file, Path into) throws IOException {
-    if (Files.isRegularFile(file) && Files.size(file) <= LARGEST) {
+    // A manifest is never skipped, or its objects would appear to be no longer declared.
+    long largest = file.toString().endsWith(".json") ? ManifestSize.LARGEST : LARGEST;
+    if (Files.isRegularFile(file) && Files.size(file) <= largest) {
       Path to = into.resolve(root.relativize(file).toString());
       if (!Files.exists(to)) {
         Files.createDirectories(to.resolveSibling(""));
@@ -144,7 +150,9 @@ record ManifestFolder(Workspace workspace, Path root) {
     var texts = new TreeMap<String, String>();
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.toList()) {
-        if (file.toString().endsWith(".json") && Files.isRegularFile(file)) {
+        if (file.toString().endsWith(".json")
+            && Files.isRegularFile(file)
+            && Files.size(file) <= ManifestSize.LARGEST) {
           texts.put(root.relativize(file).toString(), Files.readString(file));
         }
       }

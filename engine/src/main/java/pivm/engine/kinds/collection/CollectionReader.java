@@ -42,6 +42,7 @@ public final class CollectionReader {
     return ReadManifest.of(
         file,
         text,
+        List.of("{\"" + row.list() + "\": []}"),
         () -> DesiredObjects.NONE,
         (tree, found) -> new CollectionReader(row, found).top(tree));
   }

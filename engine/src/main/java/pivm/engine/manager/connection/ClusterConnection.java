@@ -190,6 +190,11 @@ public record ClusterConnection(
         null);
   }
 
+  /** False if PIVM only has a copy of the cluster file system. */
+  public boolean hasApi() {
+    return !(proxmox instanceof ReadOnly);
+  }
+
   /** True if PIVM can run commands as root on the nodes. */
   public boolean hasRoot() {
     return node != null || simulated != null;

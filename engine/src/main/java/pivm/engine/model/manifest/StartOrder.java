@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,9 +15,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The order in which guests start, derived from the {@code needs} field of their entries. Guests
@@ -89,27 +90,38 @@ public final class StartOrder {
 
   /** Returns the guests that the given guest depends on, directly or indirectly. */
   public SortedSet<Integer> needs(int vmid) {
-    return reached(vmid, needs);
+    return reached(List.of(vmid), needs, _ -> true);
   }
 
   /** Returns the guests that depend on the given guest, directly or indirectly. */
   public SortedSet<Integer> neededBy(int vmid) {
-    return reached(vmid, neededBy);
+    return reached(List.of(vmid), neededBy, _ -> true);
+  }
+
+  /** Like {@link #needs}, but doesn't look beyond the guests that match. */
+  public SortedSet<Integer> needsUpTo(int vmid, IntPredicate last) {
+    return reached(List.of(vmid), needs, last.negate());
+  }
+
+  /** Like {@link #neededBy}, but doesn't look beyond the guests that match. */
+  public SortedSet<Integer> neededByUpTo(int vmid, IntPredicate last) {
+    return reached(List.of(vmid), neededBy, last.negate());
   }
 
   /** Returns the given guests together with all the guests that they depend on. */
   public SortedSet<Integer> closure(Collection<Integer> vmids) {
     var all = new TreeSet<>(vmids);
-    vmids.forEach(vmid -> all.addAll(needs(vmid)));
+    all.addAll(reached(vmids, needs, _ -> true));
     return all;
   }
 
-  private static SortedSet<Integer> reached(int from, Map<Integer, SortedSet<Integer>> edges) {
+  private static SortedSet<Integer> reached(
+      Collection<Integer> from, Map<Integer, SortedSet<Integer>> edges, IntPredicate passable) {
     var reached = new TreeSet<Integer>();
-    var open = new ArrayDeque<>(List.of(from));
+    var open = new ArrayDeque<>(from);
     while (!open.isEmpty()) {
       for (int next : edges.getOrDefault(open.pop(), Collections.emptySortedSet())) {
-        if (reached.add(next)) {
+        if (reached.add(next) && passable.test(next)) {
           open.push(next);
         }
       }
@@ -122,23 +134,30 @@ public final class StartOrder {
    * on each other. Guests that form a cycle come last, although a valid manifest has no cycles.
    */
   public List<SortedSet<Integer>> waves(Collection<Integer> vmids) {
-    var left = new TreeMap<Integer, SortedSet<Integer>>();
-    vmids.forEach(vmid -> left.put(vmid, needs(vmid)));
-    var waves = new ArrayList<SortedSet<Integer>>();
-    while (!left.isEmpty()) {
-      var wave = new TreeSet<Integer>();
-      left.forEach((vmid, needed) -> {
-        if (needed.stream().noneMatch(left::containsKey)) {
-          wave.add(vmid);
-        }
-      });
-      if (wave.isEmpty()) {
-        wave.addAll(left.keySet());
+    var wanted = new HashSet<>(vmids);
+    // For each guest, the number of waves that must be over once it has started.
+    var over = new HashMap<Integer, Integer>();
+    var waves = new TreeMap<Integer, SortedSet<Integer>>();
+    for (int vmid : neededFirst(vmids)) {
+      int wave = 0;
+      for (int needed : direct(vmid)) {
+        wave = Math.max(wave, over.getOrDefault(needed, Integer.MAX_VALUE));
       }
-      wave.forEach(left::remove);
-      waves.add(wave);
+      boolean own = wanted.contains(vmid);
+      over.put(vmid, own && wave < Integer.MAX_VALUE ? wave + 1 : wave);
+      if (own) {
+        waves.computeIfAbsent(wave, _ -> new TreeSet<>()).add(vmid);
+      }
     }
-    return waves;
+    return new ArrayList<>(waves.values());
+  }
+
+  private SortedSet<Integer> direct(int vmid) {
+    return needs.getOrDefault(vmid, Collections.emptySortedSet());
+  }
+
+  private List<Integer> neededFirst(Collection<Integer> vmids) {
+    return DependencyOrder.of(vmids, this::direct, _ -> {});
   }
 
   /**
@@ -147,31 +166,42 @@ public final class StartOrder {
    */
   public List<List<Integer>> cycles() {
     var cycles = new ArrayList<List<Integer>>();
-    var reported = new HashSet<Integer>();
-    for (int vmid : needs.keySet()) {
-      if (neededBy.containsKey(vmid) && !reported.contains(vmid) && needs(vmid).contains(vmid)) {
-        cycles.add(shortestCycle(vmid));
-        SortedSet<Integer> members = needs(vmid);
-        members.retainAll(neededBy(vmid));
-        reported.addAll(members);
+    var assigned = new HashSet<Integer>();
+    // Kosaraju's algorithm: in this order, the unassigned guests that need a guest are those that
+    // it needs too.
+    for (int vmid : neededFirst(needs.keySet()).reversed()) {
+      if (!assigned.contains(vmid)) {
+        SortedSet<Integer> members = neededByUpTo(vmid, assigned::contains);
+        members.removeIf(assigned::contains);
+        assigned.addAll(members);
+        assigned.add(vmid);
+        if (!members.isEmpty()) {
+          cycles.add(shortestCycle(members));
+        }
       }
     }
+    cycles.sort(Comparator.comparing(List::getFirst));
     return cycles;
   }
 
-  private List<Integer> shortestCycle(int first) {
-    var seen = new HashSet<Integer>();
-    var paths = new ArrayDeque<>(List.of(List.of(first)));
-    while (true) {
-      List<Integer> path = paths.removeFirst();
-      for (int next : needs.getOrDefault(path.getLast(), Collections.emptySortedSet())) {
-        if (next == first) {
-          return path;
-        }
-        if (seen.add(next)) {
-          paths.addLast(Stream.concat(path.stream(), Stream.of(next)).toList());
+  private List<Integer> shortestCycle(SortedSet<Integer> members) {
+    int first = members.first();
+    var previous = new HashMap<Integer, Integer>();
+    var open = new ArrayDeque<>(List.of(first));
+    while (!previous.containsKey(first)) {
+      int vmid = open.removeFirst();
+      for (int next : direct(vmid)) {
+        if (members.contains(next) && previous.putIfAbsent(next, vmid) == null) {
+          open.addLast(next);
         }
       }
     }
+    var cycle = new ArrayDeque<Integer>();
+    int at = first;
+    do {
+      at = previous.getOrDefault(at, first);
+      cycle.addFirst(at);
+    } while (at != first);
+    return List.copyOf(cycle);
   }
 }

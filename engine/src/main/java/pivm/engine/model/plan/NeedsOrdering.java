@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import pivm.engine.model.manifest.DependencyOrder;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
@@ -24,6 +27,7 @@ public final class NeedsOrdering {
   /** The first step in each guest's shutdown. */
   private final Map<Integer, String> down = new HashMap<>();
 
+  private final Set<Integer> starting = new HashSet<>();
   private final Map<String, List<String>> followers = new HashMap<>();
 
   private NeedsOrdering(List<Step> steps, StartOrder order) {
@@ -34,6 +38,9 @@ public final class NeedsOrdering {
           || operation instanceof SetupOperation
           || operation instanceof HealthOperation) {
         up.put(step.vmid(), step.id());
+      }
+      if (starts(step)) {
+        starting.add(step.vmid());
       }
       if (stops(step)) {
         down.putIfAbsent(step.vmid(), step.id());
@@ -51,7 +58,12 @@ public final class NeedsOrdering {
       return plan;
     }
     var ordering = new NeedsOrdering(plan.steps(), order);
-    List<Step> steps = plan.steps().stream().map(ordering::ordered).toList();
+    // Waiting only for the nearest guests keeps a long chain cheap. It has the same effect as
+    // waiting for all of them, unless the plan itself requires another order.
+    List<Step> steps = plan.steps().stream().map(ordering::afterNearest).toList();
+    if (hasCycle(steps)) {
+      steps = plan.steps().stream().map(ordering::ordered).toList();
+    }
     return steps.equals(plan.steps()) ? plan : Planner.reordered(plan, steps);
   }
 
@@ -66,17 +78,41 @@ public final class NeedsOrdering {
         || step.operation() instanceof Operation.Stop;
   }
 
-  private Step ordered(Step step) {
+  private static boolean hasCycle(List<Step> steps) {
+    var after = new HashMap<String, Set<String>>();
+    steps.forEach(step -> after.put(step.id(), step.after()));
+    var found = new ArrayList<Integer>();
+    DependencyOrder.of(
+        after.keySet(), id -> after.getOrDefault(id, Set.of()), path -> found.add(path.size()));
+    return !found.isEmpty();
+  }
+
+  private Step afterNearest(Step step) {
+    SortedSet<String> first = earlier(step, starting::contains, down::containsKey);
+    first.addAll(step.after());
+    return step.withAfter(first);
+  }
+
+  /** Returns the steps that a step follows, without looking beyond the guests that match. */
+  private SortedSet<String> earlier(Step step, IntPredicate lastNeeded, IntPredicate lastNeeding) {
     var first = new TreeSet<String>();
     if (starts(step)) {
-      order.needs(step.vmid()).stream().map(up::get).filter(Objects::nonNull).forEach(first::add);
+      order.needsUpTo(step.vmid(), lastNeeded).stream()
+          .map(up::get)
+          .filter(Objects::nonNull)
+          .forEach(first::add);
     }
     if (stops(step) || step.operation() instanceof Operation.Reboot) {
-      order.neededBy(step.vmid()).stream()
+      order.neededByUpTo(step.vmid(), lastNeeding).stream()
           .map(down::get)
           .filter(Objects::nonNull)
           .forEach(first::add);
     }
+    return first;
+  }
+
+  private Step ordered(Step step) {
+    SortedSet<String> first = earlier(step, _ -> false, _ -> false);
     if (first.isEmpty()) {
       return step;
     }

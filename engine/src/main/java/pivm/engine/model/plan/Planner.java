@@ -2,10 +2,9 @@ package pivm.engine.model.plan;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,6 +13,7 @@ import java.util.stream.IntStream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DependencyOrder;
 import pivm.engine.model.manifest.DesiredState;
 
 /** Combines the plans of all kinds. */
@@ -221,33 +221,19 @@ public final class Planner {
   public static List<Step> ordered(List<Step> steps) {
     Map<String, Step> byId = new HashMap<>();
     steps.forEach(step -> byId.put(step.id(), step));
-    List<Step> done = new ArrayList<>();
-    Set<String> placed = new HashSet<>();
-    for (Step step : steps) {
-      place(step, byId, placed, new ArrayList<>(), done);
-    }
-    return List.copyOf(done);
-  }
-
-  private static void place(
-      Step step, Map<String, Step> byId, Set<String> placed, List<String> path, List<Step> done) {
-    if (placed.contains(step.id())) {
-      return;
-    }
-    if (path.contains(step.id())) {
-      path.add(step.id());
-      throw new IllegalStateException("steps wait for each other: " + String.join(" → ", path));
-    }
-    path.add(step.id());
-    for (String before : step.after()) {
-      Step other = byId.get(before);
-      if (other != null) {
-        place(other, byId, placed, path, done);
-      }
-    }
-    path.removeLast();
-    placed.add(step.id());
-    done.add(step);
+    return DependencyOrder.of(
+            steps.stream().map(Step::id).toList(),
+            id ->
+                Objects.requireNonNull(byId.get(id)).after().stream()
+                    .filter(byId::containsKey)
+                    .toList(),
+            path -> {
+              throw new IllegalStateException(
+                  "steps wait for each other: " + String.join(" → ", path));
+            })
+        .stream()
+        .map(id -> Objects.requireNonNull(byId.get(id)))
+        .toList();
   }
 
   private static String id(List<String> declared, List<Step> steps, Map<Integer, PlanBasis> basis) {

@@ -2,6 +2,7 @@ package pivm.engine.text.calendar;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A component of a calendar expression, such as the hour, and the numbers that it matches. */
 final class CalendarComponent {
@@ -19,8 +20,16 @@ final class CalendarComponent {
 
   private final List<Range> ranges;
 
+  /** True if it was written in a way that systemd refuses. */
+  private final boolean foreign;
+
   CalendarComponent(List<Range> ranges) {
+    this(ranges, false);
+  }
+
+  private CalendarComponent(List<Range> ranges, boolean foreign) {
     this.ranges = List.copyOf(ranges);
+    this.foreign = foreign;
   }
 
   static CalendarComponent any(int least, int greatest) {
@@ -39,10 +48,14 @@ final class CalendarComponent {
    */
   static CalendarComponent parse(String text, int least, int greatest, boolean fromEnd) {
     List<Range> ranges = new ArrayList<>();
+    boolean foreign = text.contains("+") || (text.contains("*") && !text.equals("*"));
     for (String part : text.split(",", -1)) {
-      ranges.add(range(part, least, greatest, fromEnd));
+      Range range = range(part, least, greatest, fromEnd);
+      ranges.add(range);
+      // systemd refuses a step that never repeats.
+      foreign |= part.contains("/") && range.last() - range.first() < range.step();
     }
-    return new CalendarComponent(ranges);
+    return new CalendarComponent(ranges, foreign || (fromEnd && text.equals("*")));
   }
 
   private static Range range(String part, int least, int greatest, boolean fromEnd) {
@@ -62,6 +75,10 @@ final class CalendarComponent {
       return new Range(first, last, step, fromEnd);
     }
     int only = number(base, least, greatest);
+    if (fromEnd && slash >= 0) {
+      // The steps lead towards the end of the month.
+      return new Range((only - 1) % step + 1, only, step, true);
+    }
     return new Range(only, slash < 0 ? only : greatest, step, fromEnd);
   }
 
@@ -80,6 +97,24 @@ final class CalendarComponent {
 
   boolean matches(int value) {
     return ranges.stream().anyMatch(range -> range.matches(value));
+  }
+
+  boolean isForeign() {
+    return foreign;
+  }
+
+  boolean countsFromEnd() {
+    return ranges.getFirst().fromEnd();
+  }
+
+  /** Lists the matching numbers, or returns a star if all of them match. */
+  String listed(int least, int greatest) {
+    List<String> numbers =
+        IntStream.rangeClosed(least, greatest)
+            .filter(this::matches)
+            .mapToObj(number -> (number < 10 ? "0" : "") + number)
+            .toList();
+    return numbers.size() > greatest - least ? "*" : String.join(",", numbers);
   }
 
   /** Variant of {@link #matches} for a day in a month of the given length. */

@@ -7,6 +7,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.time.format.TextStyle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -14,13 +15,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A systemd calendar expression: {@code Sun 04:00}, {@code Mon..Fri *-*-* 22:00}, {@code *-*~1
  * 03:30 UTC}.
  *
- * <p>Fractions of a second are not supported.
+ * <p>Fractions of a second are not supported. Some of Proxmox's spellings are accepted too; see
+ * {@link #forSystemd}.
  */
 public final class CalendarExpression {
   private static final int FIRST_YEAR = 1970;
@@ -40,8 +46,14 @@ public final class CalendarExpression {
           Map.entry("monthly", "*-*-01 00:00:00"),
           Map.entry("quarterly", "*-01,04,07,10-01 00:00:00"),
           Map.entry("semiannually", "*-01,07-01 00:00:00"),
+          Map.entry("semi-annually", "*-01,07-01 00:00:00"),
+          Map.entry("biannually", "*-01,07-01 00:00:00"),
+          Map.entry("bi-annually", "*-01,07-01 00:00:00"),
           Map.entry("yearly", "*-01-01 00:00:00"),
           Map.entry("annually", "*-01-01 00:00:00"));
+
+  private static final Pattern WEEKDAY_RANGE =
+      Pattern.compile("(?i)\\b((?!semi|bi)[a-z]+)(?:\\.\\.|-)([a-z]+)");
 
   private final String text;
   private final Set<DayOfWeek> weekdays;
@@ -112,7 +124,7 @@ public final class CalendarExpression {
     };
     boolean any = false;
     if (!words.isEmpty() && Character.isLetter(words.getFirst().charAt(0))) {
-      weekdays = weekdays(words.removeFirst());
+      weekdays = weekdays(words.removeFirst().replace("-", "..").replaceFirst(",$", ""));
       any = true;
     }
     if (!words.isEmpty() && !words.getFirst().contains(":")) {
@@ -133,7 +145,8 @@ public final class CalendarExpression {
   private static ZoneId zone(List<String> words, ZoneId local) {
     String last = words.getLast();
     boolean named =
-        last.equals("UTC") || (last.contains("/") && Character.isLetter(last.charAt(0)));
+        (words.size() > 1 && ZoneId.getAvailableZoneIds().contains(last))
+            || (last.contains("/") && Character.isLetter(last.charAt(0)));
     if (!named) {
       return local;
     }
@@ -178,8 +191,11 @@ public final class CalendarExpression {
   private static CalendarComponent[] date(String text) {
     int tilde = text.indexOf('~');
     String[] parts = text.replace('~', '-').split("-", -1);
-    if (parts.length < 2 || parts.length > 3) {
+    if (parts.length < 2 || parts.length > 3 || text.matches(".*~.*[-~].*")) {
       throw new IllegalArgumentException("'" + text + "' is not a date");
+    }
+    if (parts.length == 3 && parts[0].matches("\\d\\d")) {
+      parts[0] = (parts[0].compareTo("70") < 0 ? "20" : "19") + parts[0];
     }
     int month = parts.length - 2;
     CalendarComponent year =
@@ -205,6 +221,52 @@ public final class CalendarExpression {
           ? CalendarComponent.parse(parts[2], 0, 59, false)
           : CalendarComponent.only(0)
     };
+  }
+
+  /**
+   * Returns the expression for a timer unit: as it was written, or spelled out if systemd would
+   * refuse that spelling.
+   *
+   * @throws IllegalArgumentException if systemd has no spelling for it
+   */
+  public String forSystemd() {
+    String listedDays = days.listed(1, 31);
+    boolean fromEnd = days.countsFromEnd() && !listedDays.equals("*");
+    if (fromEnd && IntStream.rangeClosed(29, 31).anyMatch(days::matches)) {
+      throw new IllegalArgumentException(
+          "'"
+              + text
+              + "' is not a calendar expression: systemd counts at most 28 days from the end of a month");
+    }
+    if (!spansSunday()
+        && Stream.of(years, months, days, hours, minutes, seconds)
+            .noneMatch(CalendarComponent::isForeign)) {
+      return text.strip();
+    }
+    String named =
+        weekdays.stream()
+            .map(day -> day.getDisplayName(TextStyle.SHORT, Locale.ENGLISH))
+            .collect(Collectors.joining(",", "", " "));
+    return (weekdays.size() == 7 ? "" : named)
+        + years.listed(FIRST_YEAR, LAST_YEAR)
+        + "-"
+        + months.listed(1, 12)
+        + (fromEnd ? "~" : "-")
+        + listedDays
+        + " "
+        + hours.listed(0, 23)
+        + ":"
+        + minutes.listed(0, 59)
+        + ":"
+        + seconds.listed(0, 59)
+        + (text.strip().endsWith(" " + zone.getId()) ? " " + zone.getId() : "");
+  }
+
+  private boolean spansSunday() {
+    return WEEKDAY_RANGE
+        .matcher(text.strip().split("\\s", 2)[0])
+        .results()
+        .anyMatch(range -> weekday(range.group(1)).compareTo(weekday(range.group(2))) > 0);
   }
 
   /** Returns the first match after a point in time; null if there is none within nine years. */

@@ -72,6 +72,19 @@ class CalendarExpressionTest {
         .hasMessageContaining("for example");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Mon-Fri 04:00|Mon-Fri 04:00",
+        "*:0/15|*:0/15",
+        "*:*/20|*-*-* *:00,20,40:00",
+        "Sat..Mon 4:00 Europe/Berlin|Mon,Sat,Sun *-*-* 04:00:00 Europe/Berlin"
+      })
+  void onlySpellingsThatSystemdRefusesAreTranslated(String written, String forSystemd) {
+    assertThat(parse(written).forSystemd()).isEqualTo(forSystemd);
+  }
+
   @Test
   void systemdAgrees() throws IOException, InterruptedException {
     assumeTrue(
@@ -88,10 +101,21 @@ class CalendarExpressionTest {
             "monthly",
             "quarterly",
             "*-1..3,12-5/10 6..8:30",
-            "Fri *-*-13 13:13:13")) {
+            "Fri *-*-13 13:13:13",
+            "*/2:00",
+            "*:*/15",
+            "Fri..Mon 04:00",
+            "Mon-Fri 04:00",
+            "Mon *-05~07/1",
+            "22/5:00",
+            "*-*~1/1",
+            "*-*-*/2",
+            "semi-annually",
+            "Mon, 04:00",
+            "26-12-31")) {
       assertThat(parse(expression + " UTC").next(TUESDAY_NOON))
           .as(expression)
-          .isEqualTo(bySystemd(expression));
+          .isEqualTo(bySystemd(parse(expression).forSystemd()));
     }
   }
 

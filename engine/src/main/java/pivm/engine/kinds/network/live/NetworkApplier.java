@@ -103,8 +103,33 @@ final class NetworkApplier {
     } catch (NodeRollback.CommandFailedException unreachable) {
       context.log("it reverts automatically: " + unreachable.getMessage());
     }
-    forgetUnlessPending(node);
-    return WorkEnd.failed(failed + "; the network of " + node + " was restored");
+    return WorkEnd.failed(
+        failed + "; the network of " + node + " was restored" + discardPending(node));
+  }
+
+  /**
+   * A refused reload leaves the changes pending, and a reboot would activate them without the
+   * automatic revert.
+   *
+   * @return the end of a message; empty if nothing was pending
+   */
+  private String discardPending(String node) throws InterruptedException {
+    String remedy =
+        ", and a reboot would activate them without the automatic revert; check with: pivm plan network";
+    try {
+      String pending = networks.read(node).pending();
+      StagedStore.Staged ours = store.of(node);
+      if (pending != null && (ours == null || !ours.is(pending))) {
+        return "; someone else's changes are pending there" + remedy;
+      }
+      if (pending != null) {
+        networks.revert(node);
+      }
+      store.forget(node);
+      return pending == null ? "" : ", and the pending changes were discarded";
+    } catch (ProxmoxException away) {
+      return "; the changes may still be pending there" + remedy;
+    }
   }
 
   private WorkEnd reached(

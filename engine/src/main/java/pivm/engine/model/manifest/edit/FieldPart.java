@@ -1,6 +1,8 @@
 package pivm.engine.model.manifest.edit;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.manifest.DeclaredField;
@@ -14,7 +16,10 @@ import pivm.proxmox.schema.GuestKeys;
 /** Sets one property of a field whose value is a Proxmox property string: {@code net0.tag=20}. */
 final class FieldPart {
   private static final Pattern PART =
-      Pattern.compile("(net\\d+|options\\.\\w+|cloud_init\\.ipconfig\\d+)\\.([\\w-]+)=(.*)");
+      Pattern.compile(
+          "(net\\d+|storage|options\\.\\w+|cloud_init\\.ipconfig\\d+)\\.([\\w-]+)=(.*)");
+
+  private static final List<String> STORAGE = List.of("storage");
 
   static boolean isPart(String field) {
     return PART.matcher(field).matches();
@@ -34,8 +39,9 @@ final class FieldPart {
     }
     String name = part.group(1);
     List<String> path = List.of(name.split("\\."));
-    GuestKey key = GuestKeys.of(guest.type()).find(path.getLast());
-    if (key == null || key.parts().isEmpty() || DiskSetting.isDisk(guest.type(), path.getLast())) {
+    String keyName = DeclaredField.key(guest.type(), path);
+    GuestKey key = GuestKeys.of(guest.type()).find(keyName);
+    if (key == null || key.parts().isEmpty()) {
       return field;
     }
     String declared = DeclaredField.declaredValue(guest, path);
@@ -58,11 +64,37 @@ final class FieldPart {
               + ", which has "
               + String.join(", ", key.parts().keySet()));
     }
+    if (DiskSetting.isDisk(guest.type(), keyName)) {
+      boolean asStorage =
+          keyName.equals(DeclaredField.key(guest.type(), STORAGE))
+              && FieldSource.of(text, vmid, STORAGE) != null;
+      return (asStorage ? "storage" : "options." + keyName)
+          + "="
+          + disk(declared, part.group(2), value, name);
+    }
     return name
         + "="
         + PropertyString.parseLeniently(key, declared)
             .with(part.group(2), value.isEmpty() ? null : value)
             .print();
+  }
+
+  /** A manifest writes a disk's volume and size in a form of its own, which is left as it is. */
+  private static String disk(String declared, String part, String value, String name) {
+    if (Set.of("file", "volume", "size").contains(part)) {
+      throw new IllegalArgumentException(
+          "the "
+              + part
+              + " of a disk can't be set on its own; write the whole value: "
+              + name
+              + "=STORAGE:SIZE,…");
+    }
+    var parts = new ArrayList<>(List.of(declared.split(",")));
+    parts.removeIf(one -> one.startsWith(part + "="));
+    if (!value.isEmpty()) {
+      parts.add(part + "=" + value);
+    }
+    return String.join(",", parts);
   }
 
   private FieldPart() {}

@@ -15,6 +15,11 @@ import pivm.engine.model.manifest.schema.NearestName;
 
 /** Checks the {@code needs} of all entries together, since they may be in different files. */
 public final class NeedsCheck {
+  private static final int LONGEST_CYCLE = 10;
+
+  /** Each hint compares a name with all others. */
+  private static final int MOST_HINTS = 20;
+
   /**
    * Adds the findings only if the manifest has no other errors, because entries with errors are
    * left out, which would make their guests appear to be undeclared.
@@ -42,15 +47,23 @@ public final class NeedsCheck {
     }
     for (List<Integer> cycle : order.cycles()) {
       List<DesiredGuest> guests = cycle.stream().map(vmid -> entry(desired, vmid)).toList();
-      String names =
+      List<String> names =
           Stream.concat(guests.stream(), Stream.of(guests.getFirst()))
               .map(guest -> guest.hostname() == null ? guest.subject() : guest.hostname())
-              .collect(Collectors.joining(" → "));
+              .collect(Collectors.toCollection(ArrayList::new));
+      if (names.size() > LONGEST_CYCLE) {
+        List<String> middle = names.subList(3, names.size() - 2);
+        String more = "… " + middle.size() + " more …";
+        middle.clear();
+        middle.add(more);
+      }
       findings.add(
           finding(
               Finding.Severity.ERROR,
               guests.getFirst(),
-              "the needs fields form a cycle: " + names + "; remove one of these dependencies"));
+              "the needs fields form a cycle: "
+                  + String.join(" → ", names)
+                  + "; remove one of these dependencies"));
     }
     return findings;
   }
@@ -63,7 +76,12 @@ public final class NeedsCheck {
       List<Finding> findings) {
     if (vmids.isEmpty()) {
       List<String> names =
-          desired.guests().stream().map(DesiredGuest::hostname).filter(Objects::nonNull).toList();
+          findings.size() >= MOST_HINTS
+              ? List.of()
+              : desired.guests().stream()
+                  .map(DesiredGuest::hostname)
+                  .filter(Objects::nonNull)
+                  .toList();
       String hint = NearestName.hint(name, names);
       findings.add(
           finding(

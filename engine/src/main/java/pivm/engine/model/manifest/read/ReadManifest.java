@@ -35,12 +35,34 @@ public record ReadManifest<T>(T value, List<Finding> findings, List<Finding> dou
    */
   public static <T> ReadManifest<T> of(
       String file, String text, Supplier<T> none, BiFunction<JsonTree, Findings, T> reader) {
+    return of(file, text, List.of("[]", "{}"), none, reader);
+  }
+
+  /**
+   * @param minimal texts that may declare nothing; the first valid one is suggested for an empty
+   *     file
+   */
+  public static <T> ReadManifest<T> of(
+      String file,
+      String text,
+      List<String> minimal,
+      Supplier<T> none,
+      BiFunction<JsonTree, Findings, T> reader) {
     JsonTree tree;
     try {
       tree = JsonTreeReader.read(text);
     } catch (JsonTreeReader.Malformed malformed) {
       var place = new Place(file, malformed.line(), malformed.column());
       String message = "the manifest " + malformed.getMessage();
+      if (malformed.isEmpty()) {
+        message =
+            "the manifest is empty; "
+                + minimal.stream()
+                    .filter(one -> !of(file, one, none, reader).hasErrors())
+                    .findFirst()
+                    .map(one -> "write " + one + " to declare nothing")
+                    .orElse("delete the file to declare nothing");
+      }
       return new ReadManifest<>(
           none.get(), List.of(new Finding(Finding.Severity.ERROR, place, "", message)));
     }

@@ -145,7 +145,7 @@ public final class UpdateReader {
       return otherwise;
     }
     try {
-      CalendarExpression.parse(text, ZoneOffset.UTC);
+      CalendarExpression.parse(text, ZoneOffset.UTC).forSystemd();
       return text;
     } catch (IllegalArgumentException wrong) {
       found.error(member.value().start(), "schedule: " + wrong.getMessage());
