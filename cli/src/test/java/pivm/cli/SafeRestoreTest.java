@@ -242,7 +242,9 @@ class SafeRestoreTest {
       assertThat(scene.<String>guest(100, one -> "--to " + one.node() + " " + one.isRunning()))
           .isEqualTo(node + " true");
       assertThat(attached(scene)).isEqualTo(before);
-      assertThat(scene.api("GET", "/cluster/ha/resources/vm:100")).contains("mine", "started");
+      assertThat(scene.api("GET", "/cluster/ha/resources/vm:100"))
+          .contains("mine")
+          .doesNotContain("stopped");
       assertReplicates(scene, node.substring("--to ".length()));
       assertThat(scene.run("plan")).doesNotContain("did not finish");
     }

@@ -77,8 +77,7 @@ public record IntendedRestore(
         ? backup.id() + " " + key
         : "the configuration in "
             + backup.id()
-            + " can't be read, so the backup may not be restorable; check it with pvesm"
-            + " extractconfig, or choose another backup";
+            + " can't be read, so the backup may not be restorable; check its storage, or choose another backup";
   }
 
   /** Checks the restore with the inventory's permissions, storages and nodes. */

@@ -182,13 +182,15 @@ final class Carryover {
     found.unread().forEach(unread -> notes.add("it may lose " + unread));
   }
 
-  /** HA would start a guest that is meant to stay stopped. */
+  /**
+   * HA would start a guest that is meant to stay stopped, and stop one that was only shut down by
+   * an interrupted restore.
+   */
   private GuestAttachment inState(GuestAttachment one) {
-    return one.kind() == Kind.HA_RESOURCE
-            && !next.runs()
-            && List.of("", "started", "enabled").contains(one.field("state"))
-        ? one.with("state", "stopped")
-        : one;
+    boolean follows =
+        one.kind() == Kind.HA_RESOURCE
+            && List.of("", "started", "enabled", "stopped").contains(one.field("state"));
+    return follows ? one.with("state", next.runs() ? "started" : "stopped") : one;
   }
 
   /**
