@@ -5,6 +5,9 @@
 # node as root (elsewhere: the words that run a command on the node, and PIVM_E2E_PMXCFS for where
 # its /etc/pve can be read) it acts by the node's commands as well.
 #
+# --compare sends seeded sequences of calls to that Proxmox VE, 5000 calls unless you give a number,
+# and lists where the simulator answers differently.
+#
 # --long runs the slow tests: the largest fault simulations and property tests, processes that are
 # killed again and again, other distributions' package managers, and the tasks and random call
 # sequences of AI assistants. --random tries new random cases instead of the fixed ones, 100 of each
@@ -30,6 +33,8 @@ case ${1-} in
   "") goals=(verify -T2) ;;
   --e2e) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest.forks=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
+  --compare) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=RealComparisonTest "-Dpivm.calls=${2:-5000}"
+    -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4 -Dtest.forks=2) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
   --random) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
@@ -40,7 +45,7 @@ case ${1-} in
   --mutants) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
-    printf 'Usage: ./test.sh [--e2e | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2
+    printf 'Usage: ./test.sh [--e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2
     exit 64
     ;;
 esac
@@ -127,6 +132,9 @@ if ((code)); then
   printf 'The whole log is %s.\n' "$PWD/$log" >&2
 elif [[ -z ${1-} ]]; then
   ./pivm version
+fi
+if [[ ${1-} == --compare ]]; then
+  grep -E '^Comparison: ' "$log" || true
 fi
 if [[ ${1-} == --mutants ]]; then
   grep -E 'Generated .* mutations|Test strength|Line Coverage' "$log" || true
