@@ -4,6 +4,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,6 +22,9 @@ import pivm.engine.testing.SimulatedProxmox;
  * @param disturbed the number of sequences that a timeout or a lost connection ended early
  */
 record Comparison(int calls, int skipped, long disturbed, List<Difference> differences) {
+
+  /** With more unequal values than this, the rest of a sequence would only show their effects. */
+  private static final int MOST_UNEQUAL = 3;
 
   /** The ways in which the simulator can differ. */
   enum Kind {
@@ -32,29 +40,20 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
 
   /**
    * @param place the recording's name and the call's position in it
-   */
-  record Difference(String place, Exchange real, Exchange simulated) {
+ * @param values the real and the simulated value of each key that this call made unequal
+ */ record Difference(String place, Exchange real, Exchange simulated, SortedMap<String, List<String>> values) {
     Kind kind() {
       if (real.accepted() != simulated.accepted()) {
         return simulated.accepted() ? Kind.LENIENT : Kind.STRICT;
       }
-      return real.state().equals(simulated.state()) ? Kind.REPLY : Kind.STATE;
+      return values.isEmpty() ? Kind.REPLY : Kind.STATE;
     }
 
     String describe() {
       var text = new StringBuilder(kind() + " " + place + ": " + real.describe() + "\n");
       text.append(pair("", real.reply(), simulated.reply()));
-      var keys = new TreeSet<>(real.state().keySet());
-      keys.addAll(simulated.state().keySet());
-      if (kind() == Kind.STATE) {
-        keys.forEach(key ->
-            text.append(
-                pair(
-                    key + ": ",
-                    real.state().getOrDefault(key, "(none)"),
-                    simulated.state().getOrDefault(key, "(none)"))));
-      }
-      return text.toString();
+      values.forEach((key, both) -> text.append(pair(key + ": ", both.getFirst(), both.getLast())));
+ return text.toString();
     }
 
     private static String pair(String label, String real, String simulated) {
@@ -70,7 +69,19 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
     }
   }
 
-  /** Replays each recording on a new simulator, for as long as both have the same state. */
+  /** Returns the real and the simulated value of each key in which the states differ. */
+  private static SortedMap<String, List<String>> unequal(Exchange real, Exchange simulated) {
+    var unequal = new TreeMap<String, List<String>>();
+    Stream.concat(real.state().keySet().stream(), simulated.state().keySet().stream())
+        .forEach(key -> unequal.put(key, List.of(real.state().getOrDefault(key, "(none)"), simulated.state().getOrDefault(key, "(none)"))));
+    unequal.values().removeIf(both -> both.getFirst().equals(both.getLast()));
+    // A container's system is detected in the template's files, which the simulator doesn't have.
+    if (real.reads().stream().anyMatch(path -> path.contains("/lxc/")) && !real.call().parameters().containsKey("ostype")) {
+      unequal.remove("ostype");
+    }
+    return unequal; }
+
+  /** Replays each recording on a new simulator. A value that stays different only counts once. */
   static Comparison of(List<Recording> recordings) throws InterruptedException {
     int calls = 0;
     List<Difference> differences = new ArrayList<>();
@@ -78,17 +89,20 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
       SimulatedProxmox simulator = recording.layout().simulator();
       var side = new Side(simulator, simulator);
       int position = 0;
+      Map<String, List<String>> known = new HashMap<>();
       for (Exchange real : recording.exchanges()) {
         calls++;
         position++;
         Exchange simulated = side.perform(real.call(), real.reads());
-        if (!simulated.equals(real)) {
-          var difference = new Difference(recording.name() + "#" + position, real, simulated);
-          differences.add(difference);
-          if (!real.state().equals(simulated.state())
-              || (real.reads().isEmpty() && difference.kind() != Kind.REPLY)) {
-            break;
-          }
+        SortedMap<String, List<String>> unequal = unequal(real, simulated);
+        var fresh = new TreeMap<>(unequal);
+        fresh.entrySet().removeAll(known.entrySet());
+        known.putAll(unequal);
+        if (!fresh.isEmpty() || !real.reply().equals(simulated.reply())) {
+          differences.add(new Difference(recording.name() + "#" + position, real, simulated, fresh));
+        }
+        if (unequal.size() > MOST_UNEQUAL || (real.reads().isEmpty() && real.accepted() != simulated.accepted())) {
+          break;
         }
       }
     }

@@ -116,6 +116,6 @@ class ComparisonTest {
             call -> call.parameters().containsKey("ostemplate") ? call.with("swap", 7) : call);
 
     assertThat(comparison.report()).contains("STATE ", "Proxmox    swap: 7");
-    assertThat(comparison.skipped()).isPositive();
+    assertThat(comparison.differences()).as("it only counts once").hasSize(1);
   }
 }
