@@ -2,16 +2,15 @@ package pivm.comparison;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.testing.SimulatedProxmox;
 
 /**
@@ -40,8 +39,10 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
 
   /**
    * @param place the recording's name and the call's position in it
- * @param values the real and the simulated value of each key that this call made unequal
- */ record Difference(String place, Exchange real, Exchange simulated, SortedMap<String, List<String>> values) {
+   * @param values the real and the simulated value of each key that this call made unequal
+   */
+  record Difference(
+      String place, Exchange real, Exchange simulated, SortedMap<String, List<String>> values) {
     Kind kind() {
       if (real.accepted() != simulated.accepted()) {
         return simulated.accepted() ? Kind.LENIENT : Kind.STRICT;
@@ -53,7 +54,7 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
       var text = new StringBuilder(kind() + " " + place + ": " + real.describe() + "\n");
       text.append(pair("", real.reply(), simulated.reply()));
       values.forEach((key, both) -> text.append(pair(key + ": ", both.getFirst(), both.getLast())));
- return text.toString();
+      return text.toString();
     }
 
     private static String pair(String label, String real, String simulated) {
@@ -73,13 +74,20 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
   private static SortedMap<String, List<String>> unequal(Exchange real, Exchange simulated) {
     var unequal = new TreeMap<String, List<String>>();
     Stream.concat(real.state().keySet().stream(), simulated.state().keySet().stream())
-        .forEach(key -> unequal.put(key, List.of(real.state().getOrDefault(key, "(none)"), simulated.state().getOrDefault(key, "(none)"))));
+        .forEach(key ->
+            unequal.put(
+                key,
+                List.of(
+                    real.state().getOrDefault(key, "(none)"),
+                    simulated.state().getOrDefault(key, "(none)"))));
     unequal.values().removeIf(both -> both.getFirst().equals(both.getLast()));
     // A container's system is detected in the template's files, which the simulator doesn't have.
-    if (real.reads().stream().anyMatch(path -> path.contains("/lxc/")) && !real.call().parameters().containsKey("ostype")) {
+    if (real.reads().stream().anyMatch(path -> path.contains("/lxc/"))
+        && !real.call().parameters().containsKey("ostype")) {
       unequal.remove("ostype");
     }
-    return unequal; }
+    return unequal;
+  }
 
   /** Replays each recording on a new simulator. A value that stays different only counts once. */
   static Comparison of(List<Recording> recordings) throws InterruptedException {
@@ -99,9 +107,11 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
         fresh.entrySet().removeAll(known.entrySet());
         known.putAll(unequal);
         if (!fresh.isEmpty() || !real.reply().equals(simulated.reply())) {
-          differences.add(new Difference(recording.name() + "#" + position, real, simulated, fresh));
+          differences.add(
+              new Difference(recording.name() + "#" + position, real, simulated, fresh));
         }
-        if (unequal.size() > MOST_UNEQUAL || (real.reads().isEmpty() && real.accepted() != simulated.accepted())) {
+        if (unequal.size() > MOST_UNEQUAL
+            || (real.reads().isEmpty() && real.accepted() != simulated.accepted())) {
           break;
         }
       }

@@ -100,8 +100,7 @@ final class Subject {
           .with("unprivileged", true)
           .with("net0", "name=eth0,bridge=vmbr0");
     }
-    return call
-        .with("scsihw", "virtio-scsi-single")
+    return call.with("scsihw", "virtio-scsi-single")
         .with("scsi0", storage() + ":0.0625" + sequence.pick("", "", "", ",format=qcow2"))
         .with("net0", "virtio,bridge=vmbr0");
   }

@@ -130,7 +130,7 @@ public final class Api {
     }
     var errors = Checker.check(table, method, known);
     if (!errors.isEmpty()) {
-      throw ApiError.parameters(errors);
+      throw ApiError.parameters(ofVariant(match.template(), known.get("type"), errors));
     }
     if (content != null) {
       parameters.put("data", content);
@@ -138,6 +138,17 @@ public final class Api {
     var call = new Call(cluster, entry, authId, parameters);
     @Nullable Object data = match.handler().handle(call);
     return SimResponse.ok(data, call.extraFields());
+  }
+
+  /** HA rules have one schema for each type, and errors name the schema. */
+  private static Map<String, String> ofVariant(
+      String template, @Nullable Object type, Map<String, String> errors) {
+    if (!template.startsWith("/cluster/ha/rules") || type == null || errors.containsKey("type")) {
+      return errors;
+    }
+    var named = new LinkedHashMap<String, String>();
+    errors.forEach((name, error) -> named.put("oneOf[" + type + "]." + name, error));
+    return named;
   }
 
   private Method method(String verb, String template) {

@@ -1,5 +1,7 @@
 package pivm.simulator.schema;
 
+import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -17,6 +19,22 @@ final class Formats {
   private static final String STORAGE_ID = "(?i:[a-z][a-z0-9\\-_.]*[a-z0-9])";
   private static final Set<String> CONTENT =
       Set.of("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none");
+
+  private static final List<String> CPU_FLAGS =
+      List.of(
+          "aes",
+          "amd-no-ssb",
+          "amd-ssbd",
+          "hv-evmcs",
+          "hv-tlbflush",
+          "ibpb",
+          "md-clear",
+          "nested-virt",
+          "pcid",
+          "pdpe1gb",
+          "spec-ctrl",
+          "ssbd",
+          "virt-ssbd");
 
   /** A format's pattern, and the error message for values that don't match. */
   private record Rule(Pattern pattern, UnaryOperator<String> message) {}
@@ -36,6 +54,19 @@ final class Formats {
           rule("ipv4", IPV4, v -> "value does not look like a valid IPv4 address"),
           rule("ipv6", IPV6, v -> "value does not look like a valid IPv6 address"),
           rule("ip", IPV4 + "|" + IPV6, v -> "value does not look like a valid IP address"),
+          rule(
+              "lxc-ip-with-ll-iface",
+              IPV4 + "|" + IPV6 + "|fe80:[0-9a-fA-F:]+%[a-zA-Z][\\w.:]+",
+              v -> "value does not look like a valid IP address"),
+          rule("pve-ha-node", DNS + "(?::\\d+)?", v -> "value does not look like a valid ha node"),
+          rule(
+              "pve-lxc-dev-string",
+              "(?!.*/\\.\\.?(?:/|$))/dev/.*",
+              v -> v + " is not a valid device path"),
+          rule(
+              "pve-lxc-mp-string",
+              "(?s)(?!\\.\\./|.*/\\.\\.?(?:/|$)).*",
+              v -> v + " contains illegal character sequences"),
           rule(
               "CIDR",
               IPV4 + "/\\d+|" + IPV6 + "/\\d+",
@@ -81,10 +112,6 @@ final class Formats {
               "\\d+(?:\\.\\d+)?(?:[KMGT](?:iB)?)?",
               v -> "value does not look like a valid disk size: " + v),
           rule(
-              "pve-hotplug-features",
-              "0|1|(?:(?:network|disk|cpu|memory|usb|cloudinit)(?:[,; ]+|$))+",
-              v -> "unable to parse hotplug option"),
-          rule(
               "pve-qm-bootdisk",
               "(?:ide|sata|scsi|virtio|efidisk|tpmstate)\\d+",
               v -> "invalid boot disk '" + v + "'"),
@@ -108,7 +135,12 @@ final class Formats {
           rule(
               "pve-poolid",
               "[A-Za-z0-9.\\-_]+(?:/[A-Za-z0-9.\\-_]+){0,2}",
-              v -> "pool name '" + v + "' contains invalid characters"),
+              v ->
+                  "pool name '"
+                      + v
+                      + (v.split("/").length > 3
+                          ? "' nested too deeply (max levels = 3)"
+                          : "' contains invalid characters")),
           rule(
               "pve-realm",
               "[A-Za-z][A-Za-z0-9.\\-_]+",
@@ -116,7 +148,7 @@ final class Formats {
           rule(
               "pve-ha-resource-id",
               "[a-z]+:\\S+",
-              v -> "unable to parse HA resource ID '" + v + "'"),
+              v -> "value does not look like a valid ha resource id"),
           rule(
               "pve-ha-resource-or-vm-id",
               "[a-z]+:\\S+|\\d+",
@@ -204,6 +236,13 @@ final class Formats {
     switch (format) {
       case "pve-storage-id" -> storageId(value);
       case "pve-calendar-event" -> CalendarEvents.check(value);
+      case "pve-ct-timezone" -> {
+        if (!value.matches("host|UTC")
+            && !(value.contains("/") && ZoneId.getAvailableZoneIds().contains(value))) {
+          throw new FormatException("invalid time zone '" + value + "'\n");
+        }
+      }
+      case "pve-hotplug-features" -> hotplug(value);
       case "pve-storage-content" -> {
         if (!CONTENT.contains(value)) {
           throw new FormatException("invalid content type '" + value + "'\n");
@@ -235,6 +274,14 @@ final class Formats {
     }
   }
 
+  private static void hotplug(String value) {
+    for (String feature : value.matches("[01]") ? new String[0] : value.split("[,;\\s]+")) {
+      if (!feature.matches("|network|disk|cpu|memory|usb|cloudinit")) {
+        throw new FormatException("invalid hotplug feature '" + feature + "'\n");
+      }
+    }
+  }
+
   private static void storageId(String value) {
     if (value.length() < 2) {
       throw new FormatException("storage ID '" + value + "' cannot be shorter than 2 characters\n");
@@ -246,6 +293,13 @@ final class Formats {
 
   private static void cpuType(Map<String, Parameter> parts, String value) {
     String type = new PropertyString(parts).parse(value).getOrDefault("cputype", "kvm64");
+    for (String flag :
+        new PropertyString(parts).parse(value).getOrDefault("flags", "").split(";")) {
+      if (!flag.isEmpty() && !CPU_FLAGS.contains(flag.substring(1))) {
+        throw new FormatException(
+            "VM-specific CPU flags must be a subset of: " + String.join(", ", CPU_FLAGS) + "\n");
+      }
+    }
     var models = parts.get("reported-model");
     if (models != null
         && !type.startsWith("custom-")

@@ -60,6 +60,10 @@ public final class Values {
     if (key.equals("cipassword")) {
       return "**********";
     }
+    if (value.isEmpty()) {
+      // Proxmox reads the blank after the colon as the value of a VM's empty line.
+      return kind == Kind.QEMU && !key.equals("description") ? " " : "";
+    }
     if (key.equals("description")) {
       // Descriptions are stored as comment lines. When read back, a container's description ends
       // with a line feed, but a VM's doesn't.

@@ -136,7 +136,7 @@ final class BackupJobs {
     var given = call.rest();
     checkRoot(call, given.keySet());
     given.forEach((name, value) -> {
-      if (value.contains("\n") && !name.equals("notes-template")) {
+      if (value.contains("\n") && !name.equals("notes-template") && !name.equals("exclude-path")) {
         throw ApiError.die("property contains a line feed");
       }
     });

@@ -2,6 +2,7 @@ package pivm.simulator.api.guest;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
@@ -48,12 +49,14 @@ final class HaRuleApi {
   private static @Nullable Void create(Call call) {
     String name = call.need("rule");
     var rules = call.cluster().haRules();
+    String errorPrefix = "create ha rule failed: ";
+    SectionValues.checkOneLine(call, "");
     if (rules.containsKey(name)) {
-      throw ApiError.die("create HA rule failed: HA rule ID '" + name + "' already defined");
+      throw ApiError.die(errorPrefix + "HA rule '" + name + "' already defined");
     }
-    checkResources(call, "create HA rule failed: ");
+    checkMembers(call, errorPrefix);
     var rule = new Doc();
-    call.rest().forEach((key, value) -> rule.put(key, HaApi.number(value)));
+    settings(call).forEach((key, value) -> rule.put(key, HaApi.number(value)));
     rules.put(name, rule.put("order", rules.size() + 1));
     call.cluster().changed();
     return null;
@@ -75,8 +78,18 @@ final class HaRuleApi {
     if (rule == null) {
       throw ApiError.die(errorPrefix + "HA rule '" + name + "' does not exist");
     }
-    checkResources(call, errorPrefix);
-    var settings = call.rest();
+    SectionValues.checkOneLine(call, errorPrefix);
+    checkMembers(call, errorPrefix);
+    for (String key : Call.list(call.get("delete"))) {
+      if (!List.of("comment", "disable", "strict", "affinity", "nodes", "resources")
+          .contains(key)) {
+        throw ApiError.die(errorPrefix + "no such option '" + key + "'");
+      }
+      if (key.equals("nodes") || key.equals("resources")) {
+        throw ApiError.die(errorPrefix + "unable to delete required option '" + key + "'");
+      }
+    }
+    var settings = settings(call);
     settings.keySet().removeAll(List.of("rule", "type", "delete", "digest"));
     settings.forEach((key, value) -> rule.put(key, HaApi.number(value)));
     Call.list(call.get("delete")).forEach(rule::remove);
@@ -97,13 +110,39 @@ final class HaRuleApi {
         });
   }
 
-  /** A rule may only refer to resources that are managed by HA. */
-  private static void checkResources(Call call, String errorPrefix) {
+  /**
+   * Returns the values to store. Proxmox ignores {@code disable=0}; only deleting it enables a
+   * rule.
+   */
+  private static Map<String, String> settings(Call call) {
+    var settings = call.rest();
+    settings.remove("disable", "0");
+    for (String list : List.of("resources", "nodes")) {
+      settings.computeIfPresent(
+          list, (_, value) -> String.join(",", new TreeSet<>(Call.list(value))));
+    }
+    return settings;
+  }
+
+  /** A rule may only refer to resources that are managed by HA, and to nodes that exist. */
+  private static void checkMembers(Call call, String errorPrefix) {
+    for (String list : List.of("resources", "nodes")) {
+      if (call.get(list) != null && Call.list(call.get(list)).isEmpty()) {
+        throw ApiError.die(errorPrefix + "no " + list + " were specified");
+      }
+    }
     var unmanaged = new TreeSet<>(Call.list(call.get("resources")));
     unmanaged.removeAll(call.cluster().haResources().keySet());
     if (!unmanaged.isEmpty()) {
       throw ApiError.die(
           errorPrefix + "cannot use unmanaged resource(s) " + String.join(", ", unmanaged) + ".");
+    }
+    var unknown = new TreeSet<String>();
+    Call.list(call.get("nodes")).forEach(node -> unknown.add(node.replaceFirst(":.*", "")));
+    call.cluster().nodes().forEach(node -> unknown.remove(node.name()));
+    if (!unknown.isEmpty()) {
+      throw ApiError.die(
+          errorPrefix + "cannot use non-existent node(s) " + String.join(", ", unknown) + ".");
     }
   }
 

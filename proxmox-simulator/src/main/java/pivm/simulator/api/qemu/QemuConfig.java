@@ -351,12 +351,25 @@ public final class QemuConfig {
       if (Drive.parse(value).isCdrom() && !Drive.parse(value).isCloudInit() && boot.append(key)) {
         modified.add("boot");
       }
+    } else if (key.equals("description") && value.isEmpty()) {
+      config.remove(key);
     } else if (key.equals("cipassword")) {
       config.keep(key);
       config.put(key, Credentials.hash(cluster, value));
     } else {
       rights.checkDevice(key, value);
+      if (key.equals("machine")) {
+        MachineType.check(value);
+      }
       config.putPending(key, normal(config, key, value));
+      if (key.equals("ostype")
+          && !modified.contains("machine")
+          && !config.pending().containsKey("machine")) {
+        String pinned = MachineType.pinned(config.get("machine"), value);
+        if (pinned != null) {
+          config.putPending("machine", pinned);
+        }
+      }
     }
   }
 
