@@ -83,7 +83,7 @@ record Comparison(int calls, int skipped, long disturbed, List<Difference> diffe
     unequal.values().removeIf(both -> both.getFirst().equals(both.getLast()));
     // A container's system is detected in the template's files, which the simulator doesn't have.
     if (real.reads().stream().anyMatch(path -> path.contains("/lxc/"))
-        && !real.call().parameters().containsKey("ostype")) {
+        && !(real.accepted() && real.call().parameters().containsKey("ostype"))) {
       unequal.remove("ostype");
     }
     return unequal;

@@ -147,7 +147,10 @@ public final class Api {
       return errors;
     }
     var named = new LinkedHashMap<String, String>();
-    errors.forEach((name, error) -> named.put("oneOf[" + type + "]." + name, error));
+    errors.forEach((name, error) ->
+        named.put(
+            error.startsWith("property is not defined") ? name : "oneOf[" + type + "]." + name,
+            error));
     return named;
   }
 

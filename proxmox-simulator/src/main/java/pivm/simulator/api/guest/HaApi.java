@@ -95,8 +95,16 @@ public final class HaApi {
     return guest != null && (guest.kind() == Kind.QEMU) == vm ? guest : null;
   }
 
+  private static void refuseGroup(Call call) {
+    if (call.get("group") != null) {
+      throw ApiError.die("invalid parameter 'group': ha groups have been migrated to rules");
+    }
+  }
+
   private static @Nullable Void create(Call call) {
     String sid = sid(call);
+    refuseGroup(call);
+    SectionValues.checkOneLine(call, "");
     var guest = guestOf(call.cluster(), sid);
     if (guest == null) {
       throw ApiError.die("resource '" + sid + "' does not exist in cluster");
@@ -135,7 +143,9 @@ public final class HaApi {
   }
 
   private static @Nullable Void update(Call call) {
+    refuseGroup(call);
     var resource = existing(call);
+    SectionValues.checkOneLine(call, "update resources config failed: ");
     var digest = call.get("digest");
     if (digest != null && !digest.equals(digest(call.cluster()))) {
       throw ApiError.die(

@@ -81,8 +81,8 @@ final class HaRuleApi {
     SectionValues.checkOneLine(call, errorPrefix);
     checkMembers(call, errorPrefix);
     for (String key : Call.list(call.get("delete"))) {
-      if (!List.of("comment", "disable", "strict", "affinity", "nodes", "resources")
-          .contains(key)) {
+      boolean ofNodes = "node-affinity".equals(rule.text("type"));
+      if (!key.matches("comment|disable|resources|" + (ofNodes ? "strict|nodes" : "affinity"))) {
         throw ApiError.die(errorPrefix + "no such option '" + key + "'");
       }
       if (key.equals("nodes") || key.equals("resources")) {
