@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HostingFacts;
@@ -24,7 +25,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.outage.StartNeeds;
-import pivm.engine.rails.backup.ServedStorages;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
@@ -86,11 +86,11 @@ final class HostingReading {
   }
 
   private Map<String, Integer> servers() {
-    var served = ServedStorages.of(inventory);
+    var served = Dependencies.of(inventory);
     var servers = new TreeMap<String, Integer>();
     for (Storage storage : inventory.storages().values()) {
       inventory.guests().values().stream()
-          .filter(guest -> guest.running() && served.isBy(guest, storage))
+          .filter(guest -> guest.running() && served.serves(guest, storage))
           .findFirst()
           .ifPresent(guest -> servers.put(storage.id(), guest.vmid()));
     }

@@ -2,6 +2,7 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -264,5 +266,19 @@ public record ReviewRequest(
       access = from.access;
       time = from.time;
     }
+  }
+
+  /** Returns the dependencies, including the addresses that the pre-flight checks have found. */
+  public Dependencies dependencies() {
+    var hosts = new HashMap<Integer, Set<String>>();
+    preflights()
+        .forEach((vmid, preflight) -> {
+          var found = new HashSet<>(preflight.duty().servers());
+          if (preflight.addresses() instanceof Preflight.Reading.Known(var known)) {
+            found.addAll(known);
+          }
+          hosts.put(vmid, found);
+        });
+    return new Dependencies(inventory(), hosts);
   }
 }

@@ -61,6 +61,9 @@ final class LossText {
     Duration last = check.lastDown();
     String before = last == null ? "" : ", last time for " + SpelledNumbers.passed(last);
     losses.running("Down meanwhile" + before, last != null);
+    if (check.dependents() instanceof Reading.Known) {
+      losses.list(check.dependents(), "Needed by: ");
+    }
     return losses.sentences;
   }
 

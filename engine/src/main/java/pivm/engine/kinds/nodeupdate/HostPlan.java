@@ -320,7 +320,9 @@ final class HostPlan {
     if (evacuation != null) {
       warnings.addAll(
           StoppedGuests.missed(
-              evacuation, observation.inventory(), observation.declared().order()));
+              evacuation,
+              observation.inventory(),
+              observation.declared().order(observation.inventory())));
     }
     if (!manifest.window()) {
       note(

@@ -132,7 +132,8 @@ public record NodeMaintenance(
     unmoved.forEach(plan::note);
     checkNamed(parameters, plan, inventory, out);
     plan.held(parameters.held());
-    StoppedGuests.missed(guests, inventory, parameters.declared().order()).forEach(plan::note);
+    StoppedGuests.missed(guests, inventory, parameters.declared().order(inventory))
+        .forEach(plan::note);
     boolean done =
         out != null
             && out.emptied()

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NeededGuest;
 import pivm.engine.kinds.power.CephCluster.Noout;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
@@ -60,7 +61,7 @@ final class PowerPlan {
   PowerPlan(Inventory inventory, DesiredState entries, PowerTimes times, String entryNode) {
     this.inventory = inventory;
     this.entries = entries;
-    this.needs = StartOrder.of(entries);
+    this.needs = Dependencies.of(inventory).order(StartOrder.of(entries));
     this.times = times;
     this.entryNode = entryNode;
     this.cluster = Objects.requireNonNullElse(inventory.cluster().name(), entryNode);

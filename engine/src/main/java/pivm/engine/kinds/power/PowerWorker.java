@@ -11,12 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NeededGuest;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
@@ -40,6 +44,7 @@ final class PowerWorker implements OperationWorker {
   private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
 
   private static final Duration CEPH = Duration.ofMinutes(10);
+  private static final Duration STORAGE = Duration.ofMinutes(5);
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private final Store store;
@@ -212,6 +217,7 @@ final class PowerWorker implements OperationWorker {
       return WorkEnd.refused(name + " is gone");
     }
     if (!guest.running()) {
+      await(context, STORAGE, () -> offlineStorage(guest, context));
       String problem;
       try {
         problem = task(context, call(guest, "start"));
@@ -242,6 +248,23 @@ final class PowerWorker implements OperationWorker {
       new NeededGuest(context, shell).await(guest, health);
     }
     return WorkEnd.done(name + (guest.running() ? " is already running" : " is started"));
+  }
+
+  /** After a power cut, the server of a network storage may still be booting. */
+  private static @Nullable String offlineStorage(ObservedGuest guest, WorkContext context) {
+    Inventory inventory = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    for (String id : Dependencies.storagesOf(guest)) {
+      Storage storage = inventory.storage(id);
+      if (storage != null
+          && storage.onNode(guest.node())
+          && !Dependencies.of(inventory).hostsOf(storage).isEmpty()) {
+        ApiCall status = ApiCall.get("/nodes/" + guest.node() + "/storage/" + id + "/status");
+        if (!context.proxmox().call(status).asObject().flag("active")) {
+          return "for the storage " + id;
+        }
+      }
+    }
+    return null;
   }
 
   private WorkEnd end(PowerOperation.EndStart end, WorkContext context)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -59,10 +60,7 @@ public final class StartOrder {
       if (guest.needs().shared() && named.contains(guest.vmid())) {
         continue;
       }
-      for (int needed : named) {
-        needs.computeIfAbsent(guest.vmid(), _ -> new TreeSet<>()).add(needed);
-        neededBy.computeIfAbsent(needed, _ -> new TreeSet<>()).add(guest.vmid());
-      }
+      named.forEach(needed -> link(guest.vmid(), needed));
     }
   }
 
@@ -203,5 +201,33 @@ public final class StartOrder {
       cycle.addFirst(at);
     } while (at != first);
     return List.copyOf(cycle);
+  }
+
+  /**
+   * Returns an order with further dependencies. These are facts, so a declared need that
+   * contradicts one is left out.
+   *
+   * @param users the guests that can't run without a guest, by that guest's VMID
+   */
+  public StartOrder with(Map<Integer, Set<Integer>> users) {
+    var all = new StartOrder(new DesiredState(List.of()));
+    all.byName.putAll(byName);
+    all.declared.addAll(declared);
+    needs.forEach((vmid, needed) -> needed.forEach(one -> all.link(vmid, one)));
+    users.forEach((server, own) -> {
+      for (int needed : List.copyOf(all.needs.getOrDefault(server, new TreeSet<>()))) {
+        if (!Collections.disjoint(all.closure(List.of(needed)), own)) {
+          all.needs.getOrDefault(server, new TreeSet<>()).remove(needed);
+          all.neededBy.getOrDefault(needed, new TreeSet<>()).remove(server);
+        }
+      }
+      own.forEach(user -> all.link(user, server));
+    });
+    return all;
+  }
+
+  private void link(int vmid, int needed) {
+    needs.computeIfAbsent(vmid, _ -> new TreeSet<>()).add(needed);
+    neededBy.computeIfAbsent(needed, _ -> new TreeSet<>()).add(vmid);
   }
 }

@@ -1,36 +1,33 @@
 package pivm.engine.model.outage;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Result;
-import pivm.engine.model.outage.StartNeeds.Kind;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Handles guests that act as storage servers. The prediction for such a server also affects the
  * guests whose disks it stores.
  */
 final class StorageServers {
-  private final Map<String, Integer> servers;
-  private final Map<String, List<ObservedGuest>> users = new HashMap<>();
+  private final Inventory inventory;
+
+  /** The users of each running guest that serves a storage, with the storages that they use. */
+  private final SortedMap<Integer, SortedMap<Integer, SortedSet<String>>> users = new TreeMap<>();
 
   StorageServers(Inventory inventory) {
-    this.servers = new TreeMap<>(inventory.hosting().servers());
+    this.inventory = inventory;
+    var dependencies = Dependencies.of(inventory);
     for (ObservedGuest guest : inventory.guests().values()) {
-      GuestConfig config = guest.config();
-      if (config != null && guest.running() && !servers.isEmpty()) {
-        StartNeeds.of(config).items().stream()
-            .filter(item -> item.sort() == Kind.DISK || item.sort() == Kind.UNREPLICATED_DISK)
-            .map(StartNeeds.Item::storage)
-            .distinct()
-            .forEach(id -> users.computeIfAbsent(id, _ -> new ArrayList<>()).add(guest));
+      if (guest.running() && !dependencies.servedBy(guest).isEmpty()) {
+        users.put(guest.vmid(), dependencies.storageUsers(guest));
       }
     }
   }
@@ -38,17 +35,17 @@ final class StorageServers {
   List<GuestOutcome> follow(List<GuestOutcome> outcomes) {
     Map<Integer, GuestOutcome> all = new LinkedHashMap<>();
     outcomes.forEach(one -> all.put(one.guest().vmid(), one));
-    servers.forEach((storage, vmid) -> {
+    users.forEach((vmid, own) -> {
       GuestOutcome server = all.get(vmid);
-      if (server == null) {
-        return;
-      }
-      for (ObservedGuest user : users.getOrDefault(storage, List.of())) {
-        all.merge(
-            user.vmid(),
-            without(storage, server, user),
-            (own, passed) -> passed.fate().compareTo(own.fate()) < 0 ? passed : own);
-      }
+      own.forEach((other, storages) -> {
+        ObservedGuest user = inventory.guest(other);
+        if (server != null && user != null && user.running()) {
+          all.merge(
+              other,
+              without(storages.getFirst(), server, user),
+              (first, passed) -> passed.fate().compareTo(first.fate()) < 0 ? passed : first);
+        }
+      });
     });
     return List.copyOf(all.values());
   }

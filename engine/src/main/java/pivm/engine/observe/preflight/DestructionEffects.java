@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -18,7 +19,6 @@ import pivm.engine.observe.SavedConfig;
 import pivm.engine.observe.VolumeReading;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
-import pivm.engine.rails.move.DependentGuests;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.ApiCall;
@@ -150,12 +150,13 @@ final class DestructionEffects {
    * Returns the objects that depend on the guest. Objects that might depend on it but can't be
    * checked are included too.
    */
-  static Reading<List<String>> dependents(ObservedGuest guest, Inventory inventory) {
-    List<String> all = new ArrayList<>();
-    for (int clone : DependentGuests.linkedClones(guest.vmid(), inventory)) {
+  static Reading<List<String>> dependents(
+      ObservedGuest guest, Inventory inventory, List<String> storageUsers) {
+    List<String> all = new ArrayList<>(storageUsers);
+    for (int clone : Dependencies.of(inventory).linkedClones(guest.vmid())) {
       all.add("the linked clone " + name(clone, inventory));
     }
-    for (VolumeUses.Use use : DependentGuests.users(guest.vmid(), inventory)) {
+    for (VolumeUses.Use use : Dependencies.of(inventory).sharedVolumes(guest.vmid())) {
       all.add(use.place() + " (" + use.volume() + ")");
     }
     VolumeUses uses = inventory.uses();

@@ -4,11 +4,11 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
@@ -74,7 +74,7 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
     var cards = new HashSet<String>();
     var addresses = new HashSet<>(known);
     for (NetworkCard card : NetworkCard.of(guest.type(), guest.config().values())) {
-      card.networks().forEach(network -> addresses.add(network.address()));
+
       if (card.mac() != null) {
         cards.add(card.mac().toLowerCase(Locale.ROOT));
       }
@@ -87,13 +87,14 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
           }
         });
     var servers = new TreeSet<String>();
-    Map<String, Boolean> asked = new TreeMap<>();
+    var dependencies = new Dependencies(inventory, Map.of(guest.vmid(), addresses));
     inventory.storages().values().stream()
-        .map(storage -> storage.server())
-        .filter(server -> server != null && is(guest, server, addresses, asked))
-        .forEach(server -> servers.add(String.valueOf(server).toLowerCase(Locale.ROOT)));
+        .flatMap(storage -> dependencies.hostsOf(storage).stream())
+        .distinct()
+        .filter(server -> is(guest, server, dependencies))
+        .forEach(servers::add);
     String git = host();
-    boolean isGit = git != null && is(guest, git, addresses, asked);
+    boolean isGit = git != null && is(guest, git, dependencies);
     if (isGit) {
       servers.add(git);
     }
@@ -118,15 +119,8 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
         : null;
   }
 
-  private boolean is(
-      ObservedGuest guest, String server, Set<String> addresses, Map<String, Boolean> asked) {
-    return asked.computeIfAbsent(
-        server.toLowerCase(Locale.ROOT),
-        host -> {
-          String name = guest.name().toLowerCase(Locale.ROOT);
-          return (!name.isEmpty() && (host.equals(name) || host.startsWith(name + ".")))
-              || addresses.contains(host)
-              || around.addresses(host).stream().anyMatch(addresses::contains);
-        });
+  private boolean is(ObservedGuest guest, String host, Dependencies dependencies) {
+    return dependencies.isHost(guest, host)
+        || around.addresses(host).stream().anyMatch(address -> dependencies.isHost(guest, address));
   }
 }

@@ -3,18 +3,24 @@ package pivm.engine.observe.preflight;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -68,6 +74,7 @@ public final class PreflightReader {
         addresses instanceof Reading.Known(var knownAddresses)
             ? Set.copyOf(knownAddresses)
             : Set.of();
+    GuestRole role = roles.of(guest, inventory, reported);
     return new Preflight(
         guest.type(),
         guest.vmid(),
@@ -88,10 +95,11 @@ public final class PreflightReader {
         guest.ha() == null ? "" : guest.ha().state(),
         guest.config() != null && "1".equals(guest.config().value("protection")),
         effects.replication(),
-        DestructionEffects.dependents(guest, inventory),
+        DestructionEffects.dependents(
+            guest, inventory, running ? storageUsers(guest, inventory, role) : List.of()),
         effects.alsoRemoved(inventory),
         null,
-        roles.of(guest, inventory, reported),
+        role,
         null,
         effects.jobPlaces());
   }
@@ -191,5 +199,28 @@ public final class PreflightReader {
                 "services", guest.subject(), "it doesn't use systemd, OpenRC or s6")
             : Reading.of(names),
         Reading.of(listing.ports()));
+  }
+
+  /** Describes the running guests that lose their disks while this guest is down. */
+  private List<String> storageUsers(ObservedGuest guest, Inventory inventory, GuestRole role) {
+    Map<Integer, Set<String>> hosts = Map.of(guest.vmid(), role.servers());
+    if (new Dependencies(inventory, hosts).servedBy(guest).isEmpty()) {
+      return List.of();
+    }
+    Inventory all = Observer.over(proxmox).withAddresses(inventory);
+    List<String> users = new ArrayList<>();
+    new Dependencies(all, hosts)
+        .storageUsers(guest)
+        .forEach((vmid, storages) -> {
+          ObservedGuest user = all.guest(vmid);
+          if (user != null && user.running()) {
+            users.add(user.subject() + " (disks on " + SpelledNumbers.list(storages) + ")");
+          }
+        });
+    all.guests().values().stream()
+        .filter(other -> other.running() && other.config() == null)
+        .forEach(other ->
+            users.add("perhaps " + other.subject() + ", whose configuration can't be read"));
+    return users;
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -71,8 +72,7 @@ sealed interface FallbackBackup {
     }
     if (BackupFirst.isAsked(guest.vmid(), request)) {
       String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
-      return make(
-          guest, notes, ServedStorages.of(guest, request), request.policy().backupStorage());
+      return make(guest, notes, request.dependencies(), request.policy().backupStorage());
     }
     Recent recent = recent(guest, meaning, request);
     return recent != null
@@ -80,7 +80,7 @@ sealed interface FallbackBackup {
         : make(
             guest,
             OwnBackups.notes(guest, meaning),
-            ServedStorages.of(guest, request),
+            request.dependencies(),
             request.policy().backupStorage());
   }
 
@@ -137,7 +137,7 @@ sealed interface FallbackBackup {
 
   /** Plans a backup of all disks that are included in the guest's backups. */
   static FallbackBackup make(
-      ObservedGuest guest, String notes, ServedStorages served, @Nullable String wanted) {
+      ObservedGuest guest, String notes, Dependencies served, @Nullable String wanted) {
     Inventory inventory = served.inventory();
     List<GuestDisk> disks = GuestDisk.of(guest);
     long bytes = 0;
@@ -175,7 +175,7 @@ sealed interface FallbackBackup {
   private static @Nullable Storage storage(
       ObservedGuest guest,
       long bytes,
-      ServedStorages served,
+      Dependencies served,
       @Nullable String wanted,
       List<String> older,
       List<String> reasons) {
@@ -190,7 +190,7 @@ sealed interface FallbackBackup {
       }
       Long available = available(storage, node);
       String full = ProtectedBackups.full(guest, storage, served.inventory());
-      if (served.isBy(guest, storage)) {
+      if (served.serves(guest, storage)) {
         reasons.add(storage.id() + " is served by " + guest.subject() + " itself");
       } else if (available == null) {
         reasons.add("the free space of " + storage.id() + " on " + node + " is unknown");

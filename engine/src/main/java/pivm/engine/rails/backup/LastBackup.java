@@ -3,6 +3,7 @@ package pivm.engine.rails.backup;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -22,7 +23,7 @@ import pivm.engine.rails.SpelledNumbers;
 public record LastBackup(Operation.@Nullable Backup operation, String terms, String refusal) {
   /** Plans the backup made before a guest is replaced. */
   public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
-    return before("it was replaced", guest, ServedStorages.of(inventory), policy);
+    return before("it was replaced", guest, Dependencies.of(inventory), policy);
   }
 
   /** Plans the backup made before a guest is replaced by an older backup. */
@@ -31,7 +32,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return with(
         BackupPurpose.notesBeforeRestore(guest),
         guest,
-        ServedStorages.of(inventory),
+        Dependencies.of(inventory),
         policy.backupStorage());
   }
 
@@ -41,7 +42,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    * @param loss the action, as in {@code it was destroyed}
    */
   static LastBackup before(
-      String loss, ObservedGuest guest, ServedStorages served, RailPolicy policy) {
+      String loss, ObservedGuest guest, Dependencies served, RailPolicy policy) {
     return with(BackupPurpose.notesBefore(loss, guest), guest, served, policy.backupStorage());
   }
 
@@ -49,7 +50,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    * @param storage null for the one with the most free space
    */
   static LastBackup with(
-      String notes, ObservedGuest guest, ServedStorages served, @Nullable String storage) {
+      String notes, ObservedGuest guest, Dependencies served, @Nullable String storage) {
     if (guest.config() == null) {
       // Without the guest's configuration, PIVM can't tell which disks are excluded from backups.
       return new LastBackup(null, "", "its configuration could not be read");

@@ -2,6 +2,7 @@ package pivm.engine.rails.backup;
 
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -17,7 +18,7 @@ public final class RequestedBackup {
    */
   public static LastBackup of(
       ObservedGuest guest, @Nullable String storage, Inventory inventory, RailPolicy policy) {
-    var served = ServedStorages.of(inventory);
+    var served = Dependencies.of(inventory);
     if (storage != null) {
       Storage named = inventory.storage(storage);
       return named != null && named.content().contains("backup") && named.onNode(guest.node())

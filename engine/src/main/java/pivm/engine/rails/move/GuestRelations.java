@@ -1,6 +1,7 @@
 package pivm.engine.rails.move;
 
 import java.util.List;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestSelector;
@@ -22,5 +23,10 @@ public record GuestRelations(DesiredState entries, List<GuestSelector> groups) {
 
   public StartOrder order() {
     return StartOrder.of(entries);
+  }
+
+  /** Also counts the storages that guests serve as needs. */
+  public StartOrder order(Inventory inventory) {
+    return Dependencies.of(inventory).order(order());
   }
 }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -195,7 +196,7 @@ public final class MigrationObstacles {
   }
 
   private boolean hasClones() {
-    return !DependentGuests.linkedClones(guest.vmid(), inventory).isEmpty();
+    return !Dependencies.of(inventory).linkedClones(guest.vmid()).isEmpty();
   }
 
   /** True if the target node has the storage; otherwise adds an obstacle. */

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -30,7 +31,6 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.KnownBackups;
-import pivm.engine.rails.move.DependentGuests;
 import pivm.engine.rails.review.Rails;
 
 /**
@@ -111,7 +111,7 @@ public final class DestructiveRail implements RailRule {
           .advising("set \"protection\": 0 and apply that first");
     }
     if (destroys) {
-      SortedSet<Integer> clones = DependentGuests.linkedClones(step.vmid(), before.inventory());
+      SortedSet<Integer> clones = Dependencies.of(before.inventory()).linkedClones(step.vmid());
       clones.removeIf(vmid -> before.guest(vmid) == null);
       if (!clones.isEmpty()) {
         return Verdict.blocked(

@@ -7,11 +7,13 @@ import static pivm.engine.rails.World.settings;
 import static pivm.engine.rails.backup.SnapshotRailTest.step;
 import static pivm.engine.rails.backup.SnapshotRailTest.world;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -160,10 +162,10 @@ class BackupFirstTest {
   @Test
   void anAddressThatTheGuestHasByItselfCountsToo() {
     World world = destroyed();
-    var address = new ServedStorages(world.inventory(), Set.of("10.0.0.9"));
+    var address = new Dependencies(world.inventory(), Map.of(210, Set.of("10.0.0.9")));
     ObservedGuest guest = Objects.requireNonNull(world.inventory().guest(210));
     Storage storage = world.served("local", "10.0.0.9").storages.get("local");
-    assertThat(address.isBy(guest, Objects.requireNonNull(storage))).isTrue();
+    assertThat(address.serves(guest, Objects.requireNonNull(storage))).isTrue();
   }
 
   @Test

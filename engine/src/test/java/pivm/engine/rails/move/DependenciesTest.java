@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.rails.World;
 
 /** Finds all guests that use another guest's volumes. */
-class DependentGuestsTest {
+class DependenciesTest {
   private final World world =
       new World()
           .node("pve-01", 100, 10)
@@ -41,18 +42,18 @@ class DependentGuestsTest {
             List.of(
                 use(330, "thin:base-9000-disk-0/vm-330-disk-0"), use(331, "thin:vm-331-disk-0")),
             List.of());
-    assertThat(DependentGuests.linkedClones(9000, world.inventory()))
+    assertThat(Dependencies.of(world.inventory()).linkedClones(9000))
         .containsExactly(310, 311, 320, 330);
   }
 
   @Test
   void whoUsesItsVolumesIsFoundWhereThatWasRead() {
-    assertThat(DependentGuests.users(310, world.inventory())).isEmpty();
+    assertThat(Dependencies.of(world.inventory()).sharedVolumes(310)).isEmpty();
     VolumeUses.Use other = use(311, "thin:vm-310-disk-0");
     world.uses =
         new VolumeUses(
             List.of(use(310, "thin:vm-310-disk-0"), other, use(312, "thin:vm-312-disk-0")),
             List.of());
-    assertThat(DependentGuests.users(310, world.inventory())).containsExactly(other);
+    assertThat(Dependencies.of(world.inventory()).sharedVolumes(310)).containsExactly(other);
   }
 }

@@ -1,0 +1,5 @@
+/** What guests depend on. Free of side effects. */
+@NullMarked
+package pivm.engine.model.dependency;
+
+import org.jspecify.annotations.NullMarked;
