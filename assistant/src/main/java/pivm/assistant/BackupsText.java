@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.backup.BackupJob;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.Backup;
@@ -26,7 +26,7 @@ record BackupsText(ToolContext context) {
     var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>(List.of(text.summary(status)));
     for (State state : State.values()) {
-      List<GuestBackup> guests = status.in(state);
+      List<GuestBackup> guests = status.in(state).stream().filter(one -> !one.exempt()).toList();
       if (state != State.CURRENT && !guests.isEmpty()) {
         lines.add(
             BackupText.heading(state)
@@ -34,7 +34,10 @@ record BackupsText(ToolContext context) {
                 + (guests.size() == status.guests().size() ? "all" : named(guests, text)));
       }
     }
-    List<GuestBackup> failed = status.having(BackupGap.FAILED_REHEARSAL);
+    var flawed = new TreeMap<String, List<GuestBackup>>();
+status.guests().values().forEach(one -> one.flaws().values().forEach(flaw -> flawed.computeIfAbsent(flaw, _ -> new ArrayList<>()).add(one)));
+flawed.forEach((flaw, guests) -> lines.add(named(guests, text) + ": " + UntrustedText.sentence(flaw, context.seen())));
+List<GuestBackup> failed = status.having(BackupGap.FAILED_REHEARSAL);
     if (!failed.isEmpty()) {
       lines.add(
           BackupText.gap(BackupGap.FAILED_REHEARSAL, failed.size()) + ": " + named(failed, text));
@@ -52,12 +55,12 @@ record BackupsText(ToolContext context) {
       lines.add("Disks that no job backs up: " + disks);
     }
     lines.addAll(UntrustedText.unread(status.unread(), context.seen()));
-    List<BackupJob> jobs = status.jobs();
+    List<JobContent> jobs = status.jobs();
     if (jobs != null) {
       jobs.forEach(job ->
           lines.add(
               "Job "
-                  + UntrustedText.value(job.id())
+                  + UntrustedText.value(job.job().id())
                   + ", "
                   + UntrustedText.value(BackupText.job(job))));
     }

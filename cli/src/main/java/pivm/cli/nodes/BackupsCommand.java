@@ -13,7 +13,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.backup.BackupJob;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
@@ -65,7 +65,7 @@ public final class BackupsCommand implements Command {
     boolean good =
         status.having(BackupGap.FAILED_REHEARSAL).isEmpty()
             && status.guests().values().stream()
-                .allMatch(one -> one.state() == State.CURRENT || one.state() == State.UNKNOWN);
+                .allMatch(one -> one.current() || one.exempt() || (one.state() == State.UNKNOWN && one.flaws().isEmpty()));
     return !good ? ExitCode.DIFFERENCES : known ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
@@ -78,7 +78,7 @@ public final class BackupsCommand implements Command {
             .right("VMID")
             .spare("Storage", "Left out");
     status.guests().values().stream()
-        .sorted(Comparator.comparing(GuestBackup::state))
+        .sorted(Comparator.comparing(GuestBackup::exempt).thenComparing(GuestBackup::state).thenComparing(GuestBackup::current))
         .forEach(one -> {
           var last = one.last();
           table.row(
@@ -91,7 +91,7 @@ public final class BackupsCommand implements Command {
               text.state(one));
         });
     output.table(table.build());
-    List<BackupJob> jobs = status.jobs();
+    List<JobContent> jobs = status.jobs();
     if (jobs != null && !jobs.isEmpty()) {
       output.line("");
       jobs.forEach(job -> output.line("Job " + BackupText.job(job)));

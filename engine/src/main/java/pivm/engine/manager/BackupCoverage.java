@@ -1,7 +1,6 @@
 package pivm.engine.manager;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.connection.ClusterConnection;
@@ -30,7 +29,7 @@ public final class BackupCoverage {
     Proxmox proxmox = connection.proxmox();
     BackupStatus status;
     try {
-      status = new BackupReader(proxmox).read(seen, now, ZoneId.systemDefault());
+      status = new BackupReader(proxmox).read(seen, now);
     } catch (ProxmoxException.Unreachable away) {
       status =
           BackupStatus.of(
@@ -38,8 +37,7 @@ public final class BackupCoverage {
               null,
               List.of(),
               List.of(new UnreadPart("backups", String.valueOf(away.getMessage()))),
-              now,
-              ZoneId.systemDefault());
+              now);
     }
     return status.with(
         new RehearsalRecords(store)

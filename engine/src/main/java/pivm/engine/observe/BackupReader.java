@@ -1,21 +1,24 @@
 package pivm.engine.observe;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup.Backup;
+import pivm.engine.model.backup.JobContent;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.rails.backup.BackupName;
@@ -35,10 +38,30 @@ public final class BackupReader {
   }
 
   /** Reads the backups of all guests. */
-  public BackupStatus read(Inventory seen, Instant now, ZoneId zone) {
+  public BackupStatus read(Inventory seen, Instant now) {
+    return read(seen, now, (_, listing) -> listing.get());
+  }
+
+  /** Provides the backups on a storage, either by listing them or from an earlier listing. */
+  public interface Listings {
+    /** Returns null if the storage can't be listed. */
+    @Nullable List<Backup> of(Storage storage, Supplier<@Nullable List<Backup>> listing);
+  }
+
+  /** Reads the backups of all guests, unless the listings have them already. */
+  public BackupStatus read(Inventory seen, Instant now, Listings listings) {
     List<UnreadPart> unread = Collections.synchronizedList(new ArrayList<>());
-    List<BackupJob> jobs = jobs(unread);
-    return BackupStatus.of(seen, jobs, own(backups(seen, null, unread), seen), unread, now, zone);
+    List<JobContent> jobs = jobs(unread);
+    List<Backup> backups = own(backups(seen, null, unread, listings), seen);
+    return BackupStatus.of(withDefaults(seen, jobs), jobs, backups, unread, now);
+  }
+
+  private Inventory withDefaults(Inventory seen, @Nullable List<JobContent> jobs) {
+    if (jobs == null || jobs.isEmpty()) {
+      return seen;
+    }
+    boolean zoneOnly = jobs.size() == 1 && !jobs.getFirst().job().storage().isEmpty();
+    return NodeDefaultsReading.completed(proxmox, seen, seen.nodes().keySet(), zoneOnly);
   }
 
   /** Leaves out the backups that belong to earlier guests with the same VMIDs. */
@@ -67,20 +90,20 @@ public final class BackupReader {
 
   /** Reads the backups of one guest, newest first. */
   public List<Backup> of(int vmid, Inventory seen, List<UnreadPart> unread) {
-    return backups(seen, vmid, unread).stream()
+    return backups(seen, vmid, unread, (_, listing) -> listing.get()).stream()
         .filter(one -> one.vmid() == vmid)
         .sorted(Comparator.comparing(Backup::at).reversed())
         .toList();
   }
 
-  private @Nullable List<BackupJob> jobs(List<UnreadPart> unread) {
+  private @Nullable List<JobContent> jobs(List<UnreadPart> unread) {
     List<Json.Obj> all =
         ClusterAnswers.tolerate(
             proxmox, ApiCall.get("/cluster/backup"), "backup jobs", unread, Json::objects);
     if (all == null) {
       return null;
     }
-    List<BackupJob> jobs = new ArrayList<>();
+    List<JobContent> jobs = new ArrayList<>();
     for (Json.Obj one : all) {
       String id = one.text("id", "");
       Json answer =
@@ -98,22 +121,23 @@ public final class BackupReader {
     return jobs;
   }
 
-  private static BackupJob job(Json.Obj job, List<Json.Obj> guests) {
-    var excluded = new TreeMap<Integer, List<String>>();
+  private static JobContent job(Json.Obj job, List<Json.Obj> guests) {
+    var disks = new TreeMap<Integer, JobContent.Disks>();
     for (Json.Obj guest : guests) {
-      excluded.put(
+      disks.put(
           (int) guest.integer("id", 0),
-          guest.get("children").objects().stream()
-              .filter(volume -> !volume.flag("included") && !isMedium(volume))
-              .map(volume -> volume.text("id", ""))
-              .toList());
+          new JobContent.Disks(disks(guest, true), disks(guest, false)));
     }
-    return new BackupJob(
-        job.text("id", ""),
-        job.integer("enabled", 1) != 0,
-        job.text("schedule", ""),
-        job.text("storage", ""),
-        excluded);
+    return new JobContent(BackupJob.of(job.text("id", ""), FieldTexts.of(job)), disks);
+  }
+
+  /** EFI variables and TPM state don't count as included disks, because they hold no data. */
+  private static List<String> disks(Json.Obj guest, boolean included) {
+    return guest.get("children").objects().stream()
+        .filter(volume -> volume.flag("included") == included && !isMedium(volume))
+        .map(volume -> volume.text("id", ""))
+        .filter(id -> !included || !(id.endsWith("efidisk0") || id.endsWith("tpmstate0")))
+        .toList();
   }
 
   /** CD-ROM media and cloud-init drives don't hold any of the guest's data. */
@@ -129,7 +153,8 @@ public final class BackupReader {
   /**
    * @param vmid null for all guests
    */
-  private List<Backup> backups(Inventory seen, @Nullable Integer vmid, List<UnreadPart> unread) {
+  private List<Backup> backups(
+      Inventory seen, @Nullable Integer vmid, List<UnreadPart> unread, Listings listings) {
     List<StoragePlace> places =
         StoragePlace.of(seen).stream()
             .filter(place -> BackupStatus.holdsBackups(place.storage()))
@@ -145,39 +170,39 @@ public final class BackupReader {
             unread.add(UnreadPart.offline("backups on " + node.name(), "it is offline"));
           }
         });
-    List<List<Backup>> found = ParallelReads.mapSlow(places, place -> of(place, vmid, unread));
+    List<List<Backup>> found =
+        ParallelReads.mapSlow(
+            places,
+            place ->
+                Objects.requireNonNullElse(
+                    listings.of(place.storage(), () -> of(place, vmid, unread)),
+                    List.<Backup>of()));
     return found.stream().flatMap(List::stream).toList();
   }
 
-  private List<Backup> of(StoragePlace place, @Nullable Integer vmid, List<UnreadPart> unread) {
+  private @Nullable List<Backup> of(
+      StoragePlace place, @Nullable Integer vmid, List<UnreadPart> unread) {
     String storage = place.storage().id();
     ApiCall call =
         ApiCall.get("/nodes/" + place.node() + "/storage/" + storage + "/content")
             .with("content", "backup");
-    List<Backup> found =
-        ClusterAnswers.tolerate(
-            proxmox,
-            vmid == null ? call : call.with("vmid", vmid),
-            "backups on " + storage + (place.storage().shared() ? "" : " of " + place.node()),
-            unread,
-            answer ->
-                answer.objects().stream()
-                    .filter(BackupReader::isUsable)
-                    .map(BackupReader::backup)
-                    .toList());
-    return found == null ? List.of() : found;
+    return ClusterAnswers.tolerate(
+        proxmox,
+        vmid == null ? call : call.with("vmid", vmid),
+        "backups on " + storage + (place.storage().shared() ? "" : " of " + place.node()),
+        unread,
+        answer ->
+            InventoryDetails.volumes(answer).values().stream()
+                .filter(volume -> !volume.damaged() && !volume.unfinished())
+                .map(BackupReader::backup)
+                .toList());
   }
 
-  /** A backup server marks damaged backups when it verifies them. */
-  private static boolean isUsable(Json.Obj row) {
-    return !"failed".equals(row.get("verification").asObject().text("state", ""));
-  }
-
-  private static Backup backup(Json.Obj row) {
+  private static Backup backup(Storage.Volume volume) {
     return new Backup(
-        row.text("volid", ""),
-        (int) row.integer("vmid", 0),
-        Instant.ofEpochSecond(row.integer("ctime", 0)),
-        row.integer("size", 0));
+        volume.id(),
+        Objects.requireNonNullElse(volume.owner(), 0),
+        Instant.ofEpochSecond(volume.created()),
+        volume.size());
   }
 }

@@ -6,7 +6,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.BackupSelection;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
@@ -36,9 +37,12 @@ final class ClusterReading {
         pools(),
         forbiddenTags(rights),
         answers.get(ClusterQuestion.HA_RESOURCES) != null,
-        answers.rows(ClusterQuestion.BACKUPS).stream()
-            .map(job -> BackupSelection.of(job::text))
-            .toList(),
+        BackupSetup.of(
+            answers.get(ClusterQuestion.BACKUPS) == null
+                ? null
+                : answers.rows(ClusterQuestion.BACKUPS).stream()
+                    .map(job -> BackupJob.of(job.text("id", ""), FieldTexts.of(job)))
+                    .toList()),
         claims.withHaOrReplication(),
         answers.get(ClusterQuestion.REPLICATION) == null
             ? null

@@ -1,13 +1,16 @@
 package pivm.engine.observe;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.BackupSelection;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
@@ -109,14 +112,20 @@ final class FilesystemReading {
         pools(),
         false,
         true,
-        files.sections("jobs.cfg").stream()
-            .filter(job -> job.type().equals("vzdump"))
-            .map(job -> BackupSelection.of(job::value))
-            .toList(),
+        BackupSetup.of(backupJobs()),
         claims.withHaOrReplication(),
         files.sections("replication.cfg").stream()
             .map(job -> ReplicationJob.of(job.id(), job::value))
             .toList());
+  }
+
+  private List<BackupJob> backupJobs() {
+    return Stream.concat(
+            files.sections("jobs.cfg").stream()
+                .filter(job -> job.type().equals("vzdump"))
+                .map(job -> BackupJob.of(job.id(), job.values())),
+            CronJobs.of(files.text("vzdump.cron")).stream())
+        .toList();
   }
 
   private VmidClaims claims(SortedSet<Integer> existing) {

@@ -283,7 +283,7 @@ final class InventoryDetails {
     }
   }
 
-  private static SortedMap<String, Storage.Volume> volumes(Json data) {
+  static SortedMap<String, Storage.Volume> volumes(Json data) {
     var volumes = new TreeMap<String, Storage.Volume>();
     for (Json.Obj row : data.objects()) {
       volumes.put(row.text("volid", ""), VolumeReading.of(row));

@@ -154,22 +154,7 @@ final class ResourceReading {
         TextSets.of(row.text("nodes")),
         new TreeMap<>(),
         new TreeMap<>(),
-        fields(row));
-  }
-
-  /** Leaves out the digest, which changes with every other storage. */
-  private static SortedMap<String, String> fields(Json.Obj row) {
-    var fields = new TreeMap<String, String>();
-    if (row.has("plugintype")) {
-      return fields;
-    }
-    for (String name : row.members().keySet()) {
-      String text = row.text(name);
-      if (text != null && !name.equals("digest")) {
-        fields.put(name, text);
-      }
-    }
-    return fields;
+        row.has("plugintype") ? new TreeMap<>() : FieldTexts.of(row));
   }
 
   /** Adds what one node reports about a storage, including the plugin's default values. */

@@ -3,9 +3,9 @@ package pivm.engine.report;
 import java.util.List;
 import java.util.Locale;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.proxmox.json.Json;
 
 /** The backups of a guest as JSON. */
@@ -36,6 +36,11 @@ public final class BackupJson {
             .put(
                 "jobs", Json.array(guest.jobs().stream().map(BackupJob::id).map(Json::of).toList()))
             .put("excluded_disks", Json.array(guest.excluded().stream().map(Json::of).toList()));
+    if (!guest.flaws().isEmpty()) {
+      Json.Builder flaws = Json.object();
+      guest.flaws().forEach((gap, finding) -> flaws.put(gap.word(), finding));
+      form.put("flaws", flaws.build());
+    }
     var last = guest.last();
     if (last != null) {
       form.put(

@@ -3,11 +3,14 @@ package pivm.engine.report;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
+import pivm.engine.model.backup.JobContent;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.plan.CountedNouns;
 
 /** Describes the backups of guests. */
@@ -16,16 +19,19 @@ public record BackupText(DateText dates) {
 
   /** {@code 38 of 40 guests have a current backup.} */
   public String summary(BackupStatus status) {
-    int all = status.guests().size();
-    int current = status.in(State.CURRENT).size();
-    List<BackupJob> jobs = status.jobs();
+    long all = status.guests().values().stream().filter(one -> !one.exempt()).count();
+    long current =
+        status.in(State.CURRENT).stream()
+            .filter(one -> !one.flaws().containsKey(BackupGap.NO_DISKS))
+            .count();
+    List<JobContent> jobs = status.jobs();
     String count =
         all > 0 && current == all
             ? (all == 1 ? "The only guest has" : "All " + all + " guests have")
                 + " a current backup."
             : current + " of " + CountedNouns.of(all, "guest") + " have a current backup.";
     return count
-        + (jobs != null && jobs.stream().noneMatch(BackupJob::enabled)
+        + (jobs != null && jobs.stream().noneMatch(one -> one.job().enabled())
             ? " No backup job is enabled."
             : "");
   }
@@ -36,6 +42,14 @@ public record BackupText(DateText dates) {
       case FAILED_REHEARSAL ->
           CountedNouns.of(guests, "guest") + " failed to come back in the last rehearsal";
       case NO_JOB -> CountedNouns.of(guests, "guest is", "guests are") + " in no backup job";
+      case NO_DISKS ->
+          CountedNouns.of(guests, "guest is", "guests are") + " backed up without any disk";
+      case UNUSABLE_STORAGE ->
+          CountedNouns.of(guests, "guest has", "guests have")
+              + " a backup job that can't use its storage";
+      case PRUNED_EARLY ->
+          CountedNouns.of(guests, "guest has", "guests have")
+              + " a backup job that prunes the backups of another";
       case OVERDUE ->
           CountedNouns.of(guests, "backup is", "backups are") + " older than the job allows";
       case NO_BACKUP_YET -> CountedNouns.of(guests, "guest has", "guests have") + " no backup yet";
@@ -96,6 +110,14 @@ public record BackupText(DateText dates) {
 
   /** Describes what is wrong with a guest's backups; empty if they are current. */
   public String state(GuestBackup guest) {
+    return guest.exempt()
+        ? "none wanted"
+        : Stream.concat(Stream.of(age(guest)), guest.flaws().values().stream())
+            .filter(words -> !words.isEmpty())
+            .collect(Collectors.joining("; "));
+  }
+
+  private String age(GuestBackup guest) {
     var missed = guest.missed();
     return switch (guest.state()) {
       case NOT_BACKED_UP -> "no backup, and not in any job";
@@ -126,7 +148,8 @@ public record BackupText(DateText dates) {
   }
 
   /** {@code 21:00 to nas: 38 guests}. */
-  public static String job(BackupJob job) {
+  public static String job(JobContent content) {
+    BackupJob job = content.job();
     List<String> words = new ArrayList<>();
     words.add(job.schedule().isEmpty() ? job.id() : job.schedule());
     if (!job.storage().isEmpty()) {
@@ -134,7 +157,7 @@ public record BackupText(DateText dates) {
     }
     return String.join(" ", words)
         + ": "
-        + CountedNouns.of(job.excluded().size(), "guest")
+        + CountedNouns.of(content.guests().size(), "guest")
         + (job.enabled() ? "" : ", disabled");
   }
 }

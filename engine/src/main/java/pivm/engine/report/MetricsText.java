@@ -98,6 +98,9 @@ public final class MetricsText {
           switch (gap) {
             case FAILED_REHEARSAL -> "Guests that failed their last rehearsal";
             case NO_JOB -> "Guests not in any enabled backup job";
+            case NO_DISKS -> "Guests whose backups contain none of their disks";
+            case UNUSABLE_STORAGE -> "Guests with a backup job that can't use its storage";
+            case PRUNED_EARLY -> "Guests with a backup job that prunes the backups of another";
             case OVERDUE -> "Guests whose last backup is older than their job allows";
             case NO_BACKUP_YET -> "Guests in a backup job, but without a backup";
             case UNPROVEN -> "Guests whose backups have never passed a rehearsal";

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -26,6 +25,7 @@ final class BackupReaderTest {
         .answering(
             "/storage",
             "[{\"storage\":\"nas\",\"type\":\"nfs\",\"content\":\"backup\",\"shared\":1}]")
+        .answering("/nodes/pve-a/time", "{\"timezone\":\"UTC\"}")
         .answering(CONTENT, "[]");
   }
 
@@ -54,7 +54,7 @@ final class BackupReaderTest {
   }
 
   private static BackupStatus read(FakeProxmox proxmox) {
-    return new BackupReader(proxmox).read(ApiObserverTest.observe(proxmox), NOON, ZoneOffset.UTC);
+    return new BackupReader(proxmox).read(ApiObserverTest.observe(proxmox), NOON);
   }
 
   private static State state(FakeProxmox proxmox, int vmid) {

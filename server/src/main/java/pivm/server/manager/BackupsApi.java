@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.inventory.AccessRights;
@@ -56,7 +56,7 @@ record BackupsApi(ClusterCache cache) {
                     status.having(gap).stream().map(one -> row(gap, one, view, rights)).toList()))
             .filter(gap -> !gap.rows().isEmpty())
             .toList();
-    List<BackupJob> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
+    List<JobContent> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
     return new BackupsView(
         headline(status, gaps, dates),
         lead(status, dates),
@@ -65,18 +65,18 @@ record BackupsApi(ClusterCache cache) {
         status.guests().size(),
         (int) status.guests().values().stream().filter(one -> one.proven() != null).count(),
         status.in(GuestBackup.State.UNKNOWN).size(),
-        jobs.stream().map(job -> new BackupsView.Job(job.id(), BackupText.job(job))).toList(),
+        jobs.stream().map(job -> new BackupsView.Job(job.job().id(), BackupText.job(job))).toList(),
         jobs.stream()
-            .filter(BackupJob::enabled)
-            .max(Comparator.comparingInt(job -> job.excluded().size()))
-            .map(BackupJob::id)
+            .filter(job -> job.job().enabled())
+            .max(Comparator.comparingInt(job -> job.guests().size()))
+            .map(job -> job.job().id())
             .orElse(""));
   }
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
     return cache
         .get(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
-        .seenBy(rights, view.dates().now(), view.dates().zone());
+        .seenBy(rights);
   }
 
   /**
@@ -183,7 +183,8 @@ record BackupsApi(ClusterCache cache) {
           case FAILED_REHEARSAL -> ": " + Objects.requireNonNull(one.rehearsal()).reason();
           case NO_JOB, UNPROVEN -> one.last() == null ? "" : ", last backup " + text.last(one);
           case OVERDUE -> ", last backup " + text.last(one) + ", " + text.state(one);
-          case NO_BACKUP_YET -> "";
+          case NO_BACKUP_YET, NO_DISKS, UNUSABLE_STORAGE, PRUNED_EARLY ->
+              one.flaws().containsKey(gap) ? ": " + one.flaws().get(gap) : "";
         };
     boolean may =
         switch (gap) {
@@ -191,6 +192,7 @@ record BackupsApi(ClusterCache cache) {
               !view.commit().isEmpty()
                   && view.planned().desired().guest(guest.vmid()) != null
                   && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
+          case NO_DISKS, UNUSABLE_STORAGE, PRUNED_EARLY -> false;
           case OVERDUE, NO_BACKUP_YET ->
               PageRequests.may(new PageRequest(PageRequest.Verb.BACK_UP, guest.vmid()), rights);
           case FAILED_REHEARSAL, UNPROVEN ->

@@ -8,9 +8,15 @@ public enum BackupGap {
   FAILED_REHEARSAL,
   /** No enabled job includes it. */
   NO_JOB,
-  /** The guest's last backup is older than it should be, given the job's schedule. */
+  /** Its backups contain the configuration, but none of its disks. */
+  NO_DISKS,
+  /** One of its jobs can't use its storage. */
+  UNUSABLE_STORAGE,
+  /** The last backup of one of its jobs is older than it should be, given the job's schedule. */
   OVERDUE,
-  /** A job includes the guest, but no backup exists. */
+  /** One of its jobs deletes backups that another job is set to keep. */
+  PRUNED_EARLY,
+  /** A job includes the guest, but no backup exists on the job's storage. */
   NO_BACKUP_YET,
   /** The guest has a backup, but has never passed a recorded rehearsal. */
   UNPROVEN;

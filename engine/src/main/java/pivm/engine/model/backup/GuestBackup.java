@@ -1,8 +1,12 @@
 package pivm.engine.model.backup;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.ObservedGuest;
 
 /**
@@ -12,6 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param jobs the enabled jobs that back it up
  * @param excluded disks that no job backs up
  * @param missed when a newer backup should have been made; null if the last one is recent enough
+ * @param flaws what is wrong with its jobs, by the kind of gap
  * @param rehearsal the last rehearsal; null if none is recorded
  */
 public record GuestBackup(
@@ -21,7 +26,11 @@ public record GuestBackup(
     List<BackupJob> jobs,
     List<String> excluded,
     @Nullable Instant missed,
+    SortedMap<BackupGap, String> flaws,
     @Nullable RehearsalResult rehearsal) {
+
+  /** The tag of a guest that is meant to have no backups. */
+  public static final String EXEMPT_TAG = "no-backup";
 
   /**
    * A backup.
@@ -53,6 +62,37 @@ public record GuestBackup(
   public GuestBackup {
     jobs = List.copyOf(jobs);
     excluded = List.copyOf(excluded);
+    flaws = Collections.unmodifiableSortedMap(new TreeMap<>(flaws));
+  }
+
+  static GuestBackup unknown(ObservedGuest guest, @Nullable Backup last, List<BackupJob> jobs) {
+    return new GuestBackup(
+        guest, State.UNKNOWN, last, jobs, List.of(), null, new TreeMap<>(), null);
+  }
+
+  /**
+   * True if no job includes the guest, and its tag {@value #EXEMPT_TAG} says that this is intended.
+   */
+  public boolean exempt() {
+    return jobs.isEmpty() && guest.tags().contains(EXEMPT_TAG);
+  }
+
+  /** True if the guest's last backup is recent enough, and nothing is wrong with its jobs. */
+  public boolean current() {
+    return state == State.CURRENT && flaws.isEmpty();
+  }
+
+  /** True if the guest is known to have the gap. The jobs must have been read. */
+  boolean has(BackupGap gap) {
+    return flaws.containsKey(gap)
+        || switch (gap) {
+          case FAILED_REHEARSAL -> rehearsal != null && rehearsal.failed();
+          case NO_JOB -> jobs.isEmpty() && !exempt();
+          case OVERDUE -> state == State.OVERDUE;
+          case NO_BACKUP_YET -> state == State.NO_BACKUP_YET;
+          case UNPROVEN -> last != null && proven() == null && !exempt();
+          case NO_DISKS, UNUSABLE_STORAGE, PRUNED_EARLY -> false;
+        };
   }
 
   /** Returns when the guest last passed a rehearsal; null if it never has. */
@@ -61,6 +101,6 @@ public record GuestBackup(
   }
 
   GuestBackup with(@Nullable RehearsalResult result) {
-    return new GuestBackup(guest, state, last, jobs, excluded, missed, result);
+    return new GuestBackup(guest, state, last, jobs, excluded, missed, flaws, result);
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many backups of a guest Proxmox keeps on a storage: the value of {@code prune-backups}
@@ -13,6 +14,9 @@ import java.util.StringJoiner;
  */
 public record Retention(int last, int hourly, int daily, int weekly, int monthly, int yearly) {
   public static final Retention KEEP_ALL = new Retention(0, 0, 0, 0, 0, 0);
+
+  /** The name of the field, in jobs and storages alike. */
+  public static final String FIELD = "prune-backups";
 
   private static final String ALL = "keep-all";
   private static final List<String> COUNTS =
@@ -47,6 +51,15 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
       throw new IllegalArgumentException(ALL + " can't be combined with a number to keep");
     }
     return retention;
+  }
+
+  /** Parses a value from the cluster; null if it is null or invalid. */
+  public static @Nullable Retention read(@Nullable String text) {
+    try {
+      return text == null ? null : parse(text);
+    } catch (IllegalArgumentException invalid) {
+      return null;
+    }
   }
 
   private static int flag(String value) {

@@ -39,6 +39,11 @@ public record BackupSelection(
     return covers(guest.vmid(), guest.pool(), guest.node());
   }
 
+  /** True if the job selects a guest by its VMID. */
+  public boolean lists(int vmid) {
+    return !all && listed.contains(Integer.toString(vmid));
+  }
+
   /** True if the job would back up a guest that is in the given pool and on the given node. */
   public boolean covers(int vmid, @Nullable String inPool, String onNode) {
     boolean chosen =

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param haRules the HA rules, by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
- * @param backupJobs the guests that each job selects; empty if the jobs can't be read
  * @param withHaOrReplication the VMIDs, used or not, that HA or replication refer to
  * @param replication the replication jobs; null if they can't be read
  */
@@ -33,7 +32,7 @@ public record Cluster(
     SortedSet<String> pools,
     boolean forbiddenTags,
     boolean haSeen,
-    List<BackupSelection> backupJobs,
+    BackupSetup backups,
     Set<Integer> withHaOrReplication,
     @Nullable List<ReplicationJob> replication) {
   /**
@@ -50,7 +49,7 @@ public record Cluster(
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
-    backupJobs = List.copyOf(backupJobs);
+
     withHaOrReplication = Set.copyOf(withHaOrReplication);
     replication = replication == null ? null : List.copyOf(replication);
   }
@@ -72,7 +71,7 @@ public record Cluster(
         pools,
         forbiddenTags,
         true,
-        List.of(),
+        BackupSetup.of(List.of()),
         Set.of(),
         List.of());
   }
@@ -102,7 +101,7 @@ public record Cluster(
         more,
         forbiddenTags,
         haSeen,
-        backupJobs,
+        backups,
         withHaOrReplication,
         replication);
   }
@@ -117,7 +116,7 @@ public record Cluster(
         pools,
         forbiddenTags,
         haSeen,
-        backupJobs,
+        backups,
         withHaOrReplication,
         jobs);
   }
@@ -144,17 +143,22 @@ public record Cluster(
 
   /** True if a backup job selects a guest by its VMID. */
   public boolean listedForBackup(int vmid) {
-    return backupJobs.stream()
-        .anyMatch(job -> !job.all() && job.listed().contains(Integer.toString(vmid)));
+    return backups.lists(vmid);
   }
 
-  /**
-   * True if a backup job includes a guest now, but no job would include it after a move to another
-   * pool.
-   */
-  public boolean losesBackupJob(ObservedGuest guest, @Nullable String pool) {
-    return backupJobs.stream().anyMatch(job -> job.covers(guest))
-        && backupJobs.stream().noneMatch(job -> job.covers(guest.vmid(), pool, guest.node()));
+  public Cluster withBackups(BackupSetup other) {
+    return new Cluster(
+        name,
+        version,
+        quorate,
+        claims,
+        haRules,
+        pools,
+        forbiddenTags,
+        haSeen,
+        other,
+        withHaOrReplication,
+        replication);
   }
 
   /** Returns the names of the HA rules that apply to the given service ID. */

@@ -147,7 +147,14 @@ public final class DestructiveActions {
 
   private static List<DestructiveAction> pool(Operation.SetPool move, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(move.vmid());
-    return guest != null && before.inventory().cluster().losesBackupJob(guest, move.pool())
+    return guest != null
+            && !before.inventory().cluster().backups().selecting(guest).isEmpty()
+            && before
+                .inventory()
+                .cluster()
+                .backups()
+                .selecting(guest.vmid(), move.pool(), guest.node())
+                .isEmpty()
         ? one(Kind.LEAVE_BACKUP_JOB, "take out of its only backup job")
         : List.of();
   }

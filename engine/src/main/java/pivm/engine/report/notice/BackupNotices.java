@@ -1,6 +1,7 @@
 package pivm.engine.report.notice;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
@@ -19,7 +20,7 @@ public final class BackupNotices {
    */
   public static List<Notice> of(BackupStatus status) {
     List<Notice> notices = new ArrayList<>();
-    for (BackupGap gap : List.of(BackupGap.NO_JOB, BackupGap.OVERDUE)) {
+    for (BackupGap gap : EnumSet.range(BackupGap.NO_JOB, BackupGap.PRUNED_EARLY)) {
       List<GuestBackup> guests = status.having(gap);
       if (!guests.isEmpty()) {
         notices.add(

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
@@ -272,7 +273,7 @@ public final class PlanningWorld {
             pools,
             false,
             haSeen,
-            List.of(),
+            BackupSetup.of(List.of()),
             Set.of(),
             List.of());
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);

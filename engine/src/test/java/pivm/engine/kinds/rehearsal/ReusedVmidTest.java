@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -34,7 +33,7 @@ class ReusedVmidTest {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     return Objects.requireNonNull(
         new BackupReader(world.proxmox)
-            .read(seen, world.proxmox.now(), ZoneId.of("UTC"))
+            .read(seen, world.proxmox.now())
             .with(world.records.of(List.of(vmid), seen, observer, world.proxmox))
             .guests()
             .get(vmid));

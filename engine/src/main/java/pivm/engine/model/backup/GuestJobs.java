@@ -1,0 +1,122 @@
+package pivm.engine.model.backup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.BackupSetup;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+
+/**
+ * How the backup jobs treat a guest. Proxmox prunes by guest and storage, whichever job made a
+ * backup, so all jobs on one storage count together (pve-manager, PVE/VZDump.pm {@code
+ * exec_backup_task}).
+ *
+ * @param targets the jobs that can run, by storage; the key is empty if the storage is unknown
+ * @param failing the jobs that select the guest but can't use their storage, each with the reason
+ */
+public record GuestJobs(SortedMap<String, Target> targets, SortedMap<String, String> failing) {
+
+  /**
+   * The jobs that back a guest up to one storage.
+   *
+   * @param pruning the retention of each job that deletes older backups, by the job's id
+   * @param unknown the jobs whose retention can't be read
+   */
+  public record Target(
+      List<BackupJob> jobs, SortedMap<String, Retention> pruning, SortedSet<String> unknown) {
+
+    /** A storage that no job uses. */
+    public static final Target NONE = new Target(List.of(), new TreeMap<>(), new TreeSet<>());
+
+    /** Returns the jobs' schedules. */
+    public Set<String> schedules() {
+      return jobs.stream().map(BackupJob::schedule).collect(Collectors.toSet());
+    }
+  }
+
+  public static GuestJobs of(Inventory state, ObservedGuest guest) {
+    return of(state, guest, state.cluster().backups().selecting(guest));
+  }
+
+  /**
+   * @param selecting the enabled jobs that select the guest
+   */
+  public static GuestJobs of(Inventory state, ObservedGuest guest, List<BackupJob> selecting) {
+    BackupSetup.NodeDefaults defaults = state.cluster().backups().on(guest.node());
+    var byStorage = new TreeMap<String, List<BackupJob>>();
+    var failing = new TreeMap<String, String>();
+    for (BackupJob job : selecting) {
+      String storage =
+          job.storage().isEmpty() && !job.fields().containsKey("dumpdir")
+              ? Objects.requireNonNullElse(defaults.storage(), "")
+              : job.storage();
+      String obstacle = obstacle(state, storage, guest.node());
+      if (obstacle == null) {
+        byStorage.computeIfAbsent(storage, _ -> new ArrayList<>()).add(job);
+      } else {
+        failing.put(job.id(), obstacle);
+      }
+    }
+    var targets = new TreeMap<String, Target>();
+    byStorage.forEach((id, jobs) -> targets.put(id, target(jobs, state.storage(id), defaults)));
+    return new GuestJobs(targets, failing);
+  }
+
+  /**
+   * A storage that is merely unreachable at the moment doesn't count, as it may be back in time.
+   */
+  private static @Nullable String obstacle(Inventory state, String id, String node) {
+    Storage storage = state.storage(id);
+    if (storage == null) {
+      return !id.isEmpty() && state.rights().has("/storage/" + id, "Datastore.Audit")
+          ? "there is no storage " + id
+          : null;
+    }
+    if (!storage.onNode(node)) {
+      return id + (storage.enabled() ? " isn't available on " + node : " is disabled");
+    }
+    return storage.content().contains("backup") ? null : id + " doesn't allow backups";
+  }
+
+  /** A job's own retention comes first, then the storage's, then the node's. */
+  private static Target target(
+      List<BackupJob> jobs, @Nullable Storage storage, BackupSetup.NodeDefaults defaults) {
+    String inherited =
+        storage == null || storage.fields().isEmpty()
+            ? null
+            : storage.fields().getOrDefault(Retention.FIELD, defaults.retention());
+    var pruning = new TreeMap<String, Retention>();
+    var unknown = new TreeSet<String>();
+    for (BackupJob job : jobs) {
+      Retention retention =
+          job.prunes()
+              ? Retention.read(job.fields().getOrDefault(Retention.FIELD, inherited))
+              : Retention.KEEP_ALL;
+      if (retention == null) {
+        unknown.add(job.id());
+      } else if (!retention.keepsAll()) {
+        pruning.put(job.id(), retention);
+      }
+    }
+    return new Target(jobs, pruning, unknown);
+  }
+
+  public Target on(String storage) {
+    return targets.getOrDefault(storage, Target.NONE);
+  }
+
+  /** Returns the jobs that can run. */
+  public List<BackupJob> jobs() {
+    return targets.values().stream().flatMap(target -> target.jobs().stream()).toList();
+  }
+}

@@ -1,0 +1,64 @@
+package pivm.engine.model.inventory;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backup jobs of a cluster, and the nodes' settings that affect them.
+ *
+ * @param jobs null if they can't be read
+ * @param nodes the settings by node; nodes that were not read have no entry
+ */
+public record BackupSetup(@Nullable List<BackupJob> jobs, Map<String, NodeDefaults> nodes) {
+
+  /**
+   * What applies on a node unless a job says otherwise. Each part is null if it is unknown.
+   *
+   * @param zone the time zone of schedules, and of the days and months that a retention counts
+   * @param storage the storage in {@code /etc/vzdump.conf}; empty for a folder outside any storage
+   * @param retention the value of {@code prune-backups} in that file
+   */
+  public record NodeDefaults(
+      @Nullable ZoneId zone, @Nullable String storage, @Nullable String retention) {
+    private static final NodeDefaults UNKNOWN = new NodeDefaults(null, null, null);
+  }
+
+  public BackupSetup {
+    jobs = jobs == null ? null : List.copyOf(jobs);
+    nodes = Map.copyOf(nodes);
+  }
+
+  public static BackupSetup of(@Nullable List<BackupJob> jobs) {
+    return new BackupSetup(jobs, Map.of());
+  }
+
+  public NodeDefaults on(String node) {
+    return nodes.getOrDefault(node, NodeDefaults.UNKNOWN);
+  }
+
+  /** Returns the enabled jobs that select a guest; empty if the jobs can't be read. */
+  public List<BackupJob> selecting(int vmid, @Nullable String pool, String node) {
+    return jobs == null
+        ? List.of()
+        : jobs.stream().filter(job -> job.selection().covers(vmid, pool, node)).toList();
+  }
+
+  public List<BackupJob> selecting(ObservedGuest guest) {
+    return selecting(guest.vmid(), guest.pool(), guest.node());
+  }
+
+  /** True if a job selects a guest by its VMID. */
+  public boolean lists(int vmid) {
+    return jobs != null && jobs.stream().anyMatch(job -> job.selection().lists(vmid));
+  }
+
+  public BackupSetup withJobs(@Nullable List<BackupJob> others) {
+    return new BackupSetup(others, nodes);
+  }
+
+  public BackupSetup withNodes(Map<String, NodeDefaults> read) {
+    return new BackupSetup(jobs, read);
+  }
+}
