@@ -2,14 +2,15 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.Backup;
 import pivm.engine.model.backup.GuestBackup.State;
+import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
 import pivm.engine.report.BackupJson;
@@ -35,9 +36,16 @@ record BackupsText(ToolContext context) {
       }
     }
     var flawed = new TreeMap<String, List<GuestBackup>>();
-status.guests().values().forEach(one -> one.flaws().values().forEach(flaw -> flawed.computeIfAbsent(flaw, _ -> new ArrayList<>()).add(one)));
-flawed.forEach((flaw, guests) -> lines.add(named(guests, text) + ": " + UntrustedText.sentence(flaw, context.seen())));
-List<GuestBackup> failed = status.having(BackupGap.FAILED_REHEARSAL);
+    status
+        .guests()
+        .values()
+        .forEach(one ->
+            one.flaws()
+                .values()
+                .forEach(flaw -> flawed.computeIfAbsent(flaw, _ -> new ArrayList<>()).add(one)));
+    flawed.forEach((flaw, guests) ->
+        lines.add(named(guests, text) + ": " + UntrustedText.sentence(flaw, context.seen())));
+    List<GuestBackup> failed = status.having(BackupGap.FAILED_REHEARSAL);
     if (!failed.isEmpty()) {
       lines.add(
           BackupText.gap(BackupGap.FAILED_REHEARSAL, failed.size()) + ": " + named(failed, text));

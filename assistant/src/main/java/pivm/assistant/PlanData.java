@@ -9,6 +9,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.report.ConsequenceLine;
 import pivm.proxmox.json.Json;
 
 /** A plan as structured data, with the same content as its text. */
@@ -55,7 +56,14 @@ final class PlanData {
             : ToolContext.report(planned).changes().stream()
                 .map(change -> change(change, planned.inventory()))
                 .toList();
-    return plan.with("changes", Json.array(changes))
+    List<Json> consequences =
+        planned == null
+            ? List.of()
+            : ConsequenceLine.of(planned.reviewed().consequences(), _ -> true).stream()
+                .map(one -> Json.of(UntrustedText.sentence(one.sentence(), planned.inventory())))
+                .toList();
+    return (consequences.isEmpty() ? plan : plan.with("consequences", Json.array(consequences)))
+        .with("changes", Json.array(changes))
         .with(
             "manifests",
             Json.array(manifests.stream().map(UntrustedText::line).map(Json::of).toList()));

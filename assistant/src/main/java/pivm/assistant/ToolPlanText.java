@@ -23,6 +23,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.GitPlanRecords;
@@ -256,6 +257,14 @@ final class ToolPlanText {
     }
     lines.addAll(declared);
     lines.addAll(remarks.safetySnapshots());
+    ConsequenceLine.of(report).stream()
+        .limit(MOST_LINES)
+        .forEach(one ->
+            lines.add(
+                "consequence ("
+                    + one.direction().word()
+                    + "): "
+                    + UntrustedText.sentence(one.guests() + ": " + one.text(), seen)));
     Stream<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence);
     lines.addAll(once(obstacles.map(one -> "can't: " + UntrustedText.sentence(one, seen))));
     lines.addAll(

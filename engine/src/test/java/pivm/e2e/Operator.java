@@ -35,6 +35,7 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
+import pivm.engine.testing.PredictionCheck;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 
@@ -133,6 +134,7 @@ final class Operator {
       RunResult result = application.run(confirmed, new StopSignal(), this::note);
       assertThat(result.succeeded()).as("%s\n%s", result.steps(), events).isTrue();
     }
+    PredictionCheck.verify(confirmed, context.observer());
   }
 
   private synchronized void note(RunEvent event) {

@@ -13,10 +13,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.BackupGap;
-import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
+import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.BackupJson;
@@ -65,7 +65,10 @@ public final class BackupsCommand implements Command {
     boolean good =
         status.having(BackupGap.FAILED_REHEARSAL).isEmpty()
             && status.guests().values().stream()
-                .allMatch(one -> one.current() || one.exempt() || (one.state() == State.UNKNOWN && one.flaws().isEmpty()));
+                .allMatch(one ->
+                    one.current()
+                        || one.exempt()
+                        || (one.state() == State.UNKNOWN && one.flaws().isEmpty()));
     return !good ? ExitCode.DIFFERENCES : known ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
@@ -78,7 +81,10 @@ public final class BackupsCommand implements Command {
             .right("VMID")
             .spare("Storage", "Left out");
     status.guests().values().stream()
-        .sorted(Comparator.comparing(GuestBackup::exempt).thenComparing(GuestBackup::state).thenComparing(GuestBackup::current))
+        .sorted(
+            Comparator.comparing(GuestBackup::exempt)
+                .thenComparing(GuestBackup::state)
+                .thenComparing(GuestBackup::current))
         .forEach(one -> {
           var last = one.last();
           table.row(

@@ -81,7 +81,7 @@ public final class MetricsCommand implements Command {
           PlanPrinter.report(planned),
           manager.context().store(),
           TimeSource.system().now());
-      metrics.backups(BackupCoverage.read(manager, planned.inventory()));
+      metrics.backups(BackupCoverage.recent(manager, planned.inventory()));
     }
   }
 }

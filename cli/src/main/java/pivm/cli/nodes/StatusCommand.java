@@ -90,7 +90,7 @@ public final class StatusCommand implements Command {
       if (!copies.isEmpty() && manager.changing() == null) {
         waiting.addAll(copies);
       }
-      backups = BackupCoverage.read(manager, planned.inventory());
+      backups = BackupCoverage.recent(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;
     }

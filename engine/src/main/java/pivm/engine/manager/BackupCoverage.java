@@ -26,10 +26,29 @@ public final class BackupCoverage {
    */
   public static BackupStatus read(
       ClusterConnection connection, Store store, Inventory seen, Instant now) {
+    return read(connection, store, seen, now, false);
+  }
+
+  /**
+   * Like {@link #read}, for frequent questions: a recent listing of a backup server is used again.
+   */
+  public static BackupStatus recent(ClusterManager manager, Inventory seen) {
+    return read(
+        manager.connection(),
+        manager.context().store(),
+        seen,
+        manager.context().time().now(),
+        true);
+  }
+
+  private static BackupStatus read(
+      ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse) {
     Proxmox proxmox = connection.proxmox();
     BackupStatus status;
     try {
-      status = new BackupReader(proxmox).read(seen, now);
+      status =
+          new BackupReader(proxmox)
+              .read(seen, now, new RecentListings(connection, store, seen, now, reuse));
     } catch (ProxmoxException.Unreachable away) {
       status =
           BackupStatus.of(
@@ -57,7 +76,7 @@ public final class BackupCoverage {
       ClusterManager manager, Inventory seen, NoticeSender sender, String pages)
       throws InterruptedException {
     if (sender.sends(Notice.Event.BACKUP)) {
-      for (Notice notice : BackupNotices.of(read(manager, seen))) {
+      for (Notice notice : BackupNotices.of(recent(manager, seen))) {
         sender.sendOnce(notice.on(pages), manager.context().time().now());
       }
     }

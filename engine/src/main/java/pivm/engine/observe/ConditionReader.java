@@ -3,6 +3,7 @@ package pivm.engine.observe;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.NodeConditions;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -20,8 +22,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the condition of nodes: failed services, new kernels that are waiting for a reboot, and
- * running tasks. It makes two calls for each node, in parallel.
+ * Reads the condition of nodes: failed services, new kernels that are waiting for a reboot, running
+ * tasks and replication. The nodes are asked in parallel.
  */
 public final class ConditionReader {
 
@@ -61,7 +63,13 @@ public final class ConditionReader {
         unknown.add(one.unknown());
       }
     }
-    return new NodeConditions(failed, kernels, tasks(unknown), unknown);
+    List<UnreadPart> unread = Collections.synchronizedList(unknown);
+    List<ReplicationJob> replication =
+        ReplicationReading.withStatus(
+                proxmox, inventory, inventory.guests().keySet(), Set.of(), unread)
+            .replication();
+    return new NodeConditions(
+        failed, kernels, tasks(unknown), replication == null ? List.of() : replication, unknown);
   }
 
   private NodeResult of(String node) {

@@ -2,7 +2,6 @@ package pivm.engine.observe;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,6 +16,7 @@ import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StorageDefinition;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.files.SectionFile;
@@ -25,25 +25,6 @@ import pivm.proxmox.json.Json;
 
 /** Reads everything except the guests from the cluster file system. */
 final class FilesystemReading {
-
-  /**
-   * Storage types that have the same content on every node (pve-storage,
-   * src/PVE/Storage/Plugin.pm).
-   */
-  private static final Set<String> SHARED =
-      Set.of("iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "drbd", "pbs");
-
-  /** The content types used for a storage whose definition doesn't list any. */
-  private static final Map<String, String> DEFAULT_CONTENT =
-      Map.of(
-          "lvmthin",
-          "images,rootdir",
-          "zfspool",
-          "images,rootdir",
-          "pbs",
-          "backup",
-          "esxi",
-          "import");
 
   private final ClusterFilesystem files;
   private final StatusFile status;
@@ -200,19 +181,10 @@ final class FilesystemReading {
   }
 
   private Storage storage(SectionFile section, SortedMap<String, Node> nodes) {
-    String content = section.value("content");
-    SortedSet<String> limited = TextSets.of(section.value("nodes"));
-    return new Storage(
-        section.id(),
-        section.type(),
-        TextSets.of(
-            content == null ? DEFAULT_CONTENT.getOrDefault(section.type(), "images") : content),
-        section.flag("shared") || SHARED.contains(section.type()),
-        !section.flag("disable"),
-        limited,
-        use(section.id(), limited, nodes),
-        new TreeMap<>(),
-        section.values());
+    var fields = new TreeMap<>(section.values());
+    fields.put("type", section.type());
+    Storage storage = StorageDefinition.of(section.id(), fields);
+    return storage.withUse(use(section.id(), storage.nodes(), nodes));
   }
 
   private SortedMap<String, Storage.Use> use(

@@ -9,12 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HostingFacts;
@@ -68,7 +66,6 @@ final class HostingReading {
             ha && known.ha() == null ? manager() : known.ha(),
             files(items, nodes),
             mappings(items),
-            servers(),
             unread.stream().distinct().toList());
     return new InventoryDetails(proxmox, inventory.withCluster(cluster).withHosting(facts))
         .withHardware(nodes);
@@ -83,18 +80,6 @@ final class HostingReading {
       }
     }
     return ReplicationReading.withStatus(proxmox, inventory, vmids, List.of(), unread);
-  }
-
-  private Map<String, Integer> servers() {
-    var served = Dependencies.of(inventory);
-    var servers = new TreeMap<String, Integer>();
-    for (Storage storage : inventory.storages().values()) {
-      inventory.guests().values().stream()
-          .filter(guest -> guest.running() && served.serves(guest, storage))
-          .findFirst()
-          .ifPresent(guest -> servers.put(storage.id(), guest.vmid()));
-    }
-    return servers;
   }
 
   private @Nullable HaManager manager() {

@@ -60,6 +60,13 @@ final class InventoryDetails {
     needs.snapshots().forEach(vmid -> guest(vmid, this::snapshots, reads));
     powers(needs.fresh(), reads);
     needs.volumes().forEach((node, ids) -> storages(node, ids, reads));
+    for (Storage storage : inventory.storages().values()) {
+      if (storage.isBackupServer()) {
+        reads.add(() ->
+            replaceVolumes(
+                new BackupServerReading(proxmox, inventory, unknown).of(storage, needs)));
+      }
+    }
     needs.nodes().forEach(node -> node(node, reads));
     return read(reads, needs.fresh());
   }
@@ -232,7 +239,17 @@ final class InventoryDetails {
     }
     reads.add(() -> use(node, ids));
     for (String id : ids) {
-      reads.add(() -> volumes(node, id));
+      Storage storage = inventory.storage(id);
+      if (storage == null || !storage.isBackupServer()) {
+        reads.add(() -> volumes(node, id));
+      }
+    }
+  }
+
+  private void replaceVolumes(Storage read) {
+    synchronized (storages) {
+      storages.computeIfPresent(
+          read.id(), (_, storage) -> storage.withVolumes(read.volumes(), read.owners()));
     }
   }
 

@@ -72,7 +72,9 @@ final class NodeObserver implements Observer {
   @Override
   public Inventory details(Inventory inventory, PlanningNeeds needs) {
     PlanningNeeds snapshots = PlanningNeeds.snapshotsOf(needs.snapshots());
-    var rest = new PlanningNeeds(new TreeSet<>(), needs.fresh(), needs.volumes(), needs.nodes());
+    var rest =
+        new PlanningNeeds(
+            new TreeSet<>(), needs.fresh(), needs.volumes(), needs.nodes(), needs.owners());
     return api.details(files.details(inventory, snapshots), rest);
   }
 

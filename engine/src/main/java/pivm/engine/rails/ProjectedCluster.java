@@ -18,12 +18,12 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.rails.move.MoveChecker;
+import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.BooleanText;
 
 /**
- * The predicted state of the cluster after the steps reviewed so far. It is only used for one
- * review.
+ * The cluster after the steps reviewed so far: the predicted state, and the memory that those steps
+ * have allocated and released. It is only used for one review.
  */
 public final class ProjectedCluster {
 
@@ -42,11 +42,13 @@ public final class ProjectedCluster {
   private final Map<String, Long> added = new TreeMap<>();
   private final Map<String, List<Freed>> freed = new TreeMap<>();
 
+  private final PredictedState state;
   private @Nullable AddressUse addresses;
   private @Nullable MoveChecker moves;
 
   public ProjectedCluster(ReviewRequest request) {
     this.request = request;
+    this.state = new PredictedState(request.inventory(), request.now());
   }
 
   public ReviewRequest request() {
@@ -165,6 +167,7 @@ public final class ProjectedCluster {
   /** Adds the effects of a step. */
   public void apply(Step step) {
     if (!step.onGuest()) {
+      project(step);
       return;
     }
     MemoryEffect memory = MemoryEffect.of(step, this);
@@ -190,36 +193,28 @@ public final class ProjectedCluster {
   }
 
   private void project(Step step) {
-    ProjectedGuest guest = guest(step.vmid());
-    if (step.operation() instanceof Operation.Migrate move) {
-      for (ObservedGuest partner : partners(move)) {
-        guests.computeIfPresent(partner.vmid(), (_, along) -> along.on(move.target()));
-      }
-    }
-    switch (step.operation()) {
-      case Operation.Create create -> guests.put(create.vmid(), created(create, step.node()));
-      case Operation.Clone clone -> guests.put(clone.vmid(), cloned(clone, step.node()));
-      case Operation.Destroy destroy -> {
-        guests.remove(destroy.vmid());
-        gone.add(destroy.vmid());
-      }
-      default -> {
-        if (guest != null) {
-          guests.put(guest.vmid(), changed(step, guest));
-        }
+    ProjectedGuest before = guest(step.vmid());
+    ProjectedGuest source =
+        step.operation() instanceof Operation.Clone clone ? guest(clone.source()) : null;
+    for (int vmid : state.apply(step)) {
+      ObservedGuest after = state.guest(vmid);
+      ProjectedGuest known = vmid == step.vmid() ? before : guest(vmid);
+      if (after == null) {
+        guests.remove(vmid);
+        gone.add(vmid);
+      } else if (step.operation().makesGuest()) {
+        guests.put(vmid, ProjectedGuest.created(after, memoryOfNew(step, source)));
+      } else if (known != null) {
+        guests.put(vmid, (vmid == step.vmid() ? withMemory(step, known) : known).as(after));
       }
     }
   }
 
-  private ProjectedGuest changed(Step step, ProjectedGuest guest) {
+  private ProjectedGuest withMemory(Step step, ProjectedGuest guest) {
     return switch (step.operation()) {
-      case Operation.Start _ -> guest.started();
-      case Operation.Shutdown _, Operation.Stop _ -> guest.stopped(retainedMemory(step, guest));
-      case Operation.SetHa ha ->
-          ha.stops() ? guest.stopped(guest.held()) : ha.starts() ? guest.started() : guest;
-      case Operation.Reboot _ -> guest.started();
-      case Operation.Migrate migrate -> guest.on(migrate.target());
-      case Operation.ConvertToTemplate _ -> guest.asTemplate();
+      case Operation.Start _, Operation.Reboot _ -> guest.started();
+      case Operation.Shutdown _, Operation.Stop _ -> guest.holding(retainedMemory(step, guest));
+      case Operation.SetHa ha when ha.starts() -> guest.started();
       case Operation.Configure configure -> configured(step, configure, guest);
       default -> guest;
     };
@@ -232,61 +227,20 @@ public final class ProjectedCluster {
 
   private static ProjectedGuest configured(
       Step step, Operation.Configure configure, ProjectedGuest guest) {
-    ProjectedGuest described =
-        guest.described(
-            name(configure.type(), configure.set(), guest.name()), protection(configure, guest));
     Long memory = MemoryEffect.configured(configure);
     if (memory == null) {
-      return described;
+      return guest;
     }
     boolean atOnce = !guest.running() || MemoryEffect.live(step, configure);
-    return described.withMemory(atOnce ? memory : guest.current(), memory);
+    return guest.withMemory(atOnce ? memory : guest.current(), memory);
   }
 
-  private static boolean protection(Operation.Configure configure, ProjectedGuest guest) {
-    if (configure.delete().contains("protection")) {
-      return false;
+  private static @Nullable Long memoryOfNew(Step step, @Nullable ProjectedGuest source) {
+    if (step.operation() instanceof Operation.Create create) {
+      Setting memory = create.parameters().get("memory");
+      return memory == null ? GuestMemory.parse(null) : GuestMemory.set(memory);
     }
-    return configure.set().get("protection") instanceof Setting.Value(String text)
-        ? BooleanText.isOn(text)
-        : guest.protection();
-  }
-
-  private static ProjectedGuest created(Operation.Create create, String node) {
-    Map<String, Setting> parameters = create.parameters();
-    Long memory =
-        parameters.containsKey("memory")
-            ? GuestMemory.set(parameters.get("memory"))
-            : GuestMemory.parse(null);
-    return new ProjectedGuest(
-        create.type(),
-        create.vmid(),
-        name(create.type(), parameters, ""),
-        node,
-        true,
-        false,
-        false,
-        false,
-        memory,
-        memory,
-        0);
-  }
-
-  private ProjectedGuest cloned(Operation.Clone clone, String node) {
-    ProjectedGuest source = guest(clone.source());
-    Long memory = source == null ? null : source.next();
-    return new ProjectedGuest(
-        clone.type(),
-        clone.vmid(),
-        clone.name(),
-        clone.target() == null ? node : clone.target(),
-        true,
-        false,
-        false,
-        false,
-        memory,
-        memory,
-        0);
+    return source == null ? null : source.next();
   }
 
   public static String name(GuestType type, Map<String, Setting> settings, String otherwise) {

@@ -56,6 +56,7 @@ public final class PlanHtml {
       element("p", good ? "good" : "warning", (good ? "✓ " : "") + report.status());
     }
     changes();
+    consequences();
     rails();
     list(
         "To confirm",
@@ -125,6 +126,16 @@ public final class PlanHtml {
       case DESTROY, STOP, RESTART -> "bad";
       default -> "warning";
     };
+  }
+
+  private void consequences() {
+    List<ConsequenceLine> lines = ConsequenceLine.of(report);
+    if (!lines.isEmpty()) {
+      element("h2", "", ConsequenceLine.TITLE);
+      html.append("<ul class=\"plain card\">\n");
+      lines.forEach(line -> element("li", line.worse() ? "bad" : "", line.sentence()));
+      html.append("</ul>\n");
+    }
   }
 
   /** Lists the most important messages first, without duplicates. */

@@ -6,6 +6,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.consequence.Consequence;
 import pivm.proxmox.json.Json;
 
 /** The JSON format of a plan. It is a stable interface for other programs. */
@@ -22,6 +23,9 @@ public final class PlanJson {
         .put(
             "confirmations",
             Json.array(report.confirmations().stream().map(PlanJson::confirmation).toList()))
+        .put(
+            "consequences",
+            Json.array(report.consequences().stream().map(PlanJson::consequence).toList()))
         .put("declared", report.coverage().declared())
         .put("complete", report.coverage().complete())
         .put("waiting", report.waiting().size())
@@ -93,6 +97,17 @@ public final class PlanJson {
         .put("subject", confirmation.subject())
         .put("question", confirmation.question())
         .put("steps", texts(List.copyOf(confirmation.steps())))
+        .build();
+  }
+
+  private static Json.Obj consequence(Consequence consequence) {
+    return Json.object()
+        .put("vmid", consequence.vmid())
+        .put("subject", consequence.subject())
+        .put("topic", consequence.topic().word())
+        .put("direction", consequence.direction().word())
+        .put("message", consequence.finding())
+        .put("pruned_backups", consequence.pruned())
         .build();
   }
 

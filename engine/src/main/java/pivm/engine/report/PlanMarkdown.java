@@ -23,6 +23,16 @@ public final class PlanMarkdown {
       report.changes().forEach(change -> change(changes, change));
       text.append('\n').append(TextTable.markdown(CHANGES, changes));
     }
+    list(
+        text,
+        ConsequenceLine.TITLE,
+        ConsequenceLine.of(report).stream()
+            .map(one ->
+                "**"
+                    + one.direction().word()
+                    + "** "
+                    + PrintableText.markdown(one.guests() + ": " + one.text()))
+            .toList());
     if (!report.verdicts().isEmpty()) {
       TextTable.Builder rails = TextTable.of("Rail", "Step", "Result", "Why");
       report.verdicts().forEach(verdict -> verdict(rails, verdict));

@@ -21,6 +21,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.ReviewedPlan;
 
 /**
@@ -32,6 +33,7 @@ import pivm.engine.rails.review.ReviewedPlan;
  * @param foreign guests that are not declared in any manifest
  * @param coverage the share of declared objects that were compared
  * @param grant a command that grants all missing permissions, if several verdicts need one
+ * @param consequences what is different afterwards
  */
 public record PlanReport(
     String id,
@@ -46,7 +48,8 @@ public record PlanReport(
     List<UnreadPart> unknown,
     Coverage coverage,
     Observed seen,
-    String grant) {
+    String grant,
+    List<Consequence> consequences) {
 
   /**
    * The version of the JSON format. The version only increases when the meaning of a field changes.
@@ -153,7 +156,8 @@ public record PlanReport(
         unknown,
         reviewed.plan().coverage(),
         new Observed(inventory.nodes().size(), inventory.guests().size(), took),
-        reviewed.grant());
+        reviewed.grant(),
+        reviewed.consequences());
   }
 
   private static StepState status(Step step, ReviewedPlan reviewed) {
@@ -198,7 +202,8 @@ public record PlanReport(
         unknown,
         coverage,
         seen,
-        grant);
+        grant,
+        consequences);
   }
 
   /** Changes that are complete in Proxmox but take effect only after the guest's next restart. */

@@ -108,7 +108,39 @@ public final class PlanText {
         line.notes().forEach(sentence -> folded(note, sentence));
       }
     }
+    consequences();
     rest();
+  }
+
+  private void consequences() {
+    List<ConsequenceLine> lines = ConsequenceLine.of(report);
+    if (lines.isEmpty()) {
+      return;
+    }
+    line("");
+    line(style.strong(ConsequenceLine.TITLE));
+    int names =
+        lines.stream()
+            .mapToInt(one -> one.guests().length())
+            .filter(length -> length <= screen.width() / 4)
+            .max()
+            .orElse(0);
+    for (ConsequenceLine one : lines) {
+      String guests = PrintableText.line(one.guests());
+      String sign = one.direction().sign();
+      String start = INDENT + (one.worse() ? style.bad(sign) : sign) + " ";
+      String hanging = " ".repeat(2 * INDENT.length() + names + 2);
+      boolean beside = guests.length() <= names;
+      List<String> parts =
+          LineWrapper.fold(PrintableText.line(one.text()), screen.width() - hanging.length());
+      List<String> heads =
+          beside
+              ? List.of(guests + " ".repeat(names - guests.length() + 2) + parts.getFirst())
+              : LineWrapper.fold(guests, screen.width() - 2 * INDENT.length());
+      line(start + heads.getFirst());
+      heads.stream().skip(1).forEach(more -> line(INDENT + INDENT + more));
+      parts.stream().skip(beside ? 1 : 0).forEach(more -> line(hanging + more));
+    }
   }
 
   private String title(Category group, @Nullable Instant applied) {
@@ -231,6 +263,17 @@ public final class PlanText {
       cells.removeIf(String::isEmpty);
       line(PrintableText.line(String.join("  ", cells)).replace(LineWrapper.TIE, ' '));
     }
+    report
+        .consequences()
+        .forEach(one ->
+            line(
+                PrintableText.line(
+                    String.join(
+                        "  ",
+                        "consequence",
+                        one.direction().word(),
+                        one.subject(),
+                        ConsequenceLine.of(List.of(one), _ -> true).getFirst().text()))));
     rest();
     if (open && !report.confirmations().isEmpty()) {
       line("Plan " + report.id() + "; a person can approve it with: pivm approve " + report.id());

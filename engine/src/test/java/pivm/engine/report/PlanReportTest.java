@@ -97,7 +97,8 @@ class PlanReportTest {
           List.of(UnreadPart.offline("node pve-03", "offline")),
           Coverage.of(2, List.of()),
           new PlanReport.Observed(3, 41, Duration.ofMillis(212)),
-          "");
+          "",
+          List.of());
 
   @Test
   void theJsonFormHoldsWhatProgramsRelyOn() {
@@ -148,7 +149,8 @@ class PlanReportTest {
                 List.of(),
                 Coverage.of(1, List.of()),
                 new PlanReport.Observed(1, 1, null),
-                ""));
+                "",
+                List.of()));
 
     assertThat(text).contains("| a\\|b | c d | live |");
   }
@@ -194,7 +196,8 @@ class PlanReportTest {
                 List.of(new UnreadPart(evil, evil)),
                 Coverage.of(1, List.of(new UnreadPart(evil, evil))),
                 REPORT.seen(),
-                evil));
+                evil,
+                List.of()));
 
     assertThat(page)
         .doesNotContain("<img", evil)

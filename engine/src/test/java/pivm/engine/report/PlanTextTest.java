@@ -84,7 +84,8 @@ class PlanTextTest {
             each.unknown(),
             each.coverage(),
             each.seen(),
-            "pveum all");
+            "pveum all",
+            List.of());
 
     assertThat(PlanText.of(each, Plans.screen(120), TONIGHT)).contains("so run pveum one\n");
     assertThat(

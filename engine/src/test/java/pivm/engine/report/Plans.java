@@ -258,6 +258,7 @@ final class Plans {
         List.of(),
         Coverage.of(declared, unseen),
         new PlanReport.Observed(5, 195, null),
-        "");
+        "",
+        List.of());
   }
 }

@@ -20,6 +20,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.backup.BackupFirst;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
@@ -179,6 +180,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
       ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person) {
     PreparedPlan prepared = draft.prepared();
     List<PlanGroup> groups = List.of();
+    List<ConsequenceLine> consequences = List.of();
     List<String> questions = new ArrayList<>();
     List<String> notes = new ArrayList<>(PlanNotes.of(draft));
     if (prepared != null) {
@@ -187,12 +189,14 @@ record AssistantPlans(ManagerFactory managers, String version) {
       // The requested change may require moving other guests.
       var filter = new PlanFilter(planned, person.rights());
       groups = filter.of(PlanGroup.of(report(planned), dates));
+      consequences = filter.consequences(planned);
       PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
       notes.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
       notes.replaceAll(filter::text);
     }
     return new Effect(
         groups,
+        consequences,
         draft.lines(),
         ApprovalNeed.permissions(stored.resolved()),
         notes,

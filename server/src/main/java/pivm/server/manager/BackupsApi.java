@@ -41,7 +41,7 @@ record BackupsApi(ClusterCache cache) {
     return cache.getAndRefresh(
         KEY,
         ClusterCache.SLOWLY,
-        manager -> BackupCoverage.read(manager, view.planned().inventory()));
+        manager -> BackupCoverage.recent(manager, view.planned().inventory()));
   }
 
   BackupsView backups(AccessRights rights) {
@@ -75,7 +75,7 @@ record BackupsApi(ClusterCache cache) {
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
     return cache
-        .get(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
+        .get(KEY, FRESH, manager -> BackupCoverage.recent(manager, view.planned().inventory()))
         .seenBy(rights);
   }
 

@@ -50,9 +50,9 @@ record ClusterRisks(GuestOverview fleet, AccessRights rights) {
   private @Nullable String path(ClusterHealth.Risk risk) {
     return switch (risk.cause()) {
       case OFFLINE, NO_QUORUM -> null;
-      case DISK_FULL ->
+      case DISK_FULL, REPLICATION_FAILED ->
           fleet.view().planned().inventory().guests().values().stream()
-              .filter(guest -> guest.diskFull() && guest.subject().equals(risk.subject()))
+              .filter(guest -> guest.subject().equals(risk.subject()))
               .map(ObservedGuest::vmid)
               .filter(vmid -> GuestOverview.sees(rights, vmid))
               .map(vmid -> "/guests/" + vmid)

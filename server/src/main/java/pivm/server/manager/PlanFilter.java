@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanGroup;
 
 /**
@@ -103,6 +104,13 @@ final class PlanFilter {
                     .map(this::of)
                     .toList()))
         .filter(group -> !group.lines().isEmpty())
+        .toList();
+  }
+
+  /** Returns the consequences for the guests that the user may see. */
+  List<ConsequenceLine> consequences(PlanningResult planned) {
+    return ConsequenceLine.of(planned.reviewed().consequences(), this::sees).stream()
+        .map(line -> new ConsequenceLine(line.direction(), line.names(), text(line.text())))
         .toList();
   }
 

@@ -44,6 +44,7 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
         request.isAll() ? requested(commits) : List.of(),
         new OtherNodes(sheet, rights).moves(!seen.commit().isEmpty()),
         sheet.rooms(),
+        sheet.filter().consequences(sheet.planned()),
         noteSections(),
         rails(),
         emptyReason(),

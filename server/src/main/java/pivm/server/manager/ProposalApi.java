@@ -132,14 +132,17 @@ final class ProposalApi implements ProposalService {
         planned = new PlanFilter(planned, rights).of(planned);
       }
       return new DraftView(
-          "", draft.lines(), planned == null ? List.of() : groups(fleet, rights, planned));
+          "",
+          draft.lines(),
+          planned == null ? List.of() : groups(fleet, rights, planned),
+          planned == null ? List.of() : new PlanFilter(planned, rights).consequences(planned));
     } catch (PivmException failure) {
-      return new DraftView(String.join(" ", failure.lines()), List.of(), List.of());
+      return new DraftView(String.join(" ", failure.lines()), List.of(), List.of(), List.of());
     } catch (AccessRefused failure) {
       if (failure.unknown()) {
         throw failure;
       }
-      return new DraftView(failure.sentence(), List.of(), List.of());
+      return new DraftView(failure.sentence(), List.of(), List.of(), List.of());
     }
   }
 

@@ -43,7 +43,10 @@ public final class AssistantPlanPage {
     return Html.of(
         "<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
         // The safety rails don't require approval for these changes, but an assistant's plan does.
-        PlanPage.groups(effect.groups(), "Changes"),
+        Html.all(
+            List.of(
+                PlanPage.groups(effect.groups(), "Changes"),
+                PlanPage.consequences(effect.consequences()))),
         list("Permanent settings", effect.lasting()),
         list("Before you approve", effect.notes()),
         effect.lines().isEmpty()

@@ -121,6 +121,13 @@ public final class BackupsPage {
               List.of("Didn’t come back", "The last rehearsal of their backups failed.");
           case NO_JOB ->
               List.of("Not in any backup job", "These guests aren’t backed up by any backup job.");
+          case NO_DISKS -> List.of("No disks", "Their backups contain only the configuration.");
+          case UNUSABLE_STORAGE ->
+              List.of("Job can’t run", "One of their backup jobs can’t use its storage.");
+          case PRUNED_EARLY ->
+              List.of(
+                  "Pruned early",
+                  "All jobs on a storage prune the same backups, so the shortest retention wins.");
           case OVERDUE ->
               List.of("Too old", "Their backup job should have made a newer backup by now.");
           case NO_BACKUP_YET ->
@@ -172,6 +179,7 @@ public final class BackupsPage {
                   job,
                   row.name(),
                   job));
+      case NO_DISKS, UNUSABLE_STORAGE, PRUNED_EARLY -> Html.NONE;
       case OVERDUE, NO_BACKUP_YET -> link(PageRequest.Verb.BACK_UP, row);
       case FAILED_REHEARSAL, UNPROVEN -> link(PageRequest.Verb.REHEARSE, row);
     };

@@ -45,8 +45,9 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
         draft.groups().isEmpty()
             ? new Html("<p class=\"after\">No guest changes.</p>")
             : Html.of(
-                "<div class=\"stack after\">{}</div>",
-                PlanPage.groups(draft.groups(), Category.FREE.title())));
+                "<div class=\"stack after\">{}{}</div>",
+                PlanPage.groups(draft.groups(), Category.FREE.title()),
+                PlanPage.consequences(draft.consequences())));
   }
 
   static Html line(String line) {

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.report.BlockCause;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
@@ -51,7 +52,7 @@ public final class PlanPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        {}{}{}{}{}{}{}
+        {}{}{}{}{}{}{}{}
         """,
         plan.title(),
         plan.id().isEmpty()
@@ -63,6 +64,7 @@ public final class PlanPage {
             ? Html.NONE
             : Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", filled.refusal()),
         seen == null ? Html.NONE : map(plan, seen),
+        consequences(plan.consequences()),
         Html.all(parts),
         Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
         buttonOnly ? PlanForm.applyButton(plan, frame) : Html.when(plan.tries(), trial()),
@@ -199,6 +201,31 @@ public final class PlanPage {
             line.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList()),
         commits(plan, line),
         reply);
+  }
+
+  /** Comes before the changes, so that it is read before anything is approved. */
+  static Html consequences(List<ConsequenceLine> lines) {
+    return Html.when(
+        !lines.isEmpty(),
+        Html.of(
+            "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+            ConsequenceLine.TITLE,
+            Html.all(lines.stream().map(PlanPage::consequence).toList())));
+  }
+
+  private static Html consequence(ConsequenceLine line) {
+    Html sign =
+        switch (line.direction()) {
+          case WORSE -> Icons.icon("no", "loss");
+          case UNKNOWN, CHANGED -> Icons.icon("ne", "stir");
+          case BETTER -> Icons.icon("ok", "calm");
+        };
+    return Html.of(
+        "<li class=\"item slim\">{}<div><span class=\"hide\">{}: </span><strong>{}</strong> {}</div></li>",
+        sign,
+        line.direction().word(),
+        line.guests(),
+        line.text());
   }
 
   private static Html trial() {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanGroup;
 
 /**
@@ -42,6 +43,7 @@ public record AssistantPlan(
    */
   public record Effect(
       List<PlanGroup> groups,
+      List<ConsequenceLine> consequences,
       List<String> lines,
       List<String> lasting,
       List<String> notes,

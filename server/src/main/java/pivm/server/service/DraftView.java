@@ -1,6 +1,7 @@
 package pivm.server.service;
 
 import java.util.List;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanGroup;
 
 /**
@@ -10,4 +11,8 @@ import pivm.engine.report.PlanGroup;
  * @param lines removed and added lines of the manifests: {@code -…}, {@code +…}
  * @param groups the changes that a merge would make now
  */
-public record DraftView(String problem, List<String> lines, List<PlanGroup> groups) {}
+public record DraftView(
+    String problem,
+    List<String> lines,
+    List<PlanGroup> groups,
+    List<ConsequenceLine> consequences) {}

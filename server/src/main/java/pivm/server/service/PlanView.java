@@ -6,6 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.review.RailCheck;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
 
@@ -33,6 +34,7 @@ public record PlanView(
     List<Requested> commits,
     List<Move> moves,
     List<Room> rooms,
+    List<ConsequenceLine> consequences,
     List<NoteSection> noteSections,
     List<RailCheck> rails,
     String emptyReason,

@@ -1,14 +1,14 @@
 package pivm.engine.kinds.collection;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import pivm.engine.model.inventory.BackupSelection;
+import pivm.engine.model.backup.Retention;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -19,8 +19,8 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * Asks for approval before a guest loses its only backup job, and validates values that Proxmox
- * would accept without checking.
+ * Validates values that Proxmox would accept without checking. What a job's change means for the
+ * guests is among the plan's consequences.
  */
 final class BackupJobRules implements CollectionRules {
   private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");
@@ -120,25 +120,41 @@ final class BackupJobRules implements CollectionRules {
           .flatMap(field -> CollectionField.words(after.get(field)).stream())
           .forEach(vmid ->
               review.after().addAll(BackupJobMembers.creating(Integer.parseInt(vmid), facts)));
-      BackupRetention.review(change, review);
     }
-    BackupSelection before = selection(change.before());
-    Collection<SortedMap<String, String>> jobs = facts.after(change).objects().values();
-    List<BackupSelection> then = jobs.stream().map(BackupJobRules::selection).toList();
-    for (ObservedGuest guest : facts.inventory().guests().values()) {
-      if (before.covers(guest) && then.stream().noneMatch(job -> job.covers(guest))) {
-        review.risk("leave {} without a backup job", guest.subject());
-      }
-    }
-    if (!facts.inventory().rights().hasBelow("/vms", "VM.Audit")
-        && change.action() != ChangeAction.CREATE
-        && !selection(after).includes(before)) {
-      review.risk("perhaps leave {} without a backup job", "guests that PIVM can't see");
+    if (!seesAllGuests(change, facts.inventory().rights())) {
+      unseenGuests(change, review);
     }
   }
 
-  private static BackupSelection selection(Map<String, String> job) {
-    return BackupSelection.of(job::get);
+  /** Without Pool.Audit, Proxmox doesn't say which pool a guest is in. */
+  private static boolean seesAllGuests(ObjectDifference change, AccessRights rights) {
+    return rights.hasBelow("/vms", "VM.Audit")
+        && Stream.of(change.before().get("pool"), change.after().get("pool"))
+            .allMatch(pool -> pool == null || rights.has("/pool/" + pool, "Pool.Audit"));
+  }
+
+  /** The consequences for guests that PIVM can't see can only be guessed from the job itself. */
+  private static void unseenGuests(ObjectDifference change, ObjectReview review) {
+    BackupJob before = BackupJob.of(change.id(), change.before());
+    BackupJob after = BackupJob.of(change.id(), change.after());
+    String guests = "guests that PIVM can't see";
+    if (change.action() != ChangeAction.CREATE && !after.selection().includes(before.selection())) {
+      review.risk("perhaps leave {} without a backup job", guests);
+    }
+    boolean spreads =
+        change.action() == ChangeAction.CREATE
+            || change.changes("storage")
+            || change.changes("remove")
+            || !before.selection().includes(after.selection());
+    if (spreads
+        && !change.removes()
+        && after.enabled()
+        && after.prunes()
+        && !Retention.KEEP_ALL.equals(Retention.read(after.fields().get(Retention.FIELD)))) {
+      review.risk("perhaps let the next backups delete older ones of {}", guests);
+    } else {
+      BackupRetention.review(change, review);
+    }
   }
 
   private static void targets(ObjectDifference change, ObjectFacts facts, ObjectReview review) {

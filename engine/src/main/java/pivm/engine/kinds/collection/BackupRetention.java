@@ -1,41 +1,27 @@
 package pivm.engine.kinds.collection;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.Retention;
 
-/** Reviews changes of {@code prune-backups}, which storages and backup jobs both have. */
+/**
+ * Reviews a change of {@code prune-backups} for the backups that a plan's consequences don't cover:
+ * those that people make by hand, which follow the storage's retention, and those of guests that
+ * PIVM can't see.
+ */
 final class BackupRetention {
-  private static final String FIELD = "prune-backups";
 
-  /**
-   * Requires approval if the next backup could delete older backups that the current setting keeps.
-   */
+  /** Requires approval if the next backup could delete older backups that are kept today. */
   static void review(ObjectDifference change, ObjectReview review) {
-    if (change.changes(FIELD)
-        && !keepsAsMany(change.before().get(FIELD), change.after().get(FIELD))) {
+    if (!change.changes(Retention.FIELD)) {
+      return;
+    }
+    // Without a value of its own, the object follows a setting elsewhere, which could be anything.
+    Retention before = Retention.read(change.before().get(Retention.FIELD));
+    Retention after = Retention.read(change.after().get(Retention.FIELD));
+    if (after == null || !after.keepsAsMany(before == null ? Retention.KEEP_ALL : before)) {
       review.risk(
           "let the next backups delete older ones ({})",
-          FIELD + " " + change.after().getOrDefault(FIELD, "not set"));
+          Retention.FIELD + " " + change.after().getOrDefault(Retention.FIELD, "not set"));
     }
-  }
-
-  /**
-   * If no retention is set, the storage's or node's setting applies, and that setting could have
-   * any value.
-   */
-  private static boolean keepsAsMany(@Nullable String before, @Nullable String after) {
-    if (after == null) {
-      return false;
-    }
-    Map<String, String> then = CollectionField.parts(after);
-    return "1".equals(then.get("keep-all"))
-        || (before != null
-            && CollectionField.parts(before).entrySet().stream()
-                .allMatch(one -> count(then.get(one.getKey())) >= count(one.getValue())));
-  }
-
-  private static int count(@Nullable String text) {
-    return text != null && text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
   }
 
   private BackupRetention() {}

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
@@ -268,29 +269,11 @@ final class StorageRules implements CollectionRules {
   @Override
   public Inventory provide(ObjectDifference change, Inventory inventory) {
     Storage known = inventory.storage(change.id());
-    SortedMap<String, String> values = definition(change, known);
-    var use = new TreeMap<String, Storage.Use>();
-    nodes(values, inventory).forEach(node -> use.put(node, new Storage.Use(true, null, null)));
-    if (known != null) {
-      known
-          .use()
-          .forEach((node, present) ->
-              use.computeIfPresent(node, (_, assumed) -> known.onNode(node) ? present : assumed));
-    }
-    String type = values.getOrDefault("type", "");
     var storages = new TreeMap<>(inventory.storages());
     storages.put(
         change.id(),
-        new Storage(
-            change.id(),
-            type,
-            new TreeSet<>(List.copyOf(CollectionField.words(values.get("content")))),
-            isShared(values),
-            !"1".equals(values.get("disable")),
-            new TreeSet<>(List.copyOf(CollectionField.words(values.get("nodes")))),
-            use,
-            known == null ? new TreeMap<>() : known.volumes(),
-            values));
+        StorageDefinition.applied(
+            change.id(), definition(change, known), known, inventory.nodes().keySet()));
     return inventory.withStorages(storages);
   }
 

@@ -276,10 +276,12 @@ public final class GuestPlanner implements KindPlanner {
     var existing = new TreeSet<Integer>();
     var fresh = new TreeSet<Integer>();
     var nodes = new TreeSet<String>();
-    boolean creates = false;
+    var missing = new TreeSet<Integer>();
     for (DesiredGuest guest : desired.guests()) {
       ObservedGuest observed = inventory.guest(guest.vmid());
-      creates |= observed == null && guest.power() != DesiredGuest.Power.ABSENT;
+      if (observed == null && guest.power() != DesiredGuest.Power.ABSENT) {
+        missing.add(guest.vmid());
+      }
       if (observed != null && inventory.online(observed.node()) && isPowerUncertain(observed)) {
         fresh.add(guest.vmid());
       }
@@ -291,12 +293,13 @@ public final class GuestPlanner implements KindPlanner {
       }
     }
     fresh.addAll(existing);
-    if (creates) {
+    if (!missing.isEmpty()) {
       inventory.nodes().values().stream()
           .filter(Node::online)
           .forEach(node -> nodes.add(node.name()));
     }
-    return new PlanningNeeds(existing, fresh, volumes(inventory, nodes), nodes);
+    missing.addAll(existing);
+    return new PlanningNeeds(existing, fresh, volumes(inventory, nodes), nodes, missing);
   }
 
   /**

@@ -18,6 +18,7 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -306,13 +307,19 @@ public final class Pipeline {
       made = plan.apply(detailed);
     }
     detailed = MoveReading.forSteps(context.observer(), detailed, made.steps());
-    Plan orderedPlan = NeedsOrdering.of(MoveNotes.in(made, detailed), StartOrder.of(desired));
+    Plan orderedPlan =
+        NeedsOrdering.of(
+            MoveNotes.in(made, detailed),
+            made.steps().isEmpty()
+                ? StartOrder.of(desired)
+                : Dependencies.of(detailed).order(StartOrder.of(desired)));
     Inventory inventory =
         Rails.needUses(orderedPlan.steps()) ? context.observer().withUses(detailed) : detailed;
     if (Rails.needAddresses(orderedPlan, inventory)) {
       inventory = context.observer().withAddresses(inventory);
       orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
     }
+    inventory = ConsequenceFacts.completed(context, orderedPlan, inventory);
     ReviewRequest request = request(orderedPlan, inventory, desired, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);

@@ -110,7 +110,12 @@ final class RailGuard implements StepGuard {
 
   private List<Verdict> checkNow(Step step, String node, @Nullable ObservedGuest guest) {
     List<Verdict> verdicts =
-        check(step, node, guest, forCopying(step, reading(MAX_AGE)), PlanningNeeds.nothing());
+        check(
+            step,
+            node,
+            guest,
+            forCopying(step, Rails.affectsBackupJobs(step) ? newReading() : reading(MAX_AGE)),
+            PlanningNeeds.nothing());
     SortedSet<Integer> freed = freed();
     if (freed.isEmpty()) {
       return verdicts;
@@ -199,6 +204,11 @@ final class RailGuard implements StepGuard {
 
   private static boolean ends(Step step) {
     return step.operation().stopsGuest();
+  }
+
+  private synchronized Reading newReading() {
+    latest = null;
+    return reading(MAX_AGE);
   }
 
   private synchronized Reading reading(Duration maxAge) {

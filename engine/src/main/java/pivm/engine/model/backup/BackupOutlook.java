@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -74,10 +73,13 @@ public final class BackupOutlook {
 
   private static Optional<Duration> oldest(List<CalendarExpression> times, Set<Retention> all) {
     Instant next = next(times, DAY);
-    NavigableSet<Instant> kept = Pruning.kept(all, history(times, all), ZoneOffset.UTC);
-    return next == null || kept.isEmpty()
+    Set<Instant> runs = history(times, all);
+    return next == null || runs.isEmpty()
         ? Optional.empty()
-        : Optional.of(Duration.between(kept.first(), next));
+        : all.stream()
+            .map(one ->
+                Duration.between(Pruning.kept(List.of(one), runs, ZoneOffset.UTC).first(), next))
+            .min(Comparator.naturalOrder());
   }
 
   /**

@@ -1,6 +1,7 @@
 package pivm.engine.model.backup;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -38,6 +39,11 @@ public record GuestJobs(SortedMap<String, Target> targets, SortedMap<String, Str
     /** A storage that no job uses. */
     public static final Target NONE = new Target(List.of(), new TreeMap<>(), new TreeSet<>());
 
+    /** True if a job deletes older backups, or may. */
+    public boolean prunes() {
+      return !pruning.isEmpty() || !unknown.isEmpty();
+    }
+
     /** Returns the jobs' schedules. */
     public Set<String> schedules() {
       return jobs.stream().map(BackupJob::schedule).collect(Collectors.toSet());
@@ -55,7 +61,7 @@ public record GuestJobs(SortedMap<String, Target> targets, SortedMap<String, Str
     BackupSetup.NodeDefaults defaults = state.cluster().backups().on(guest.node());
     var byStorage = new TreeMap<String, List<BackupJob>>();
     var failing = new TreeMap<String, String>();
-    for (BackupJob job : selecting) {
+    for (BackupJob job : selecting.stream().sorted(Comparator.comparing(BackupJob::id)).toList()) {
       String storage =
           job.storage().isEmpty() && !job.fields().containsKey("dumpdir")
               ? Objects.requireNonNullElse(defaults.storage(), "")

@@ -82,6 +82,18 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
     return equals(KEEP_ALL);
   }
 
+  /** True if no rule keeps fewer backups than the same rule of another retention. */
+  public boolean keepsAsMany(Retention other) {
+    return keepsAll()
+        || (!other.keepsAll()
+            && last >= other.last
+            && hourly >= other.hourly
+            && daily >= other.daily
+            && weekly >= other.weekly
+            && monthly >= other.monthly
+            && yearly >= other.yearly);
+  }
+
   /** Returns the value in Proxmox's form, without the rules that aren't used. */
   @Override
   public String toString() {

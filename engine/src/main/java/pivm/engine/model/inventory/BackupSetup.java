@@ -3,6 +3,7 @@ package pivm.engine.model.inventory;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,13 @@ public record BackupSetup(@Nullable List<BackupJob> jobs, Map<String, NodeDefaul
     return new BackupSetup(jobs, Map.of());
   }
 
+  /** Returns null if there is no such job, or if the jobs can't be read. */
+  public @Nullable BackupJob job(String id) {
+    return jobs == null
+        ? null
+        : jobs.stream().filter(job -> job.id().equals(id)).findFirst().orElse(null);
+  }
+
   public NodeDefaults on(String node) {
     return nodes.getOrDefault(node, NodeDefaults.UNKNOWN);
   }
@@ -52,6 +60,20 @@ public record BackupSetup(@Nullable List<BackupJob> jobs, Map<String, NodeDefaul
   /** True if a job selects a guest by its VMID. */
   public boolean lists(int vmid) {
     return jobs != null && jobs.stream().anyMatch(job -> job.selection().lists(vmid));
+  }
+
+  /** Adds a job, or replaces the one with the same id. */
+  public BackupSetup with(BackupJob job) {
+    List<BackupJob> others = without(job.id()).jobs;
+    return others == null
+        ? this
+        : withJobs(Stream.concat(others.stream(), Stream.of(job)).toList());
+  }
+
+  public BackupSetup without(String id) {
+    return jobs == null
+        ? this
+        : withJobs(jobs.stream().filter(job -> !job.id().equals(id)).toList());
   }
 
   public BackupSetup withJobs(@Nullable List<BackupJob> others) {

@@ -146,6 +146,21 @@ public record Cluster(
     return backups.lists(vmid);
   }
 
+  public Cluster withHaRules(SortedMap<String, HaRule> rules) {
+    return new Cluster(
+        name,
+        version,
+        quorate,
+        claims,
+        rules,
+        pools,
+        forbiddenTags,
+        haSeen,
+        backups,
+        withHaOrReplication,
+        replication);
+  }
+
   public Cluster withBackups(BackupSetup other) {
     return new Cluster(
         name,

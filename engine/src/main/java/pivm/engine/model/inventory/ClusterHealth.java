@@ -39,7 +39,8 @@ public record ClusterHealth(
     DISK_FULL,
     SERVICE_FAILED,
     TASK_STUCK,
-    REBOOT_PENDING
+    REBOOT_PENDING,
+    REPLICATION_FAILED
   }
 
   /**
@@ -96,6 +97,7 @@ public record ClusterHealth(
       node(inventory, limits, conditions, node, configured.getOrDefault(node.name(), 0L), risks);
     }
     inventory.guests().values().forEach(guest -> disk(guest, risks));
+    conditions.replication().forEach(job -> replication(job, inventory, now, risks));
     stuck(conditions, limits, now, risks);
     var guests = inventory.guests().values().stream().filter(guest -> !guest.template()).toList();
     return new ClusterHealth(
@@ -121,6 +123,39 @@ public record ClusterHealth(
     }
     unknown.addAll(conditions.unknown());
     return unknown;
+  }
+
+  private static void replication(
+      ReplicationJob job, Inventory inventory, Instant now, List<Risk> risks) {
+    ObservedGuest guest = inventory.guest(job.vmid());
+    ReplicationJob.Status status = job.status();
+    if (guest == null || status == null || !job.enabled() || !job.failing()) {
+      return;
+    }
+    Instant synced = status.lastSync();
+    String error =
+        status.error() == null ? "" : status.error().strip().lines().findFirst().orElse("");
+    risks.add(
+        new Risk(
+            guest.subject(),
+            guest.node(),
+            Cause.REPLICATION_FAILED,
+            null,
+            "its replication to "
+                + job.target()
+                + " fails"
+                + (error.isEmpty() ? "" : " (" + error + ")")
+                + (synced == null
+                    ? "; no run has succeeded"
+                    : "; the replica is " + age(Duration.between(synced, now)) + " old")
+                + "; see pvesr status on "
+                + guest.node()));
+  }
+
+  private static String age(Duration age) {
+    return age.toHours() < 1
+        ? age.toMinutes() + " min"
+        : age.toDays() < 2 ? age.toHours() + " h" : age.toDays() + " days";
   }
 
   private static void stuck(

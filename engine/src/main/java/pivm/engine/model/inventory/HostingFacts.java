@@ -1,5 +1,6 @@
 package pivm.engine.model.inventory;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param files the volume IDs of ISO images and snippets; a listing is missing if it wasn't read
  * @param mappings mapped devices and directories by kind and name ({@code pci/gpu}); missing if not
  *     read, or hidden from the user
- * @param servers the VMID of the guest that serves a storage, by storage
  * @param unread the facts that Proxmox refused to give
  */
 public record HostingFacts(
@@ -21,16 +21,15 @@ public record HostingFacts(
     @Nullable HaManager ha,
     Map<Listing, Set<String>> files,
     Map<String, Mapping> mappings,
-    Map<String, Integer> servers,
     List<UnreadPart> unread) {
 
   public static final HostingFacts UNREAD =
-      new HostingFacts(ClusterVotes.UNKNOWN, null, Map.of(), Map.of(), Map.of(), List.of());
+      new HostingFacts(ClusterVotes.UNKNOWN, null, Map.of(), Map.of(), List.of());
 
   public HostingFacts {
     files = Map.copyOf(files);
     mappings = Map.copyOf(mappings);
-    servers = Map.copyOf(servers);
+
     unread = List.copyOf(unread);
   }
 
@@ -49,7 +48,14 @@ public record HostingFacts(
    */
   public record Mapping(Set<String> nodes, boolean live) {}
 
+  /** Forgets the files on a storage, because they are about to change. */
+  public HostingFacts withoutFiles(String storage) {
+    var others = new HashMap<>(files);
+    others.keySet().removeIf(listing -> listing.storage().equals(storage));
+    return new HostingFacts(votes, ha, others, mappings, unread);
+  }
+
   public HostingFacts withVotes(ClusterVotes read) {
-    return new HostingFacts(read, ha, files, mappings, servers, unread);
+    return new HostingFacts(read, ha, files, mappings, unread);
   }
 }

@@ -59,6 +59,17 @@ public record Inventory(
     return storages.get(id);
   }
 
+  /** Replaces the parts that a plan can change. */
+  public Inventory with(
+      Cluster other,
+      SortedMap<String, Node> otherNodes,
+      SortedMap<Integer, ObservedGuest> otherGuests,
+      SortedMap<String, Storage> otherStorages,
+      HostingFacts otherHosting) {
+    return new Inventory(
+        other, otherNodes, otherGuests, otherStorages, rights, unknown, uses, otherHosting);
+  }
+
   public Inventory withCluster(Cluster other) {
     return new Inventory(other, nodes, guests, storages, rights, unknown, uses, hosting);
   }

@@ -12,12 +12,14 @@ import java.util.TreeMap;
  * @param failedServices failed systemd services by node
  * @param waitingKernels the newest installed kernel of each node that is running an older one
  * @param tasks running tasks
+ * @param replication the replication jobs, with their status as far as it could be read
  * @param unknown parts that could not be read
  */
 public record NodeConditions(
     SortedMap<String, List<String>> failedServices,
     SortedMap<String, String> waitingKernels,
     List<RunningTask> tasks,
+    List<ReplicationJob> replication,
     List<UnreadPart> unknown) {
 
   public record RunningTask(String node, String type, String id, String user, Instant since) {}
@@ -26,11 +28,12 @@ public record NodeConditions(
     failedServices = Collections.unmodifiableSortedMap(new TreeMap<>(failedServices));
     waitingKernels = Collections.unmodifiableSortedMap(new TreeMap<>(waitingKernels));
     tasks = List.copyOf(tasks);
+    replication = List.copyOf(replication);
     unknown = List.copyOf(unknown);
   }
 
   /** Returns an empty result, for use when the nodes' conditions weren't read. */
   public static NodeConditions none() {
-    return new NodeConditions(new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
+    return new NodeConditions(new TreeMap<>(), new TreeMap<>(), List.of(), List.of(), List.of());
   }
 }

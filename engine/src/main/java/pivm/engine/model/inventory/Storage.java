@@ -1,6 +1,7 @@
 package pivm.engine.model.inventory;
 
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param volumes volumes by node (a shared storage's volumes are listed under just one of its
  *     nodes); nodes that were not read have no entry
  * @param fields the fields of its definition, as Proxmox names them; empty if it can't be read
+ * @param owners the guests whose volumes were listed; null if the lists are complete
  */
 public record Storage(
     String id,
@@ -29,7 +31,21 @@ public record Storage(
     SortedSet<String> nodes,
     SortedMap<String, Use> use,
     SortedMap<String, SortedMap<String, Volume>> volumes,
-    SortedMap<String, String> fields) {
+    SortedMap<String, String> fields,
+    @Nullable Set<Integer> owners) {
+
+  public Storage(
+      String id,
+      String type,
+      SortedSet<String> content,
+      boolean shared,
+      boolean enabled,
+      SortedSet<String> nodes,
+      SortedMap<String, Use> use,
+      SortedMap<String, SortedMap<String, Volume>> volumes,
+      SortedMap<String, String> fields) {
+    this(id, type, content, shared, enabled, nodes, use, volumes, fields, null);
+  }
 
   /** Creates a storage whose definition is unknown. */
   public Storage(
@@ -151,6 +167,11 @@ public record Storage(
     return most != null && most.matches("-?\\d{1,6}") ? Integer.valueOf(most) : null;
   }
 
+  /** True for a Proxmox Backup Server. */
+  public boolean isBackupServer() {
+    return type.equals("pbs");
+  }
+
   public boolean onNode(String node) {
     return enabled && (nodes.isEmpty() || nodes.contains(node));
   }
@@ -162,10 +183,33 @@ public record Storage(
   }
 
   public Storage withVolumes(SortedMap<String, SortedMap<String, Volume>> read) {
-    return new Storage(id, type, content, shared, enabled, nodes, use, read, fields);
+    return new Storage(id, type, content, shared, enabled, nodes, use, read, fields, owners);
+  }
+
+  /**
+   * @param listed the guests whose volumes the lists contain; null for all
+   */
+  public Storage withVolumes(
+      SortedMap<String, SortedMap<String, Volume>> read, @Nullable Set<Integer> listed) {
+    return new Storage(id, type, content, shared, enabled, nodes, use, read, fields, listed);
+  }
+
+  /**
+   * Returns the node under which the volumes that a node sees are listed; null if they weren't
+   * read.
+   */
+  public @Nullable String listedOn(String node) {
+    return volumes.containsKey(node)
+        ? node
+        : shared && !volumes.isEmpty() ? volumes.firstKey() : null;
+  }
+
+  /** True if the lists contain a guest's volumes, as a node sees them. */
+  public boolean lists(int vmid, String node) {
+    return listedOn(node) != null && (owners == null || owners.contains(vmid));
   }
 
   public Storage withUse(SortedMap<String, Use> read) {
-    return new Storage(id, type, content, shared, enabled, nodes, read, volumes, fields);
+    return new Storage(id, type, content, shared, enabled, nodes, read, volumes, fields, owners);
   }
 }

@@ -33,8 +33,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     DELETE_VOLUME(false),
     DETACH(false),
     TEMPLATE(false),
-    /** A guest leaves its pool, and as a result is no longer included in any backup job. */
-    LEAVE_BACKUP_JOB(false),
+    /** The change has a consequence that makes something worse. */
+    WORSEN(false),
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
     /**

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.ApiCall;
@@ -53,6 +54,27 @@ public record ObjectOperation(
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     needs = List.copyOf(needs);
     risks = List.copyOf(risks);
+  }
+
+  public boolean isOfStorage() {
+    return kind.word().equals("storages");
+  }
+
+  public boolean isOfBackupJob() {
+    return kind.word().equals("backup-jobs");
+  }
+
+  /** Returns a copy with further risks. */
+  public ObjectOperation withRisks(List<Risk> more) {
+    return new ObjectOperation(
+        kind,
+        id,
+        action,
+        call,
+        values,
+        basis,
+        needs,
+        Stream.concat(more.stream(), risks.stream()).toList());
   }
 
   @Override

@@ -19,13 +19,25 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param volumes storages whose content is needed, by node; if a node has an empty list, only the
  *     free space of its storages is needed
  * @param nodes nodes whose bridges and memory details are needed
+ * @param owners the guests whose backups are needed from backup servers; empty for all guests
  */
 public record PlanningNeeds(
     SortedSet<Integer> snapshots,
     SortedSet<Integer> fresh,
     SortedMap<String, SortedSet<String>> volumes,
-    SortedSet<String> nodes) {
+    SortedSet<String> nodes,
+    SortedSet<Integer> owners) {
+
+  public PlanningNeeds(
+      SortedSet<Integer> snapshots,
+      SortedSet<Integer> fresh,
+      SortedMap<String, SortedSet<String>> volumes,
+      SortedSet<String> nodes) {
+    this(snapshots, fresh, volumes, nodes, new TreeSet<>());
+  }
+
   public PlanningNeeds {
+    owners = Collections.unmodifiableSortedSet(new TreeSet<>(owners));
     snapshots = Collections.unmodifiableSortedSet(new TreeSet<>(snapshots));
     fresh = Collections.unmodifiableSortedSet(new TreeSet<>(fresh));
     volumes = Collections.unmodifiableSortedMap(new TreeMap<>(volumes));
@@ -67,7 +79,20 @@ public record PlanningNeeds(
     var more = new TreeMap<>(volumes);
     other.volumes.forEach((node, storages) -> more.merge(node, storages, PlanningNeeds::both));
     return new PlanningNeeds(
-        both(snapshots, other.snapshots), both(fresh, other.fresh), more, both(nodes, other.nodes));
+        both(snapshots, other.snapshots),
+        both(fresh, other.fresh),
+        more,
+        both(nodes, other.nodes),
+        listsAll() || other.listsAll() ? new TreeSet<>() : both(owners, other.owners));
+  }
+
+  private boolean listsAll() {
+    return owners.isEmpty() && volumes.values().stream().anyMatch(ids -> !ids.isEmpty());
+  }
+
+  /** Returns a copy that asks backup servers about some guests only, which is much faster. */
+  public PlanningNeeds ofGuests(SortedSet<Integer> vmids) {
+    return new PlanningNeeds(snapshots, fresh, volumes, nodes, vmids);
   }
 
   private static <T> SortedSet<T> both(SortedSet<T> one, SortedSet<T> other) {
@@ -96,6 +121,6 @@ public record PlanningNeeds(
           .forEach(storage -> here.add(storage.id()));
       volumes.put(node, here);
     }
-    return new PlanningNeeds(guests, guests, volumes, nodes);
+    return new PlanningNeeds(guests, guests, volumes, nodes, guests);
   }
 }

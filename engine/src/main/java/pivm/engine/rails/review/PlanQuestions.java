@@ -47,7 +47,11 @@ final class PlanQuestions {
 
   private final SortedMap<Integer, QuestionBinding> bindings = new TreeMap<>();
 
-  /** A destructive step that needs an answer. */
+  /**
+   * A step that needs an answer.
+   *
+   * @param actions empty if the step only waits for the answer about another
+   */
   record PendingStep(Step step, List<DestructiveAction> actions) {}
 
   /**
@@ -88,7 +92,9 @@ final class PlanQuestions {
       var words = new TreeMap<Integer, String>();
       all.forEach(one -> {
         steps.add(one.step().id());
-        words.put(words.size(), DestructiveRail.words(one.actions()));
+        if (!one.actions().isEmpty()) {
+          words.put(words.size(), DestructiveRail.words(one.actions()));
+        }
       });
       String subject = request.subject(vmid);
       Question question =
@@ -114,7 +120,9 @@ final class PlanQuestions {
       List<String> words = new ArrayList<>();
       all.forEach(one -> {
         steps.add(one.step().id());
-        words.add(DestructiveRail.words(one.actions()) + " " + subject);
+        if (!one.actions().isEmpty()) {
+          words.add(DestructiveRail.words(one.actions()) + " " + subject);
+        }
       });
       ask(
           Question.ask(

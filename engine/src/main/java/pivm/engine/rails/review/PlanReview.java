@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.AtomicUnit;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -82,6 +82,8 @@ final class PlanReview {
       pass();
     } while (blockStopsWithoutStart() || blockPartialChanges());
     dropIdleProtection();
+    var consequences = new ConsequenceReview(request, possibleSteps(), guarded.inserted().keySet());
+    consequences.ask(step -> pending(step, new ProjectedCluster(request)), verdicts);
     if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
       verdicts.addAll(
           readOnly
@@ -112,7 +114,31 @@ final class PlanReview {
         questions.single(),
         unconfirmed,
         questions.bindings(),
+        consequences.found(),
         rights.grant(verdicts, request));
+  }
+
+  /** Returns the steps that are asked about together with a step. */
+  private List<PlanQuestions.PendingStep> pending(Step step, ProjectedCluster situation) {
+    return step.onGuest()
+        ? asked.computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
+        : askedOfNodes.computeIfAbsent(situation.subject(step), _ -> new ArrayList<>());
+  }
+
+  /** Returns the steps that aren't blocked, and those that only wait for the maintenance window. */
+  private List<Step> possibleSteps() {
+    var late = new HashSet<String>();
+    var stuck = new HashSet<String>();
+    verdicts.stream()
+        .filter(one -> one.isBlocked() && one.step() != null)
+        .forEach(one -> (one.rail() == Rail.WINDOW ? late : stuck).add(one.step()));
+    Set<String> waiting = StepOrder.withDependents(plan.steps(), late);
+    waiting.removeAll(StepOrder.withDependents(plan.steps(), stuck));
+    return plan.steps().stream()
+        .filter(step ->
+            !blocked.contains(step.id())
+                || (waiting.contains(step.id()) && !left.contains(AtomicUnit.of(step))))
+        .toList();
   }
 
   private static Verdict readOnlyVerdict(@Nullable String identity) {
@@ -143,7 +169,7 @@ final class PlanReview {
               .with(new VerdictDetail.Unplanned(obstacle)));
     }
     plan.steps().stream()
-        .filter(step -> left.contains(atomicUnit(step)))
+        .filter(step -> left.contains(AtomicUnit.of(step)))
         .forEach(step -> blocked.add(step.id()));
     var situation = new ProjectedCluster(request);
     for (RailRule rule : rules) {
@@ -208,9 +234,7 @@ final class PlanReview {
         && stepVerdicts.stream()
             .anyMatch(
                 one -> one.rail() == Rail.DESTRUCTIVE && one.result() == Verdict.Result.CONFIRM)) {
-      (step.onGuest()
-              ? asked.computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
-              : askedOfNodes.computeIfAbsent(situation.subject(step), _ -> new ArrayList<>()))
+      pending(step, situation)
           .add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, situation)));
     }
     if (!against.isEmpty()) {
@@ -273,34 +297,21 @@ final class PlanReview {
     var begun = new TreeSet<String>();
     for (Step step : plan.steps()) {
       if (!blocked.contains(step.id())) {
-        begun.add(atomicUnit(step));
+        begun.add(AtomicUnit.of(step));
       } else if (!deferred.contains(step.id())) {
-        stopped.add(atomicUnit(step));
+        stopped.add(AtomicUnit.of(step));
       }
     }
     stopped.retainAll(begun);
     Set<String> stepIds = new HashSet<>();
     plan.steps().stream()
-        .filter(step -> stopped.contains(atomicUnit(step)))
+        .filter(step -> stopped.contains(AtomicUnit.of(step)))
         .forEach(step -> stepIds.add(step.id()));
     verdicts.stream()
         .filter(one -> one.isBlocked() && one.step() != null && stepIds.contains(one.step()))
         .filter(one -> !forced.contains(one) && !guarded.verdicts().contains(one))
         .forEach(forced::add);
     return left.addAll(stopped);
-  }
-
-  /**
-   * Returns the unit that is changed completely or not at all: a guest, a node's network or a
-   * node's update.
-   */
-  private static String atomicUnit(Step step) {
-    if (step.onGuest()) {
-      return "guest/" + step.vmid();
-    }
-    return step.operation() instanceof Work work && work.kind().ofNode()
-        ? work.kind() + "/" + step.node()
-        : step.id();
   }
 
   /** Drops snapshot and backup steps if the changes that they were added for won't be made. */
@@ -321,9 +332,9 @@ final class PlanReview {
     var waiting = new TreeSet<String>();
     plan.steps().stream()
         .filter(step -> asked.contains(step.id()) && !blocked.contains(step.id()))
-        .forEach(step -> waiting.add(atomicUnit(step)));
+        .forEach(step -> waiting.add(AtomicUnit.of(step)));
     plan.steps().stream()
-        .filter(step -> waiting.contains(atomicUnit(step)))
+        .filter(step -> waiting.contains(AtomicUnit.of(step)))
         .forEach(step -> asked.add(step.id()));
     SortedSet<String> all = StepOrder.withDependents(plan.steps(), asked);
     guarded

@@ -63,7 +63,8 @@ record ProtectedPlan(
         sorted.add(step);
       }
     }
-    List<Step> allSteps = ContainerRestart.of(StepOrder.sorted(sorted), request);
+    List<Step> allSteps =
+        ConsequenceReview.ordered(ContainerRestart.of(StepOrder.sorted(sorted), request), request);
     return new ProtectedPlan(with(request.plan(), allSteps), verdicts, reliances, inserted);
   }
 

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.ObjectOperation;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AddressUse;
@@ -17,6 +19,7 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.rails.rule.AddressRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
@@ -103,8 +106,15 @@ public final class Rails {
     return steps.stream().anyMatch(step -> SharedVolumes.concern(step.operation()));
   }
 
+  /** True if a step can change which jobs back a guest up. Its recheck needs a current reading. */
+  public static boolean affectsBackupJobs(Step step) {
+    return step.operation() instanceof Operation.SetPool
+        || step.operation() instanceof Operation.Migrate
+        || (step.operation() instanceof ObjectOperation && PredictedState.isShared(step));
+  }
+
   /**
-   * True if the plan sets a MAC or static IP address. The inventory must then contain the
+   * * True if the plan sets a MAC or static IP address. The inventory must then contain the
    * configuration of every guest.
    */
   public static boolean needAddresses(Plan plan, Inventory inventory) {

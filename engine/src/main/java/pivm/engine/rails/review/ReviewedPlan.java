@@ -17,6 +17,7 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.consequence.Consequence;
 
 /**
  * A plan that the safety rails have reviewed. Only such a plan can be applied. It includes steps
@@ -32,6 +33,7 @@ public final class ReviewedPlan {
   private final List<Question> single;
   private final SortedSet<String> unconfirmed;
   private final SortedMap<Integer, QuestionBinding> bindings;
+  private final List<Consequence> consequences;
   private final boolean stopped;
   private final String grant;
 
@@ -45,7 +47,9 @@ public final class ReviewedPlan {
       Collection<Question> single,
       Set<String> unconfirmed,
       SortedMap<Integer, QuestionBinding> bindings,
+      List<Consequence> consequences,
       String grant) {
+    this.consequences = List.copyOf(consequences);
     this.grant = grant;
     this.request = request;
     this.plan = plan;
@@ -80,6 +84,11 @@ public final class ReviewedPlan {
   /** Returns the verdicts, sorted by {@link Rail} and then by step. */
   public List<Verdict> verdicts() {
     return verdicts;
+  }
+
+  /** Returns what is different once all steps that aren't blocked have run. */
+  public List<Consequence> consequences() {
+    return consequences;
   }
 
   public Actor actor() {

@@ -71,6 +71,7 @@ final class StepRecheck {
     }
     List<Verdict> worse = new ArrayList<>(Verdicts.worse(reviewed.verdicts(), results));
     worse.removeIf(this::isApproved);
+    worse.addAll(ConsequenceReview.recheck(reviewed, step, facts));
     windowed(worse);
     unbound(worse);
     snapshots(worse);

@@ -91,12 +91,13 @@ public final class DestructiveActions {
           running && ha.stops()
               ? one(Kind.SHUTDOWN, "shut down, by HA" + forced(ha, before))
               : List.of();
-      case Operation.SetPool move -> pool(move, before);
+
       case Operation.Configure configure -> configure(configure, before);
       case Work work -> work.description().destroys();
       case Operation.Create _,
           Operation.Clone _,
           Operation.SetDiskOptions _,
+          Operation.SetPool _,
           Operation.Resize _,
           Operation.MoveDisk _,
           Operation.HandOver _,
@@ -143,20 +144,6 @@ public final class DestructiveActions {
             .map(one -> " of " + one.taken())
             .findFirst()
             .orElse("");
-  }
-
-  private static List<DestructiveAction> pool(Operation.SetPool move, ProjectedCluster before) {
-    ObservedGuest guest = before.inventory().guest(move.vmid());
-    return guest != null
-            && !before.inventory().cluster().backups().selecting(guest).isEmpty()
-            && before
-                .inventory()
-                .cluster()
-                .backups()
-                .selecting(guest.vmid(), move.pool(), guest.node())
-                .isEmpty()
-        ? one(Kind.LEAVE_BACKUP_JOB, "take out of its only backup job")
-        : List.of();
   }
 
   /**

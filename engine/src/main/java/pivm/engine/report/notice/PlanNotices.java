@@ -3,6 +3,7 @@ package pivm.engine.report.notice;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
@@ -31,6 +32,12 @@ public final class PlanNotices {
     List<Notice> notices = new ArrayList<>();
     int questions = report.confirmations().size();
     if (questions > 0) {
+      List<ConsequenceLine> worse =
+          ConsequenceLine.of(report).stream().filter(ConsequenceLine::worse).toList();
+      if (!worse.isEmpty()) {
+        asked.add(ConsequenceLine.TITLE + ":");
+        worse.forEach(line -> asked.add("  " + line.sentence()));
+      }
       notices.add(
           new Notice(
               Event.APPROVAL,

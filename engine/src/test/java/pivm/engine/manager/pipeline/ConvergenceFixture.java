@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.testing.PredictionCheck;
 import pivm.engine.testing.RandomGuestConfigs;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -238,6 +239,7 @@ abstract class ConvergenceFixture {
           .as("%s\n%s", result.steps().stream().filter(step -> !step.done()).toList(), manifest)
           .isTrue();
       effectsAreAsForetold(plan, before, manifest);
+      PredictionCheck.verify(planned, manager.context.observer());
       Plan again = manager.plan(manifest).plan();
       assertThat(again.steps())
           .as("%s after %s\n%s", again.changes(), plan.changes(), manifest)

@@ -142,6 +142,7 @@ final class ClusterHealthTest {
             new TreeMap<>(Map.of("pve-a", List.of("pvestatd"))),
             new TreeMap<>(Map.of("pve-a", "6.17.4-1-pve")),
             List.of(task, young),
+            List.of(),
             List.of(new UnreadPart("node pve-b", "no answer")));
 
     ClusterHealth health = health(true, List.of(node("pve-a", true, 20, 0.1)), List.of());

@@ -79,6 +79,7 @@ public final class Reviews {
         List.of(),
         unconfirmed,
         new TreeMap<>(),
+        List.of(),
         "");
   }
 }

@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.StorageLanes;
 import pivm.engine.kinds.guest.compare.BootOrder;
-import pivm.engine.kinds.guest.compare.CloneConfigForecast;
 import pivm.engine.kinds.guest.compare.DiskFormats;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
@@ -29,6 +28,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.GuestMemory;
+import pivm.engine.rails.prediction.CloneConfigForecast;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -1,4 +1,4 @@
-package pivm.engine.kinds.guest.compare;
+package pivm.engine.rails.prediction;
 
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,0 +1,51 @@
+package pivm.engine.manager.pipeline;
+
+import java.util.List;
+import java.util.SortedSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.NodeDefaultsReading;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.consequence.ConsequenceNeeds;
+
+/** Reads what the consequences of a plan depend on, and nothing if the plan has no steps. */
+final class ConsequenceFacts {
+  private final PipelineContext context;
+  private final List<Step> steps;
+  private Inventory inventory;
+  private ConsequenceNeeds needs;
+
+  private ConsequenceFacts(PipelineContext context, List<Step> steps, Inventory inventory) {
+    this.context = context;
+    this.steps = steps;
+    this.inventory = inventory;
+    this.needs = new ConsequenceNeeds(inventory, steps, context.time().now());
+  }
+
+  static Inventory completed(PipelineContext context, Plan plan, Inventory inventory) {
+    return plan.steps().isEmpty()
+        ? inventory
+        : new ConsequenceFacts(context, plan.steps(), inventory).read();
+  }
+
+  private Inventory read() {
+    Observer observer = context.observer();
+    if (needs.allConfigs()) {
+      use(observer.withAddresses(inventory));
+    }
+    SortedSet<String> nodes = needs.backupNodes();
+    if (!nodes.isEmpty()) {
+      use(NodeDefaultsReading.completed(context.proxmox(), inventory, nodes, false));
+      inventory = observer.details(inventory, needs.backups());
+    }
+    List<ObservedGuest> hosted = needs.hosted();
+    return hosted.isEmpty() ? inventory : observer.withHosting(inventory, hosted, List.of());
+  }
+
+  private void use(Inventory read) {
+    inventory = read;
+    needs = new ConsequenceNeeds(read, steps, context.time().now());
+  }
+}

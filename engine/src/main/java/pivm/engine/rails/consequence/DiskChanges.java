@@ -1,0 +1,129 @@
+package pivm.engine.rails.consequence;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Compares which of a guest's disks are backed up and replicated.
+ *
+ * @param before the guest's disks in the earlier state; empty for a new guest
+ */
+record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk> after) {
+
+  static void compare(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    GuestConfig old = was == null ? null : was.config();
+    GuestConfig config = guest.will().config();
+    if (config == null || (was != null && old == null) || (old != null && sameDisks(old, config))) {
+      return;
+    }
+    var changes = new DiskChanges(guest, old == null ? List.of() : disks(old), disks(config));
+    changes.after.forEach(changes::backedUp);
+    changes.after.forEach(changes::replicated);
+  }
+
+  private static boolean sameDisks(GuestConfig one, GuestConfig other) {
+    return ChangedKeys.of(one, other).stream().noneMatch(key -> GuestDisk.isDisk(one.type(), key));
+  }
+
+  private static List<GuestDisk> disks(GuestConfig config) {
+    return GuestDisk.of(GuestConfig.of(config.type(), config.nextValues()));
+  }
+
+  /** A volume is still the same disk if it is attached under another key. */
+  private @Nullable GuestDisk earlier(GuestDisk disk) {
+    return Stream.concat(
+            before.stream().filter(one -> one.volume().equals(disk.volume())),
+            before.stream().filter(one -> one.key().equals(disk.key())))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void backedUp(GuestDisk disk) {
+    GuestDisk old = earlier(disk);
+    String key = disk.key();
+    if (old != null && old.inBackup() && !disk.inBackup()) {
+      guest.worse(
+          Topic.BACKUP_DISKS,
+          "the disk " + key + " is no longer backed up",
+          new Approval(
+              "leave " + key + " out of the backups",
+              "leave " + key + " of {} out of the backups"));
+    } else if (old != null && !old.inBackup() && disk.inBackup()) {
+      guest.note(
+          Topic.BACKUP_DISKS, Direction.BETTER, "the disk " + key + " is now included in backups");
+    } else if (old == null && !disk.inBackup() && !disk.isPath() && isInJob()) {
+      guest.note(
+          Topic.BACKUP_DISKS,
+          Direction.CHANGED,
+          "the new disk "
+              + key
+              + " won't be backed up: "
+              + (disk.type() == GuestType.LXC
+                  ? "a mount point needs backup=1"
+                  : "it has backup=0"));
+    }
+  }
+
+  private boolean isInJob() {
+    return !guest.after().inventory().cluster().backups().selecting(guest.will()).isEmpty();
+  }
+
+  private void replicated(GuestDisk disk) {
+    Inventory state = guest.after().inventory();
+    GuestDisk old = earlier(disk);
+    List<String> targets =
+        state.cluster().replicationOf(guest.will().vmid()).stream()
+            .map(ReplicationJob::target)
+            .toList();
+    if (old == null || targets.isEmpty() || isShared(disk, state) || isShared(old, state)) {
+      return;
+    }
+    String to = " to " + SpelledNumbers.list(targets);
+    if (isReplicated(old, state) && !isReplicated(disk, state)) {
+      guest.worse(
+          Topic.REPLICATION,
+          "the disk " + disk.key() + " is no longer replicated" + to,
+          new Approval(
+              "stop replicating " + disk.key(), "stop replicating " + disk.key() + " of {}"));
+    } else if (!isReplicated(old, state) && isReplicated(disk, state)) {
+      guest.note(
+          Topic.REPLICATION,
+          Direction.BETTER,
+          "the disk " + disk.key() + " is now replicated" + to);
+    }
+  }
+
+  private static boolean isShared(GuestDisk disk, Inventory state) {
+    Storage storage = storage(disk, state);
+    return storage != null && storage.shared();
+  }
+
+  private static boolean isReplicated(GuestDisk disk, Inventory state) {
+    Storage storage = storage(disk, state);
+    DiskSetting setting = disk.setting();
+    return storage != null
+        && storage.type().equals("zfspool")
+        && setting != null
+        && BooleanText.isOn(setting.options().getOrDefault("replicate", "1"));
+  }
+
+  private static @Nullable Storage storage(GuestDisk disk, Inventory state) {
+    String id = disk.storage();
+    return id == null ? null : state.storage(id);
+  }
+}

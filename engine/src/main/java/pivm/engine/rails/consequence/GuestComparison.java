@@ -1,0 +1,43 @@
+package pivm.engine.rails.consequence;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.engine.rails.consequence.Consequence.Topic;
+
+/**
+ * A guest in two states of the cluster.
+ *
+ * @param was null if the guest is new
+ * @param found collects the answers that differ
+ */
+record GuestComparison(
+    ClusterState before,
+    ClusterState after,
+    @Nullable ObservedGuest was,
+    ObservedGuest will,
+    List<Consequence> found) {
+
+  void worse(Topic topic, String finding, Approval approval) {
+    worse(topic, finding, 0, approval);
+  }
+
+  void worse(Topic topic, String finding, int pruned, Approval approval) {
+    found.add(
+        new Consequence(
+            will.vmid(), will.subject(), topic, Direction.WORSE, finding, pruned, approval));
+  }
+
+  /** Adds a consequence that needs no approval. */
+  void note(Topic topic, Direction direction, String finding) {
+    found.add(new Consequence(will.vmid(), will.subject(), topic, direction, finding, 0, null));
+  }
+
+  /** True if the cluster's storages and bridges are the same in both states. */
+  boolean sameHosting() {
+    return before.inventory().storages().equals(after.inventory().storages())
+        && before.inventory().nodes().equals(after.inventory().nodes());
+  }
+}

@@ -1,0 +1,90 @@
+package pivm.engine.rails.consequence;
+
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.proxmox.config.GuestConfig;
+
+/** Compares whether a guest can start on its node, and whether it comes back if that node fails. */
+final class HostingChanges {
+  private HostingChanges() {}
+
+  /** True if a guest moves, or needs something else from its node. */
+  static boolean needsDiffer(ObservedGuest was, ObservedGuest will) {
+    GuestConfig old = was.config();
+    GuestConfig config = will.config();
+    return !was.node().equals(will.node())
+        || (old != null
+            && config != null
+            && !ChangedKeys.of(old, config).isEmpty()
+            && !StartNeeds.of(old).equals(StartNeeds.of(config)));
+  }
+
+  /** True if a guest takes more memory from its node afterwards. */
+  static boolean addsLoad(@Nullable ObservedGuest was, ObservedGuest will) {
+    return will.running()
+        && (was == null
+            || !was.running()
+            || !was.node().equals(will.node())
+            || will.maxMemory() > was.maxMemory());
+  }
+
+  static void start(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    ObservedGuest will = guest.will();
+    if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
+      return;
+    }
+    StartCheck before = StartCheck.on(guest.before().inventory(), was, was.node());
+    StartCheck after = StartCheck.on(guest.after().inventory(), will, will.node());
+    if (before.answer() != StartCheck.Answer.NO && after.answer() == StartCheck.Answer.NO) {
+      guest.worse(
+          Topic.START,
+          "can no longer start: " + after.reason(),
+          Approval.of("leave {} unable to start on " + will.node()));
+    } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
+      guest.note(Topic.START, Direction.BETTER, "can start again");
+    }
+  }
+
+  /** Only HA starts a guest on another node. */
+  static void nodeFailure(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    ObservedGuest will = guest.will();
+    boolean recovered = was != null && was.byHa();
+    if (!recovered && !will.byHa()) {
+      return;
+    }
+    GuestOutcome after = guest.after().afterFailure(will.vmid());
+    if (after == null || after.fate() == GuestOutcome.Result.UNKNOWN || !will.running()) {
+      return;
+    }
+    GuestOutcome before = recovered ? guest.before().afterFailure(will.vmid()) : null;
+    String event = " if " + will.node() + " fails";
+    if (after.fate() == GuestOutcome.Result.STARTS) {
+      if (was != null && (!recovered || (before != null && isDown(before)))) {
+        guest.note(Topic.NODE_FAILURE, Direction.BETTER, "would now come back" + event);
+      }
+    } else if (before != null && !isDown(before)) {
+      guest.worse(
+          Topic.NODE_FAILURE,
+          "would no longer come back" + event + ": " + after.reason(),
+          Approval.of("leave {} down" + event));
+    } else if (!recovered && guest.after().inventory().nodes().size() > 1) {
+      guest.note(
+          Topic.NODE_FAILURE,
+          Direction.CHANGED,
+          "wouldn't come back" + event + ", despite HA: " + after.reason());
+    }
+  }
+
+  private static boolean isDown(GuestOutcome outcome) {
+    return outcome.fate() == GuestOutcome.Result.STAYS_DOWN
+        || outcome.fate() == GuestOutcome.Result.NO_ROOM;
+  }
+}

@@ -1,0 +1,186 @@
+package pivm.engine.rails.consequence;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.BackupOutlook;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestJobs.Target;
+import pivm.engine.model.backup.Pruning;
+import pivm.engine.model.backup.Retention;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.engine.rails.consequence.Consequence.Topic;
+
+/** Compares which of a guest's backups the jobs keep on one storage. */
+record RetentionChange(
+    GuestComparison guest, String storage, Target before, Target after, BackupOutlook outlook) {
+
+  /** Returns the name of a job's storage in messages. */
+  static String name(String storage) {
+    return storage.isEmpty() ? "the node's default storage" : storage;
+  }
+
+  void compare(Instant now) {
+    if (before.jobs().isEmpty()) {
+      begun(now);
+    } else if (!before.equals(after)) {
+      changed(now);
+    }
+  }
+
+  /**
+   * The storage may hold backups that were made by hand, by a former job or of an earlier guest.
+   */
+  private void begun(Instant now) {
+    if (!after.prunes()) {
+      return;
+    }
+    String jobs =
+        SpelledNumbers.list(
+            Stream.concat(after.pruning().keySet().stream(), after.unknown().stream()).toList());
+    String place = " on " + name(storage);
+    List<Instant> existing = guest.before().prunable(guest.will(), storage);
+    var approval = Approval.of("let " + jobs + " delete existing backups of {}" + place);
+    int pruned = pruned(now);
+    if (pruned > 0) {
+      String whose =
+          guest.was() == null
+              ? "the backups of an earlier guest with this VMID"
+              : "the existing backups";
+      guest.worse(Topic.OLD_BACKUPS, jobs + " would prune " + whose + place, pruned, approval);
+    } else if (existing != null && !existing.isEmpty() && !after.unknown().isEmpty()) {
+      guest.worse(
+          Topic.OLD_BACKUPS,
+          jobs + " may prune the existing backups" + place + ": the retention can't be read",
+          approval);
+    } else if (existing == null && guest.was() != null) {
+      String finding =
+          jobs + " would prune any existing backups" + place + ", which PIVM can't list";
+      Storage known = guest.before().inventory().storage(storage);
+      if (known != null && BackupStatus.holdsBackups(known)) {
+        guest.worse(Topic.OLD_BACKUPS, finding, approval);
+      } else {
+        guest.note(Topic.OLD_BACKUPS, Direction.UNKNOWN, finding + " yet");
+      }
+    }
+  }
+
+  private void changed(Instant now) {
+    Collection<Retention> was = before.pruning().values();
+    Collection<Retention> will = after.pruning().values();
+    String place = " on " + name(storage);
+    Duration reached = reach(before);
+    Duration reaches = reach(after);
+    int pruned = pruned(now);
+    if (before.unknown().isEmpty() && BackupOutlook.isShorter(reaches, reached)) {
+      String figures = "reach back " + figures(Objects.requireNonNull(reaches), reached);
+      guest.worse(
+          Topic.BACKUP_RETENTION,
+          "backups " + figures + ": " + cause() + place,
+          pruned,
+          Approval.of(
+              "let the next backups delete older ones, so that those of {}"
+                  + place
+                  + " "
+                  + figures));
+    } else if (pruned > 0 || outlook.keepsFewer(after.schedules(), will, was)) {
+      guest.worse(
+          Topic.BACKUP_RETENTION,
+          "fewer backups "
+              + (before.unknown().isEmpty() ? "are" : "may be")
+              + " kept: "
+              + cause()
+              + place,
+          pruned,
+          Approval.of(
+              "let the next backups delete older ones of {}" + place + " (" + keeps() + ")"));
+    } else if (!before.unknown().containsAll(after.unknown())) {
+      guest.worse(
+          Topic.BACKUP_RETENTION,
+          "fewer backups may be kept: the retention of "
+              + SpelledNumbers.list(after.unknown())
+              + place
+              + " can't be read",
+          Approval.of(
+              "let the next backups delete older ones of {}" + place + " (retention unknown)"));
+    } else if (after.unknown().isEmpty()
+        && reached != null
+        && BackupOutlook.isShorter(reached, reaches)) {
+      guest.note(
+          Topic.BACKUP_RETENTION,
+          Direction.BETTER,
+          reaches == null
+              ? "all backups" + place + " are kept"
+              : "backups" + place + " reach back " + figures(reaches, reached));
+    }
+  }
+
+  /** Returns null if no job prunes, or if that is unknown. */
+  private @Nullable Duration reach(Target target) {
+    return outlook.reach(target.schedules(), target.pruning().values());
+  }
+
+  private static String figures(Duration will, @Nullable Duration was) {
+    return RoughTime.of(will)
+        + " instead of "
+        + (was == null ? "being kept forever" : RoughTime.of(was));
+  }
+
+  /** Returns the jobs whose retention is new on this storage. */
+  private SortedMap<String, Retention> stricter() {
+    var stricter = new TreeMap<>(after.pruning());
+    stricter.values().removeAll(before.pruning().values());
+    return stricter;
+  }
+
+  private String keeps() {
+    return (stricter().isEmpty() ? after.pruning() : stricter())
+        .values().stream().map(Retention::toString).distinct().collect(Collectors.joining("; "));
+  }
+
+  private String cause() {
+    Set<String> stricter = stricter().keySet();
+    List<String> others =
+        after.jobs().stream().map(BackupJob::id).filter(id -> !stricter.contains(id)).toList();
+    if (stricter.isEmpty()) {
+      return "more frequent backups push older ones out";
+    }
+    String jobs = SpelledNumbers.list(stricter);
+    boolean one = stricter.size() == 1;
+    return others.isEmpty()
+        ? jobs + (one ? " prunes" : " prune") + " to " + keeps()
+        : jobs
+            + (one ? " also prunes" : " also prune")
+            + " the backups of "
+            + SpelledNumbers.list(others);
+  }
+
+  /** Counts the existing backups that the next runs would delete only because of the change. */
+  private int pruned(Instant now) {
+    List<Instant> existing = guest.before().prunable(guest.will(), storage);
+    if (existing == null || existing.isEmpty() || stricter().isEmpty()) {
+      return 0;
+    }
+    ZoneId known = guest.before().inventory().cluster().backups().on(guest.will().node()).zone();
+    ZoneId zone = known == null ? ZoneOffset.UTC : known;
+    List<Instant> all = Stream.concat(existing.stream(), Stream.of(now)).toList();
+    NavigableSet<Instant> lost = Pruning.kept(before.pruning().values(), all, zone);
+    lost.removeAll(Pruning.kept(after.pruning().values(), all, zone));
+    return lost.size();
+  }
+}

@@ -1,0 +1,53 @@
+package pivm.engine.rails.consequence;
+
+import java.util.List;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.WayBack;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.engine.rails.consequence.Consequence.Topic;
+
+/** Compares the snapshots that a guest can be rolled back to. */
+final class WayBackChanges {
+  private WayBackChanges() {}
+
+  static void compare(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    List<Snapshot> before = was == null ? null : was.snapshots();
+    List<Snapshot> after = guest.will().snapshots();
+    if (was == null || before == null || after == null) {
+      return;
+    }
+    for (Snapshot snapshot : before) {
+      WayBack old = WayBack.to(snapshot, was, guest.before().inventory());
+      // Each change replaces the snapshot of the one before it.
+      if (old.works() && (!OwnSnapshot.is(snapshot) || old.precedesUpdate())) {
+        compare(guest, old, after.contains(snapshot));
+      }
+    }
+  }
+
+  /** Deleting a snapshot has its own question, unless it is PIVM's and has served its time. */
+  private static void compare(GuestComparison guest, WayBack old, boolean stays) {
+    String finding = "can no longer be rolled back to " + old.moment();
+    String name = old.snapshot().name();
+    if (!stays) {
+      guest.note(
+          Topic.WAY_BACK, Direction.WORSE, finding + ": the snapshot " + name + " is deleted");
+      return;
+    }
+    WayBack way = WayBack.to(old.snapshot(), guest.will(), guest.after().inventory());
+    if (way.works()) {
+      return;
+    }
+    finding += " (" + name + "): " + way.obstacles().getFirst();
+    if (way.inTheWay().size() > old.inTheWay().size()) {
+      guest.note(Topic.WAY_BACK, Direction.CHANGED, finding);
+    } else {
+      guest.worse(
+          Topic.WAY_BACK, finding, Approval.of("make the snapshot " + name + " of {} unusable"));
+    }
+  }
+}
