@@ -31,6 +31,6 @@ fi
 
 classpath="$target/classes:$target/lib/*"
 [[ " ${parts[*]} " != *" planner "* ]] || "$jdk/bin/java" -Xmx1g -cp "$classpath" org.openjdk.jmh.Main -jvmArgs -Xmx1g \
-  -rf csv -rff "$target/jmh.csv" PlanBenchmark >"$target/jmh.log" 2>&1
+  -rf csv -rff "$target/jmh.csv" PlanBenchmark ConsequenceBenchmark >"$target/jmh.log" 2>&1
 printf 'load %s on %s processors\n\n' "$(cut -d ' ' -f 1-3 /proc/loadavg)" "$(nproc)"
 exec "$jdk/bin/java" -Xmx1g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"

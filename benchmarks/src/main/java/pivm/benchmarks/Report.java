@@ -86,7 +86,10 @@ public final class Report {
       case "page" -> page.large();
       case "idle" -> page.idle();
       case "needs" -> new ManifestLimits(processes, rounds).measure();
-      case "planner" -> Files.readAllLines(jmh).forEach(Report::jmh);
+      case "planner" -> {
+        Files.readAllLines(jmh).forEach(Report::jmh);
+        consequences(Files.readAllLines(jmh));
+      }
       default -> throw new IllegalArgumentException("there is no part " + part);
     }
   }
@@ -352,6 +355,25 @@ public final class Report {
           "100 ms",
           "40 ms");
     }
+  }
+
+  /** Compares the two scores of {@link ConsequenceBenchmark}. */
+  private static void consequences(List<String> jmh) {
+    double part = score(jmh, "ConsequenceBenchmark.consequences");
+    double whole = score(jmh, "ConsequenceBenchmark.wholePlan");
+    row(
+        "what consequences add to a plan: 1,000 guests, 100 changes, 20,000 backups",
+        String.format(Locale.ROOT, "%.1f %%", 100 * part / (whole - part)),
+        "15 %",
+        "");
+  }
+
+  private static double score(List<String> jmh, String benchmark) {
+    return jmh.stream()
+        .filter(line -> line.contains(benchmark))
+        .mapToDouble(line -> Double.parseDouble(line.split(",", -1)[4]))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Returns the median duration of several runs of a command. */

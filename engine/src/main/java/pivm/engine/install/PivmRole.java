@@ -54,6 +54,7 @@ public final class PivmRole {
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "listing other users' leftover volumes, deleting images");
+    uses.put("VM.Replicate", "renewing a replica after a rollback or restore");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put(

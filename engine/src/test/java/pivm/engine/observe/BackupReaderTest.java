@@ -81,6 +81,18 @@ final class BackupReaderTest {
   }
 
   @Test
+  void aScheduleIsReadInTheTimeZoneOfTheNode() {
+    FakeProxmox proxmox =
+        withJob(cluster(101), "sat 04:00", included(101))
+            .answering(CONTENT, "[" + backup(101, "2026-12-12T03:00:04Z") + "}]");
+
+    assertThat(state(proxmox, 101)).isEqualTo(State.OVERDUE);
+    assertThat(
+            state(proxmox.answering("/nodes/pve-a/time", "{\"timezone\":\"Europe/Berlin\"}"), 101))
+        .isEqualTo(State.CURRENT);
+  }
+
+  @Test
   void aWeeklyJobAllowsAWeek() {
     FakeProxmox proxmox =
         withJob(cluster(101), "sat 02:00", included(101))

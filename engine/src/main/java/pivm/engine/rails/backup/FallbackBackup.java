@@ -213,7 +213,8 @@ sealed interface FallbackBackup {
         Comparator.comparing((Storage one) -> !one.id().equals(usual))
             .thenComparingLong(one -> {
               Long free = available(one, node);
-              return free == null ? 0 : -free;
+              // Storages on one disk differ by a few bytes, which must not change the plan.
+              return free == null ? 0 : -(free >> 30);
             })
             .thenComparing(Storage::id));
     return candidates.isEmpty() ? null : candidates.getFirst();
