@@ -199,7 +199,7 @@ final class ConsequencesTest extends CollectionsFixture {
         "'prune-backups': 'keep-daily=14,keep-monthly=12'",
         "'prune-backups': 'keep-daily=0'",
         "'prune-backups': null",
-        "'remove': false",
+        "'prune-backups': 'keep-daily=7,keep-weekly=4,keep-monthly=12'",
         "'all': true"
       })
   void aChangeThatMakesNothingWorseNeedsNoApproval(String fields) throws IOException {
@@ -207,6 +207,55 @@ final class ConsequencesTest extends CollectionsFixture {
 
     assertThat(consequences()).doesNotContain("**worse**");
     applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aJobThatMayNotPruneAsksBeforeItWouldFail() throws IOException {
+    declare("backup-jobs", NIGHTLY + "'remove': false}");
+
+    assertThat(consequences())
+        .isEqualTo(
+            "- **worse** db-101: nightly will fail once its retention is reached on nas, because remove is off");
+    waitsForApproval();
+  }
+
+  @Test
+  void anotherStorageThatKeepsLessAsksFirst() throws IOException {
+    declare("backup-jobs", NIGHTLY + "'storage': 'offsite', 'prune-backups': 'keep-last=1'}");
+
+    assertThat(consequences())
+        .contains("offsite instead of nas, where backups reach back 1 day instead of 12 months");
+    waitsForApproval();
+  }
+
+  @Test
+  void aJobCanBeReplacedByOneOnAnotherStorage() throws IOException {
+    declare(
+        "backup-jobs",
+        NIGHTLY
+            + "'enabled': false}, {'id': 'far', 'schedule': '14:00', 'pool': 'infra', 'storage': 'offsite'}");
+
+    assertThat(consequences())
+        .isEqualTo("- **changed** db-101: backed up to offsite instead of nas");
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aNewGuestAsksBeforeItsJobPrunesTheBackupsOfAnEarlierOne() throws IOException {
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            300,
+            "pve-1",
+            "hostname: old\nrootfs: local-lvm:vm-300-disk-0,size=4G\n",
+            false);
+    simulation.cluster().addBackup(300, "nas", Duration.ofDays(3));
+    here().confirmed("guest", "remove", "300", "--yes");
+    guests("{" + NEW_GUEST + ", 'pool': 'infra'}");
+
+    assertThat(consequences())
+        .contains("web: nightly would prune the backups of an earlier guest with this VMID on nas");
   }
 
   @Test

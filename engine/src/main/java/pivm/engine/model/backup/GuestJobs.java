@@ -32,12 +32,17 @@ public record GuestJobs(SortedMap<String, Target> targets, SortedMap<String, Str
    *
    * @param pruning the retention of each job that deletes older backups, by the job's id
    * @param unknown the jobs whose retention can't be read
+   * @param capped the jobs that have a retention but may not prune, and fail once it is reached
    */
   public record Target(
-      List<BackupJob> jobs, SortedMap<String, Retention> pruning, SortedSet<String> unknown) {
+      List<BackupJob> jobs,
+      SortedMap<String, Retention> pruning,
+      SortedSet<String> unknown,
+      SortedSet<String> capped) {
 
     /** A storage that no job uses. */
-    public static final Target NONE = new Target(List.of(), new TreeMap<>(), new TreeSet<>());
+    public static final Target NONE =
+        new Target(List.of(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
 
     /** True if a job deletes older backups, or may. */
     public boolean prunes() {
@@ -103,18 +108,20 @@ public record GuestJobs(SortedMap<String, Target> targets, SortedMap<String, Str
             : storage.fields().getOrDefault(Retention.FIELD, defaults.retention());
     var pruning = new TreeMap<String, Retention>();
     var unknown = new TreeSet<String>();
+    var capped = new TreeSet<String>();
     for (BackupJob job : jobs) {
-      Retention retention =
-          job.prunes()
-              ? Retention.read(job.fields().getOrDefault(Retention.FIELD, inherited))
-              : Retention.KEEP_ALL;
+      Retention retention = Retention.read(job.fields().getOrDefault(Retention.FIELD, inherited));
       if (retention == null) {
-        unknown.add(job.id());
-      } else if (!retention.keepsAll()) {
+        if (job.prunes()) {
+          unknown.add(job.id());
+        }
+      } else if (!retention.keepsAll() && job.prunes()) {
         pruning.put(job.id(), retention);
+      } else if (!retention.keepsAll()) {
+        capped.add(job.id());
       }
     }
-    return new Target(jobs, pruning, unknown);
+    return new Target(jobs, pruning, unknown, capped);
   }
 
   public Target on(String storage) {

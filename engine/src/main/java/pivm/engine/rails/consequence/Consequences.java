@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +17,14 @@ import java.util.stream.Stream;
 import pivm.engine.model.backup.BackupOutlook;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.plan.AtomicUnit;
 import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.prediction.PredictedState;
 
 /**
@@ -42,6 +48,9 @@ public final class Consequences {
   /** Guests that are destroyed and created again. What they lose is part of that question. */
   private final Set<Integer> replaced = new HashSet<>();
 
+  /** Guests that are restored from one of their own backups, which their jobs go on rotating. */
+  private final Set<Integer> restored = new HashSet<>();
+
   /** The states after only some of the changes, by the steps that are included. */
   private final Map<Set<String>, ClusterState> partial = new HashMap<>();
 
@@ -64,6 +73,12 @@ public final class Consequences {
         changes.computeIfAbsent(AtomicUnit.of(step), _ -> new ArrayList<>()).add(step);
       } else if (step.operation().destroysGuest()) {
         replaced.add(step.vmid());
+      }
+      if (step.operation() instanceof Operation.Create create
+          && create.restores()
+          && Setting.values(create.parameters()).values().stream()
+              .anyMatch(value -> Objects.equals(BackupName.owner(value), create.vmid()))) {
+        restored.add(create.vmid());
       }
     }
     shared = List.copyOf(changes.values());
@@ -121,11 +136,16 @@ public final class Consequences {
     var guest =
         new GuestComparison(before, state, before.inventory().guest(vmid), will, new ArrayList<>());
     JobChanges.compare(guest, outlook, now);
+    if (restored.contains(vmid)) {
+      guest.found().removeIf(one -> one.topic() == Consequence.Topic.OLD_BACKUPS);
+    }
     if (replaced.contains(vmid)) {
       guest
           .found()
-          .replaceAll(
-              one -> one.topic() == Consequence.Topic.BACKUP_JOBS ? one.withoutApproval() : one);
+          .replaceAll(one ->
+              shared.isEmpty() && one.topic() == Consequence.Topic.BACKUP_JOBS
+                  ? one.withoutApproval()
+                  : one);
       return guest.found();
     }
     DiskChanges.compare(guest);
@@ -194,7 +214,16 @@ public final class Consequences {
         causes.add(needed);
       }
     }
-    return causes.isEmpty() ? crowding() : causes.stream().flatMap(List::stream).toList();
+    var waiting = new LinkedHashSet<Step>();
+    causes.forEach(waiting::addAll);
+    GuestOutcome outcome =
+        consequence.topic() == Consequence.Topic.NODE_FAILURE
+            ? after.afterFailure(consequence.vmid())
+            : null;
+    if (waiting.isEmpty() || (outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM)) {
+      waiting.addAll(crowding());
+    }
+    return List.copyOf(waiting);
   }
 
   /**
@@ -205,7 +234,8 @@ public final class Consequences {
    */
   public Map<String, Set<String>> prerequisites() {
     Map<String, Set<String>> first = new LinkedHashMap<>();
-    for (ObservedGuest guest : shared.isEmpty() ? List.<ObservedGuest>of() : affected()) {
+    for (ObservedGuest guest :
+        shared.isEmpty() ? List.<ObservedGuest>of() : before.inventory().guests().values()) {
       List<List<Step>> all = changes(guest.vmid());
       for (List<Step> change : all.size() > 1 ? all : List.<List<Step>>of()) {
         for (Consequence alone : compare(state(List.of(change)), guest.vmid())) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupOutlook;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestJobs;
@@ -108,6 +109,19 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
           Topic.BACKUP_JOBS,
           "no longer backed up to " + storages(lost) + ": " + reasons(jobs),
           Approval.of("stop backing {} up to " + storages(lost)));
+    } else if (!lost.isEmpty() && BackupOutlook.isShorter(reach(after), reach(before))) {
+      String figures =
+          "reach back "
+              + RetentionChange.figures(Objects.requireNonNull(reach(after)), reach(before));
+      guest.worse(
+          Topic.BACKUP_RETENTION,
+          "backed up to "
+              + storages(gained)
+              + " instead of "
+              + storages(lost)
+              + ", where backups "
+              + figures,
+          Approval.of("back {} up to " + storages(gained) + ", where backups " + figures));
     } else if (!lost.isEmpty()) {
       guest.note(
           Topic.BACKUP_JOBS,
@@ -116,6 +130,19 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
     } else if (!gained.isEmpty()) {
       guest.note(Topic.BACKUP_JOBS, Direction.BETTER, "also backed up to " + storages(gained));
     }
+  }
+
+  /** Returns how far the backups reach back on the best storage; null if it keeps all, or may. */
+  private @Nullable Duration reach(GuestJobs jobs) {
+    Duration longest = Duration.ZERO;
+    for (GuestJobs.Target target : jobs.targets().values()) {
+      Duration reach = outlook.reach(target.schedules(), target.pruning().values());
+      if (reach == null) {
+        return null;
+      }
+      longest = reach.compareTo(longest) > 0 ? reach : longest;
+    }
+    return longest;
   }
 
   private static String storages(Collection<String> ids) {

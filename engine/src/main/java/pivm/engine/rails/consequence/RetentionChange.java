@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupOutlook;
-import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestJobs.Target;
 import pivm.engine.model.backup.Pruning;
 import pivm.engine.model.backup.Retention;
@@ -36,6 +35,16 @@ record RetentionChange(
   }
 
   void compare(Instant now) {
+    after.capped().stream()
+        .filter(job -> !before.capped().contains(job))
+        .forEach(job ->
+            guest.worse(
+                Topic.BACKUP_RETENTION,
+                job
+                    + " will fail once its retention is reached on "
+                    + name(storage)
+                    + ", because remove is off",
+                Approval.of("let " + job + " fail for {} once its retention is reached")));
     if (before.jobs().isEmpty()) {
       begun(now);
     } else if (!before.equals(after)) {
@@ -57,12 +66,18 @@ record RetentionChange(
     List<Instant> existing = guest.before().prunable(guest.will(), storage);
     var approval = Approval.of("let " + jobs + " delete existing backups of {}" + place);
     int pruned = pruned(now);
-    if (pruned > 0) {
-      String whose =
-          guest.was() == null
-              ? "the backups of an earlier guest with this VMID"
-              : "the existing backups";
-      guest.worse(Topic.OLD_BACKUPS, jobs + " would prune " + whose + place, pruned, approval);
+    if (guest.was() == null
+        && existing != null
+        && !existing.isEmpty()
+        && !after.pruning().isEmpty()) {
+      guest.worse(
+          Topic.OLD_BACKUPS,
+          jobs + " would prune the backups of an earlier guest with this VMID" + place,
+          existing.size(),
+          approval);
+    } else if (pruned > 0) {
+      guest.worse(
+          Topic.OLD_BACKUPS, jobs + " would prune the existing backups" + place, pruned, approval);
     } else if (existing != null && !existing.isEmpty() && !after.unknown().isEmpty()) {
       guest.worse(
           Topic.OLD_BACKUPS,
@@ -72,11 +87,16 @@ record RetentionChange(
       String finding =
           jobs + " would prune any existing backups" + place + ", which PIVM can't list";
       Storage known = guest.before().inventory().storage(storage);
-      if (known != null && BackupStatus.holdsBackups(known)) {
+      if (known != null && known.content().contains("backup")) {
         guest.worse(Topic.OLD_BACKUPS, finding, approval);
       } else {
         guest.note(Topic.OLD_BACKUPS, Direction.UNKNOWN, finding + " yet");
       }
+    } else if (existing != null && !existing.isEmpty()) {
+      guest.note(
+          Topic.OLD_BACKUPS,
+          Direction.CHANGED,
+          "in time, " + jobs + " will also prune the existing backups" + place);
     }
   }
 
@@ -98,7 +118,8 @@ record RetentionChange(
                   + place
                   + " "
                   + figures));
-    } else if (pruned > 0 || outlook.keepsFewer(after.schedules(), will, was)) {
+    } else if (!onlyKeepsMore()
+        && (pruned > 0 || outlook.keepsFewer(after.schedules(), will, was))) {
       guest.worse(
           Topic.BACKUP_RETENTION,
           "fewer backups "
@@ -119,6 +140,7 @@ record RetentionChange(
           Approval.of(
               "let the next backups delete older ones of {}" + place + " (retention unknown)"));
     } else if (after.unknown().isEmpty()
+        && after.capped().isEmpty()
         && reached != null
         && BackupOutlook.isShorter(reached, reaches)) {
       guest.note(
@@ -130,12 +152,18 @@ record RetentionChange(
     }
   }
 
+  /** Larger counts can shift which backup stands for a month, but that is no loss. */
+  private boolean onlyKeepsMore() {
+    return after.pruning().values().stream()
+        .allMatch(one -> before.pruning().values().stream().anyMatch(one::keepsAsMany));
+  }
+
   /** Returns null if no job prunes, or if that is unknown. */
   private @Nullable Duration reach(Target target) {
     return outlook.reach(target.schedules(), target.pruning().values());
   }
 
-  private static String figures(Duration will, @Nullable Duration was) {
+  static String figures(Duration will, @Nullable Duration was) {
     return RoughTime.of(will)
         + " instead of "
         + (was == null ? "being kept forever" : RoughTime.of(was));

@@ -199,13 +199,19 @@ final class ConsequenceReview {
             .withCluster(
                 cluster.withBackups(
                     cluster.backups().withNodes(planned.cluster().backups().nodes())));
+    // Some consequences of single steps are made up for by the plan as a whole.
+    Inventory expected =
+        PredictedState.after(
+            planned,
+            all.stream().filter(one -> facts.done().contains(one.id())).toList(),
+            facts.begun());
+    List<Consequence> known = new ArrayList<>(reviewed.consequences());
+    known.addAll(new Consequences(expected, rest, facts.begun()).all());
     return new Consequences(current, rest, facts.begun())
         .all().stream()
             .filter(one -> one.approval() != null && RECHECKED.contains(one.topic()))
             .filter(one -> planned.guest(one.vmid()) != null)
-            .filter(one ->
-                reviewed.consequences().stream()
-                    .noneMatch(shown -> shown.worse() && shown.isAlike(one)))
+            .filter(one -> known.stream().noneMatch(shown -> shown.worse() && shown.isAlike(one)))
             .limit(1)
             .map(one ->
                 Verdict.blocked(
