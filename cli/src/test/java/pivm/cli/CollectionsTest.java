@@ -193,13 +193,13 @@ class CollectionsTest extends CollectionsFixture {
   @Test
   void aGuestMovesToAnotherJobWithoutAQuestion() throws IOException {
     job("a-daily", "schedule", "02:00", "vmid", "101,102");
-    job("b-weekly", "schedule", "sat 02:00", "all", "1", "exclude", "101,102");
+    job("b-later", "schedule", "04:00", "all", "1", "exclude", "101,102");
     declare("backup-jobs", "{'id': 'a-daily', 'vmid': [102]}");
-    guests(existing(101, "'backup_job': 'b-weekly'"));
+    guests(existing(101, "'backup_job': 'b-later'"));
 
     applied(here().run("apply", "--yes"));
     assertThat(job("a-daily")).containsEntry("vmid", "102");
-    assertThat(job("b-weekly")).containsEntry("exclude", "102");
+    assertThat(job("b-later")).containsEntry("exclude", "102");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class ConsolePage {
           Pattern.compile("\\d{4}_\\d\\d_\\d\\d-[0-9_]+"), "BACKUP",
           Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z"), "INSTANT",
           Pattern.compile("\\d+(?:\\.\\d+)? (?:s|ms|min|h|d|minutes?|hours?|days?)\\b"), "TIME",
-          Pattern.compile("\\b\\d{1,2} [A-Z][a-z]{2} \\d\\d:\\d\\d\\b"), "MOMENT",
+          Pattern.compile("\\b\\d{1,2} [A-Z][a-z]{2} (?:\\d{4} )?\\d\\d:\\d\\d\\b"), "MOMENT",
           Pattern.compile("since (?:yesterday )?\\d\\d:\\d\\d"), "SINCE",
           Pattern.compile("^[0-9a-f]{4}(?=  )|(?<=by run )[0-9a-f]{4}"), "RUN",
           Pattern.compile("\\d+(?:\\.\\d+)? %"), "SHARE",

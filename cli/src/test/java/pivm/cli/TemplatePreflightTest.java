@@ -26,10 +26,7 @@ class TemplatePreflightTest {
       SimulatedCluster cluster = simulation.cluster();
       String node = cluster.with(all -> all.nodes().iterator().next().name());
       String vms = "/nodes/" + node + "/qemu";
-      post(
-          cluster,
-          vms,
-          Map.of("vmid", 900, "name", "golden", "scsi0", "local-lvm:4", "memory", 512));
+      post(cluster, vms, Map.of("vmid", 900, "name", "golden", "scsi0", "ceph:4", "memory", 512));
       post(cluster, vms + "/900/template", Map.of());
       post(cluster, vms + "/900/clone", Map.of("newid", 901, "name", "copy"));
       // A new guest has no name in the cluster's list until the statistics are updated.

@@ -287,7 +287,11 @@ public final class PlanText {
           : line.category().title().toLowerCase(java.util.Locale.ROOT);
     }
     for (Question one : open ? report.confirmations() : List.<Question>of()) {
-      if (PlanSubject.of(one.subject(), null).name().equals(line.subjects().getFirst().name())) {
+      PlanSubject asked = PlanSubject.of(one.subject(), null);
+      PlanSubject own = line.subjects().getFirst();
+      if (asked.name().equals(own.name())
+          && (asked.type().equals(own.type())
+              || one.steps().stream().anyMatch(line.steps()::contains))) {
         return "needs approval: --confirm " + one.id();
       }
     }

@@ -130,16 +130,13 @@ final class ConsequenceReview {
                   Rail.DESTRUCTIVE,
                   step.id(),
                   DestructiveRail.words(actions) + (step.onGuest() ? ": " : " ") + subject)
-              .with(new VerdictDetail.Disruption(remarks(step), List.of())));
+              .with(
+                  new VerdictDetail.Disruption(
+                      List.of(
+                          DestructiveRail.words(actions) + (step.onGuest() ? "" : " " + subject)),
+                      List.of())));
     });
     waiting.forEach(step -> questions.apply(step).add(new PendingStep(step, List.of())));
-  }
-
-  /** An object's own risks are not among the consequences, so its line has to name them. */
-  private static List<String> remarks(Step step) {
-    return step.operation() instanceof ObjectOperation write && !write.risks().isEmpty()
-        ? List.of(DestructiveRail.words(write.description().destroys()) + " " + write.subject())
-        : List.of();
   }
 
   private static List<DestructiveAction> actions(Step step, Set<Consequence> consequences) {
