@@ -221,7 +221,7 @@ public final class PlanPage {
           case BETTER -> Icons.icon("ok", "calm");
         };
     return Html.of(
-        "<li class=\"item slim\">{}<div><span class=\"hide\">{}: </span><strong>{}</strong> {}</div></li>",
+        "<li class=\"item slim\">{}<div><span class=\"hide\">{}: </span><strong>{}</strong>: {}</div></li>",
         sign,
         line.direction().word(),
         line.guests(),
