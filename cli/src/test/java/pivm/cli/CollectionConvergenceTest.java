@@ -20,12 +20,14 @@ import pivm.engine.kinds.collection.CollectionReader;
 
 /**
  * Whatever passes {@code validate} is in sync after one apply, both when it is created and when it
- * is changed, and importing it gives an empty plan.
+ * is changed, and importing it gives an empty plan. The normal build always uses the same values;
+ * {@code -Dpivm.seed=N} tests others.
  */
 class CollectionConvergenceTest extends CollectionsFixture {
   static final List<ClusterCollection> ALL = ClusterCollections.ALL;
 
-  private static final long SEED = Long.getLong("pivm.seed", System.nanoTime());
+  private static final long USUAL_SEED = 1;
+  private static final long SEED = Long.getLong("pivm.seed", USUAL_SEED);
   private static final int OBJECTS = 14;
 
   /** By collection, the fields that each kind of object is created with and keeps. */

@@ -167,10 +167,28 @@ public final class RandomGuestConfigs {
               ? propertyString(key, vmid)
               : values.of(key.constraint(), key.base(), "");
       if (!value.isEmpty() && ValueCheck.problem(key, value) == null) {
-        return value;
+        return key.pattern().equals("machine") ? allowedMachine(value) : value;
       }
     }
     return null;
+  }
+
+  /** Checks the rules for {@code machine} that Proxmox has beyond its schema. */
+  public static boolean isAllowedMachine(String value) {
+    boolean width = value.contains("aw-bits=");
+    if (value.contains("viommu=intel")) {
+      return value.contains("q35") && (!width || value.matches(".*aw-bits=(39|48)(,.*)?"));
+    }
+    return !width || value.contains("viommu=");
+  }
+
+  private static String allowedMachine(String value) {
+    if (isAllowedMachine(value)) {
+      return value;
+    }
+    return value.contains("viommu=")
+        ? value.replace("viommu=intel", "viommu=virtio")
+        : value + ",viommu=virtio";
   }
 
   private String propertyString(GuestKey key, int vmid) {

@@ -27,6 +27,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.testing.RandomGuestConfigs;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -117,6 +118,9 @@ final class WholeKeysPropertyTest {
     }
     String text = Objects.requireNonNull(config.value(part.name()));
     String less = PropertyString.parseLeniently(part.key(), text).with(part.part(), null).print();
+    if (part.name().equals("machine") && !RandomGuestConfigs.isAllowedMachine(less)) {
+      return false;
+    }
     var values = new TreeMap<>(config.values());
     values.put(part.name(), less);
     String manifest =

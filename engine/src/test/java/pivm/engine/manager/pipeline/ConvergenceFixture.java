@@ -27,6 +27,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
 /** Generates random manifests and manual changes. */
@@ -117,6 +119,8 @@ abstract class ConvergenceFixture {
       for (String pool : List.of("a", "b")) {
         manager.proxmox.call(ApiCall.post("/pools").with("poolid", pool));
       }
+      mapOnAllNodes("usb", "stick", "id=1234:5678");
+      mapOnAllNodes("pci", "gpu1", "path=0000:01:00.0,id=10de:1c82");
       for (int i = 1 + random.nextInt(3); i > 0; i--) {
         add();
       }
@@ -127,6 +131,16 @@ abstract class ConvergenceFixture {
         adopt(GuestType.LXC, 302);
       }
       defaults = random.nextInt(3) == 0 ? any(DEFAULTS) : "";
+    }
+
+    void mapOnAllNodes(String kind, String id, String device) {
+      SimRequest request =
+          SimRequest.of("POST", "/cluster/mapping/" + kind)
+              .root()
+              .with("id", id)
+              .with("map", List.of("node=pve-01," + device, "node=pve-02," + device));
+      SimResponse response = manager.proxmox.cluster().handle(request);
+      assertThat(response.isOk()).as(response.bodyText()).isTrue();
     }
 
     String any(List<String> of) {
@@ -357,6 +371,12 @@ abstract class ConvergenceFixture {
       Set<String> named = change.fields().stream().map(Case::key).collect(Collectors.toSet());
       if (change.notes().stream().anyMatch(note -> note.contains("boot order"))) {
         named.add("boot");
+      }
+      if (change.fields().stream()
+          .anyMatch(field ->
+              field.path().equals("ostype") && String.valueOf(field.to()).startsWith("w"))) {
+        // Proxmox pins the machine version of a VM that becomes a Windows VM.
+        named.add("machine");
       }
       Set<String> keys = new TreeSet<>(was.keySet());
       keys.addAll(is.keySet());
