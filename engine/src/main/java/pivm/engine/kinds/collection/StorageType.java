@@ -2,22 +2,16 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.StorageDefinition;
 
 /**
  * What one of Proxmox's own storage plugins accepts (pve-storage, {@code plugindata} and {@code
- * options} of each plugin, and {@code SHARED_STORAGE} in Plugin.pm).
+ * options} of each plugin).
  *
  * @param content the content types that it can hold
- * @param usualContent its content if none is given
  * @param formats the image formats that it can use by default
- * @param shared true if Proxmox always treats it as shared
  */
-record StorageType(
-    ObjectType object,
-    List<String> content,
-    String usualContent,
-    List<String> formats,
-    boolean shared) {
+record StorageType(ObjectType object, List<String> content, List<String> formats) {
 
   private static final String DISKS = "images,rootdir";
   private static final String FILES = "vztmpl,iso,backup,snippets,import";
@@ -29,61 +23,47 @@ record StorageType(
 
   static final List<StorageType> ALL =
       List.of(
-          local("dir", "path*! shared is_mountpoint" + IMAGE_FILES, ANYTHING + ",none", DISKS)
+          type("dir", "path*! shared is_mountpoint" + IMAGE_FILES, ANYTHING + ",none")
               .formats("raw", "qcow2", "vmdk", "subvol"),
-          local(
+          type(
                   "btrfs",
                   "path*! shared is_mountpoint nocow preallocation" + FOLDERS,
-                  ANYTHING + ",none",
-                  DISKS)
+                  ANYTHING + ",none")
               .formats("raw", "subvol"),
-          local(
+          type(
               "lvm",
               "vgname*! base! shared saferemove saferemove-stepsize saferemove_throughput"
                   + " tagged_only bwlimit snapshot-as-volume-chain",
-              DISKS,
-              "images"),
-          local("lvmthin", "vgname*! thinpool*! bwlimit", DISKS, DISKS),
-          local("zfspool", "pool*! blocksize sparse mountpoint+ bwlimit", DISKS, DISKS),
-          local(
-              "esxi",
-              "server* username* password* port shared skip-cert-verification",
-              "import",
-              "import"),
-          shared("nfs", "server*! export*! path+! options" + IMAGE_FILES, ANYTHING, "images")
+              DISKS),
+          type("lvmthin", "vgname*! thinpool*! bwlimit", DISKS),
+          type("zfspool", "pool*! blocksize sparse mountpoint+ bwlimit", DISKS),
+          type("esxi", "server* username* password* port shared skip-cert-verification", "import"),
+          type("nfs", "server*! export*! path+! options" + IMAGE_FILES, ANYTHING)
               .formats("raw", "qcow2", "vmdk"),
-          shared(
+          type(
                   "cifs",
                   "server*! share*! path+! subdir username password domain smbversion options"
                       + IMAGE_FILES,
-                  ANYTHING,
-                  "images")
+                  ANYTHING)
               .formats("raw", "qcow2", "vmdk"),
-          shared(
+          type(
               "cephfs",
               "path+! content-dirs monhost subdir options username keyring fuse fs-name bwlimit"
                   + FOLDERS,
-              FILES,
-              "backup"),
-          shared(
-              "rbd",
-              "monhost pool data-pool namespace username keyring krbd bwlimit",
-              DISKS,
-              "images"),
-          shared(
+              FILES),
+          type("rbd", "monhost pool data-pool namespace username keyring krbd bwlimit", DISKS),
+          type(
               "pbs",
               "server*! datastore*! namespace port username password encryption-key master-pubkey"
                   + " fingerprint"
                   + BACKUPS,
-              "backup,none",
-              "backup"),
-          shared("iscsi", "portal*! target*! bwlimit", "images,none", "images"),
-          shared("iscsidirect", "portal*! target*! bwlimit", "images,none", "images"),
-          shared(
+              "backup,none"),
+          type("iscsi", "portal*! target*! bwlimit", "images,none"),
+          type("iscsidirect", "portal*! target*! bwlimit", "images,none"),
+          type(
               "zfs",
               "portal*! target*! pool*! blocksize*! iscsiprovider*! nowritecache sparse"
                   + " comstar_hg comstar_tg lio_tpg zfs-base-path+ bwlimit",
-              "images",
               "images"));
 
   /** Returns null for the type of another vendor's plugin. */
@@ -91,21 +71,24 @@ record StorageType(
     return ALL.stream().filter(one -> one.object.name().equals(name)).findFirst().orElse(null);
   }
 
-  private static StorageType local(String name, String fields, String content, String usual) {
+  /** Returns its content if none is given. */
+  String usualContent() {
+    return StorageDefinition.usualContent(object.name());
+  }
+
+  /** True if Proxmox always treats it as shared. */
+  boolean shared() {
+    return StorageDefinition.isAlwaysShared(object.name());
+  }
+
+  private static StorageType type(String name, String fields, String content) {
     return new StorageType(
         ObjectType.of(name, "content nodes disable " + fields),
         List.of(content.split(",", -1)),
-        usual,
-        List.of(),
-        false);
-  }
-
-  private static StorageType shared(String name, String fields, String content, String usual) {
-    StorageType type = local(name, fields, content, usual);
-    return new StorageType(type.object, type.content, usual, List.of(), true);
+        List.of());
   }
 
   private StorageType formats(String... names) {
-    return new StorageType(object, content, usualContent, List.of(names), shared);
+    return new StorageType(object, content, List.of(names));
   }
 }

@@ -61,7 +61,7 @@ public final class StorageDefinition {
   }
 
   /** From {@code plugindata} of each plugin in pve-storage. */
-  private static String usualContent(String type) {
+  public static String usualContent(String type) {
     return switch (type) {
       case "dir", "btrfs", "lvmthin", "zfspool" -> "images,rootdir";
       case "pbs", "cephfs" -> "backup";
