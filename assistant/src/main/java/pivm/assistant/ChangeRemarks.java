@@ -85,12 +85,15 @@ record ChangeRemarks(PlanningResult planned) {
    * snapshot.
    */
   List<String> safetySnapshots() {
+    var names = new TreeSet<String>();
     var taken = new TreeSet<Integer>();
     var deleted = new TreeSet<Integer>();
     for (Step step : planned.reviewed().plan().steps()) {
       switch (step.operation()) {
-        case Operation.TakeSnapshot take when OwnSnapshot.isLastingName(take.name()) ->
-            taken.add(take.vmid());
+        case Operation.TakeSnapshot take when OwnSnapshot.isLastingName(take.name()) -> {
+          taken.add(take.vmid());
+          names.add(take.name());
+        }
         case Operation.DeleteSnapshot delete when OwnSnapshot.isLastingName(delete.name()) ->
             deleted.add(delete.vmid());
         default -> {}
@@ -105,7 +108,11 @@ record ChangeRemarks(PlanningResult planned) {
     }
     return parts.isEmpty()
         ? List.of()
-        : List.of("safety snapshot " + OwnSnapshot.NAME + ": " + String.join("; ", parts));
+        : List.of(
+            "safety snapshot "
+                + (names.isEmpty() ? OwnSnapshot.NAME : String.join(" or ", names))
+                + ": "
+                + String.join("; ", parts));
   }
 
   private static String guests(Collection<Integer> vmids) {

@@ -275,7 +275,12 @@ public final class CalendarExpression {
     LocalDate day = start.toLocalDate();
     for (int i = 0; i < HORIZON; i++, day = day.plusDays(1)) {
       if (matches(day)) {
-        for (LocalTime time = first(LocalTime.MIN); time != null; time = following(time)) {
+        // Where clocks change, an earlier time of day can be a later instant.
+        LocalTime from =
+            i == 0 && zone.getRules().isFixedOffset()
+                ? start.toLocalTime().withNano(0)
+                : LocalTime.MIN;
+        for (LocalTime time = first(from); time != null; time = following(time)) {
           Instant at = day.atTime(time).atZone(zone).toInstant();
           if (at.isAfter(after)) {
             return at;
