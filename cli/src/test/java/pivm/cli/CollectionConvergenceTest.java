@@ -91,7 +91,7 @@ class CollectionConvergenceTest extends CollectionsFixture {
         entries.add(entry(row, i, creating));
       }
       declare(row.word(), String.join(",\n", entries));
-      inSync(here().confirmed("apply", "--yes"), entries);
+      inSync(approved(), entries);
     }
     Files.delete(folder.resolve(row.manifest()));
     InProcess.Result imported = here().run("import", row.word());
@@ -126,5 +126,11 @@ class CollectionConvergenceTest extends CollectionsFixture {
       }
     }
     return entry + "}";
+  }
+
+  /** The changes that need no approval run first, which can change what the others cause. */
+  private InProcess.Result approved() {
+    InProcess.Result result = here().confirmed("apply", "--yes");
+    return result.exit() == ExitCode.UNCONFIRMED ? here().confirmed("apply", "--yes") : result;
   }
 }

@@ -41,6 +41,11 @@ final class BackupJobRules implements CollectionRules {
       return List.of(
           "it selects guests in more than one way; use only one of these fields: all (with exclude), pool or vmid");
     }
+    // Proxmox takes a lone 0 for no value, and then refuses it because it isn't a list.
+    if ("0".equals(entry.value("exclude-path"))) {
+      return List.of(
+          "Proxmox doesn't accept 0 as the only exclude-path; write it as a path, such as /0");
+    }
     return "0".equals(entry.value("all")) && all
         ? List.of("exclude needs \"all\": true")
         : List.of();

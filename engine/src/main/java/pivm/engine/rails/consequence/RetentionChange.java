@@ -186,7 +186,7 @@ record RetentionChange(
     List<String> others =
         after.jobs().stream().map(BackupJob::id).filter(id -> !stricter.contains(id)).toList();
     if (stricter.isEmpty()) {
-      return "more frequent backups push older ones out";
+      return "more frequent backups push out older ones";
     }
     String jobs = SpelledNumbers.list(stricter);
     boolean one = stricter.size() == 1;
