@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
+import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.command.ClusterFiles;
 
 /** Each open pull request gets a comment with the effect of its merge. */
 class PlanCommentsTest {
@@ -265,6 +267,15 @@ class PlanCommentsTest {
     onNode.remove("PIVM_PROXMOX_VIA");
     onNode.merge("PATH", System.getenv("PATH"), (own, usual) -> own + ":" + usual);
     onNode.putAll(InProcess.over(simulation));
+    // On a real node, the files are never older than the API's answers.
+    SimulatedCluster cluster = simulation.cluster();
+    ClusterFiles files = cluster.writeClusterFilesystem(folder.resolve("current"));
+    onNode.put("PIVM_PROXMOX_PMXCFS", files.root().toString());
+    cluster.intercept((request, answer) -> {
+      var response = answer.apply(request);
+      cluster.refresh(files);
+      return response;
+    });
     say("stranger", "pivm try " + head);
     InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
     assertThat(comment(2)).contains("640 → 768 MiB").doesNotContain("Tried");
