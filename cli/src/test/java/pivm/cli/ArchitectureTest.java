@@ -213,4 +213,17 @@ class ArchitectureTest {
             "pivm.cli.demo")
         .check(ALL);
   }
+
+  @Test
+  void onlyTheManagerUsesTheProcedures() {
+    noClasses()
+        .that()
+        .resideInAPackage("pivm.engine..")
+        .and()
+        .resideOutsideOfPackages("pivm.engine.procedures..", "pivm.engine.manager..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("pivm.engine.procedures..")
+        .check(ALL);
+  }
 }

@@ -15,12 +15,12 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.report.RehearsalText;
 import pivm.proxmox.json.Json;
 

@@ -7,9 +7,9 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.power.ShutdownOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
+import pivm.engine.procedures.power.ShutdownOptions;
 
 /** {@code pivm cluster shutdown}: shuts down all guests in order, and then the nodes. */
 final class ClusterShutdownCommand implements Command {

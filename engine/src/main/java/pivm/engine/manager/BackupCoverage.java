@@ -2,13 +2,13 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import java.util.List;
-import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
+import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.report.notice.BackupNotices;
 import pivm.engine.report.notice.Notice;
 import pivm.engine.report.notice.NoticeSender;

@@ -3,14 +3,14 @@ package pivm.engine.manager;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import pivm.engine.kinds.containerupdate.ContainerPatching;
-import pivm.engine.kinds.containerupdate.ContainerPatching.Prepared;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.Observer;
+import pivm.engine.procedures.guestupdate.ContainerPatching;
+import pivm.engine.procedures.guestupdate.ContainerPatching.Prepared;
 
 /**
  * Revises the plan if another run has changed some of its containers in the meantime. Packages that

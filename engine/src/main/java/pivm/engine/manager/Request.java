@@ -10,8 +10,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.kinds.power.ShutdownOptions;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.procedures.power.ShutdownOptions;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
 

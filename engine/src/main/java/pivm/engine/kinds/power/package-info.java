@@ -1,5 +1,0 @@
-/** The orderly shutdown and start of a whole cluster. */
-@NullMarked
-package pivm.engine.kinds.power;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests backups by restoring them as temporary, isolated copies. */
-@NullMarked
-package pivm.engine.kinds.rehearsal;
-
-import org.jspecify.annotations.NullMarked;

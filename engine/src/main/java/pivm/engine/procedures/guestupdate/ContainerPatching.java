@@ -1,0 +1,273 @@
+package pivm.engine.procedures.guestupdate;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.report.TextTable;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+
+/** The entry point that commands use to patch containers and VMs. */
+public final class ContainerPatching {
+  /** The stage for guest restarts that are postponed until the nodes have been updated. */
+  public static final int LAST_RESTARTS = 2;
+
+  private final NodeShell shell;
+  private final PatchRecords records;
+
+  /**
+   * @param logs folder for the daily logs; null for no logs
+   */
+  public ContainerPatching(NodeShell shell, Store store, @Nullable Path logs, ZoneId zone) {
+    this.shell = shell;
+    this.records = new PatchRecords(store, logs, zone);
+  }
+
+  /**
+   * Creates the worker of a run.
+   *
+   * @param start start time of the run
+   */
+  public OperationWorker worker(Instant start) {
+    return new PatchWorker(shell, records, start);
+  }
+
+  /**
+   * Reads the cluster and queries the running guests.
+   *
+   * @param agent runs commands inside VMs
+   * @throws InterruptedException if the thread is interrupted
+   */
+  public Prepared prepare(
+      Observer observer, AgentShell agent, ContainerUpdates manifest, PatchScope scope)
+      throws InterruptedException {
+    Inventory first = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    List<ObservedGuest> selected =
+        scope.selectedGuests(manifest, first).stream()
+            .filter(guest -> !guest.template())
+            .filter(guest -> !GuestChoice.any(manifest.exclude(), guest))
+            .toList();
+    SortedMap<Integer, Long> took = records.took();
+    var found =
+        new ContainerProbe(shell, agent)
+            .ask(
+                selected.stream().filter(ObservedGuest::running).toList(),
+                first.rights(),
+                guest -> !took.containsKey(guest.vmid()));
+    var guests = new TreeSet<Integer>();
+    selected.stream()
+        .filter(guest -> guest.power() != PowerState.STOPPED || manifest.startStopped())
+        .forEach(guest -> guests.add(guest.vmid()));
+    return new Prepared(manifest, scope, agent, guests, found, took, new TreeMap<>());
+  }
+
+  /**
+   * Returns the planned guests that another run has patched since the plan was made. Each run takes
+   * a new snapshot.
+   *
+   * @param seen the inventory that the plan is based on
+   * @param now the inventory with current snapshots
+   */
+  public static SortedSet<Integer> overtaken(Plan plan, Inventory seen, Inventory now) {
+    var overtaken = new TreeSet<Integer>();
+    for (Step step : plan.steps()) {
+      if (step.operation() instanceof PatchOperation
+          && !Objects.equals(saved(seen, step.vmid()), saved(now, step.vmid()))) {
+        overtaken.add(step.vmid());
+      }
+    }
+    return overtaken;
+  }
+
+  /**
+   * The time at which PIVM took its latest snapshot of a guest; null if there is no such snapshot.
+   */
+  private static @Nullable Instant saved(Inventory inventory, int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    List<Snapshot> snapshots = guest == null ? null : guest.snapshots();
+    Snapshot latest = snapshots == null ? null : OwnSnapshot.latest(snapshots);
+    return latest == null ? null : Objects.requireNonNullElse(latest.taken(), Instant.EPOCH);
+  }
+
+  /**
+   * Prepares to plan some of the guests again.
+   *
+   * @param planned the guests in the previous plan
+   * @param overtaken the guests that another run has patched since
+   */
+  public Prepared again(
+      Observer observer, Prepared before, SortedSet<Integer> planned, SortedSet<Integer> overtaken)
+      throws InterruptedException {
+    Prepared now = prepare(observer, before.agent, before.manifest, before.scope);
+    var reasons = new TreeMap<>(before.left);
+    now.guests.stream()
+        .filter(vmid -> !planned.contains(vmid))
+        .forEach(vmid -> reasons.putIfAbsent(vmid, "it appeared after the plan was made"));
+    for (int vmid : overtaken) {
+      if (!(now.found.get(vmid) instanceof ContainerProbe.ProbeResult.Running)) {
+        reasons.put(vmid, "another run has changed it in the meantime");
+      } else if (patched(before.found.get(vmid), now.found.get(vmid))) {
+        reasons.put(vmid, "another run has patched it in the meantime");
+      }
+    }
+    return new Prepared(
+        now.manifest, now.scope, now.agent, now.guests, now.found, now.took, reasons);
+  }
+
+  private static boolean patched(
+      ContainerProbe.@Nullable ProbeResult before, ContainerProbe.@Nullable ProbeResult now) {
+    return now instanceof ContainerProbe.ProbeResult.Running(_, _, _, String last, _)
+        && last != null
+        && !(before instanceof ContainerProbe.ProbeResult.Running(_, _, _, String earlier, _)
+            && last.equals(earlier));
+  }
+
+  /** Holds all input for a plan except the cluster's inventory, which is read later. */
+  public static final class Prepared {
+    private final ContainerUpdates manifest;
+    private final PatchScope scope;
+    private final AgentShell agent;
+    private final SortedSet<Integer> guests;
+    private final SortedMap<Integer, ContainerProbe.ProbeResult> found;
+    private final SortedMap<Integer, Long> took;
+    private final SortedMap<Integer, String> settled;
+    private SortedMap<Integer, String> left = new TreeMap<>();
+
+    /**
+     * @param settled guests that are skipped regardless of their current state, as a map from VMID
+     *     to reason
+     */
+    private Prepared(
+        ContainerUpdates manifest,
+        PatchScope scope,
+        AgentShell agent,
+        SortedSet<Integer> guests,
+        SortedMap<Integer, ContainerProbe.ProbeResult> found,
+        SortedMap<Integer, Long> took,
+        SortedMap<Integer, String> settled) {
+      this.manifest = manifest;
+      this.scope = scope;
+      this.agent = agent;
+      this.guests = guests;
+      this.found = found;
+      this.took = took;
+      this.settled = settled;
+    }
+
+    /** The guests whose config and snapshots are needed for the plan. */
+    public SortedSet<Integer> guests() {
+      return new TreeSet<>(guests);
+    }
+
+    public Plan plan(Inventory inventory, DesiredState entries) {
+      PatchPlan.Result result =
+          new PatchPlan(manifest, scope, inventory, entries, found, took).make(settled);
+      left = result.left();
+      return result.plan();
+    }
+
+    /** Returns the guests that the last plan skipped, as a map from VMID to reason. */
+    public SortedMap<Integer, String> left() {
+      return new TreeMap<>(left);
+    }
+  }
+
+  /** Deletes logs that are older than the retention period set in the manifest. */
+  public void expire(ContainerUpdates manifest, Instant now) throws IOException {
+    records.expire(manifest.keepLogsDays(), now);
+  }
+
+  /** Returns the latest patch result of each container. */
+  public Json.Arr last(@Nullable Instant since, Instant now) {
+    return last(GuestType.LXC, since, now);
+  }
+
+  /**
+   * Returns the latest results with their age.
+   *
+   * @param since only results from this time on; null for all
+   */
+  public Json.Arr last(GuestType type, @Nullable Instant since, Instant now) {
+    return Json.array(
+        records.last(type).entrySet().stream()
+            .filter(entry -> since == null || !PatchRecords.at(entry.getValue()).isBefore(since))
+            .map(entry -> withAge(entry.getKey(), entry.getValue(), now))
+            .toList());
+  }
+
+  private static Json.Obj withAge(int vmid, Json.Obj entry, Instant now) {
+    var form = Json.object().put("vmid", vmid);
+    entry.members().forEach(form::put);
+    return form.put("age", Math.max(0, Duration.between(PatchRecords.at(entry), now).toSeconds()))
+        .build();
+  }
+
+  /**
+   * Formats results as a table that shows package counts before and after the upgrade, security
+   * fixes, restarts and failed services.
+   */
+  public static TextTable table(GuestType type, Json.Arr results) {
+    var table =
+        TextTable.of(
+            heading(type),
+            "Node",
+            "System",
+            "Before",
+            "After",
+            "Changed",
+            "Security",
+            "Restart",
+            "Down",
+            "Result");
+    for (Json.Obj entry : results.objects()) {
+      Json.Obj result = entry.get("result").asObject();
+      table.row(
+          entry.text("subject", ""),
+          entry.text("node", ""),
+          result.text("system", ""),
+          number(result, "before"),
+          number(result, "after"),
+          Integer.toString(result.list("packages").size()),
+          result.has("security") ? Integer.toString(result.list("security").size()) : "?",
+          result.has("reboot") ? "needed" : "",
+          String.join(" ", result.list("down").stream().map(Json::asText).toList()),
+          entry.flag("good") ? result.text("outcome", "") : entry.text("summary", ""));
+    }
+    return table.build();
+  }
+
+  /** Returns the heading for a table column that lists guests of the given type. */
+  public static String heading(GuestType type) {
+    return type == GuestType.LXC ? "Container" : "VM";
+  }
+
+  private static String number(Json.Obj result, String name) {
+    return result.has(name) ? Long.toString(result.integer(name, 0)) : "?";
+  }
+}

@@ -1,0 +1,302 @@
+package pivm.engine.procedures.guestupdate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.store.RecordCodec;
+import pivm.proxmox.json.Json;
+
+/**
+ * The result of a container's upgrade.
+ *
+ * @param system name of the operating system: {@code Debian GNU/Linux 13 (trixie)}
+ * @param manager the guest's package manager
+ * @param before number of packages before the upgrade; null if not known
+ * @param after number of packages after the upgrade; null if not known
+ * @param kept packages that were held back despite a newer version
+ * @param dead package sources that could not be read, each with the reason; the remaining sources
+ *     were used
+ * @param security packages or patches with security fixes; null if the package manager doesn't
+ *     report them
+ * @param reboot why a restart is needed; null if it isn't
+ * @param services services that ran before the upgrade
+ * @param down services that were running before the upgrade but have stopped since
+ * @param message a sentence without the final full stop
+ */
+public record PatchResult(
+    Outcome outcome,
+    String message,
+    String system,
+    String manager,
+    @Nullable Integer before,
+    @Nullable Integer after,
+    List<Changed> packages,
+    List<String> kept,
+    List<String> dead,
+    @Nullable List<String> security,
+    @Nullable String reboot,
+    List<String> services,
+    List<String> down) {
+
+  private static final String DEAD = "deadSources";
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON
+          .withNames(Map.of("dead", DEAD))
+          .with(RecordCodec.Adapter.word(Outcome.class, Outcome::word));
+
+  public PatchResult {
+    packages = List.copyOf(packages);
+    kept = List.copyOf(kept);
+    dead = List.copyOf(dead);
+    security = security == null ? null : List.copyOf(security);
+    services = List.copyOf(services);
+    down = List.copyOf(down);
+  }
+
+  /**
+   * A changed package.
+   *
+   * @param from null if newly installed
+   * @param to null if removed
+   */
+  public record Changed(String name, @Nullable String from, @Nullable String to) {}
+
+  /** The outcome of an upgrade. The names are the ones that the upgrade script uses. */
+  public enum Outcome {
+    UPGRADED,
+    CURRENT,
+    /** The guest was only restarted, to complete an earlier upgrade. */
+    RESTARTED,
+    UNSUPPORTED,
+    NO_NETWORK,
+    NO_DNS,
+    NO_SPACE,
+    LOCKED,
+    BROKEN,
+    UNHEALTHY,
+    REFUSED,
+    FAILED;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static Outcome of(String word) {
+      for (Outcome one : values()) {
+        if (one.word().equals(word)) {
+          return one;
+        }
+      }
+      return FAILED;
+    }
+  }
+
+  /** True if the upgrade succeeded and all services are running. */
+  public boolean good() {
+    return switch (outcome) {
+      case UPGRADED, CURRENT, RESTARTED -> down.isEmpty();
+      default -> false;
+    };
+  }
+
+  /** True if packages were changed or may have been. */
+  boolean touched() {
+    return !packages.isEmpty()
+        || outcome == Outcome.UPGRADED
+        || (after == null && outcome == Outcome.FAILED);
+  }
+
+  /** Returns the result for a failure that occurred before the script could report anything. */
+  public static PatchResult failed(String message) {
+    return new PatchResult(
+        Outcome.FAILED,
+        message,
+        "",
+        "",
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        null,
+        null,
+        List.of(),
+        List.of());
+  }
+
+  /** Returns the preliminary result of a restart that completes an earlier upgrade. */
+  static PatchResult restarting(String reason, List<String> services) {
+    return new PatchResult(
+        Outcome.RESTARTED,
+        "restarted for " + reason,
+        "",
+        "",
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        null,
+        reason,
+        services,
+        List.of());
+  }
+
+  PatchResult with(Outcome other, String words) {
+    return new PatchResult(
+        other, words, system, manager, before, after, packages, kept, dead, security, reboot,
+        services, down);
+  }
+
+  PatchResult withDown(List<String> missing, @Nullable String stillNeeded) {
+    return new PatchResult(
+        outcome,
+        message,
+        system,
+        manager,
+        before,
+        after,
+        packages,
+        kept,
+        dead,
+        security,
+        stillNeeded,
+        services,
+        missing);
+  }
+
+  /** Parses the lines of a result. */
+  public static PatchResult parse(List<String> lines) {
+    var read = new Parser();
+    lines.forEach(read::line);
+    return read.result();
+  }
+
+  private static final class Parser {
+    private Outcome outcome = Outcome.FAILED;
+    private String message = "it ended without a result";
+    private String system = "";
+    private String manager = "";
+    private @Nullable Integer before;
+    private @Nullable Integer after;
+    private final List<Changed> packages = new ArrayList<>();
+    private final List<String> kept = new ArrayList<>();
+    private final List<String> dead = new ArrayList<>();
+    private final List<String> security = new ArrayList<>();
+    private boolean securityKnown;
+    private @Nullable String reboot;
+    private final List<String> services = new ArrayList<>();
+    private final List<String> down = new ArrayList<>();
+
+    void line(String line) {
+      int space = line.indexOf(' ');
+      String word = space < 0 ? line : line.substring(0, space);
+      String rest = space < 0 ? "" : line.substring(space + 1).strip();
+      switch (word) {
+        case "outcome" -> outcome = Outcome.of(rest);
+        case "message" -> message = rest;
+        case "name" -> system = rest;
+        case "manager" -> manager = rest;
+        case "before" -> before = number(rest);
+        case "after" -> after = number(rest);
+        case "package" -> changed(rest.split(" "));
+        case "kept" -> kept.add(rest);
+        case "dead" -> dead.add(rest);
+        case "security" -> security.add(rest);
+        case "security-known" -> securityKnown = true;
+        case "reboot" -> reboot = rest.isEmpty() ? "a system request" : rest;
+        case "service" -> services.add(rest);
+        case "down" -> down.addAll(List.of(rest.split(" +")));
+        default -> {}
+      }
+    }
+
+    private static @Nullable Integer number(String text) {
+      return text.matches("\\d{1,9}") ? (Integer) Integer.parseInt(text) : null;
+    }
+
+    private void changed(String[] words) {
+      if (words.length == 3) {
+        packages.add(new Changed(words[0], version(words[1]), version(words[2])));
+      }
+    }
+
+    private static @Nullable String version(String word) {
+      return word.equals("-") ? null : word;
+    }
+
+    PatchResult result() {
+      return new PatchResult(
+          outcome,
+          message,
+          system,
+          manager,
+          before,
+          after,
+          packages,
+          kept,
+          dead,
+          securityKnown ? security : null,
+          reboot,
+          services,
+          down);
+    }
+  }
+
+  /** Returns the text that summaries show for a pending restart. */
+  public static String needed(String reason) {
+    return "a restart is needed (" + reason + ")";
+  }
+
+  private String current() {
+    if (!kept.isEmpty()) {
+      return "nothing could be upgraded";
+    }
+    return dead.isEmpty() ? "already up to date" : "the other package sources have no updates";
+  }
+
+  /** Summarizes the result in one sentence, without the container's name. */
+  public String summary() {
+    var parts = new ArrayList<String>();
+    switch (outcome) {
+      case CURRENT -> parts.add(current());
+      case UPGRADED -> {
+        parts.add(CountedNouns.of(packages.size(), "package") + " changed");
+        if (security != null && !security.isEmpty()) {
+          parts.add(CountedNouns.of(security.size(), "security fix", "security fixes"));
+        }
+      }
+      default -> parts.add(message);
+    }
+    if (!kept.isEmpty()) {
+      parts.add(
+          CountedNouns.of(kept.size(), "newer package")
+              + " kept back by dependencies or a hold ("
+              + String.join(", ", kept)
+              + ")");
+    }
+    if (!dead.isEmpty()) {
+      parts.add(
+          CountedNouns.of(dead.size(), "package source")
+              + " could not be read, so some updates may have been missed ("
+              + String.join("; ", dead)
+              + ")");
+    }
+    if (reboot != null) {
+      parts.add(needed(reboot));
+    }
+    if (!down.isEmpty()) {
+      parts.add("down since: " + String.join(", ", down));
+    }
+    return String.join("; ", parts);
+  }
+
+  /** The result as JSON. */
+  public Json.Obj form() {
+    Json.Obj form = CODEC.write(this);
+    return dead.isEmpty() ? form.without(DEAD) : form;
+  }
+}

@@ -1,0 +1,191 @@
+package pivm.engine.procedures.guestupdate;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.replication.ReplicationWorker;
+import pivm.engine.kinds.script.GuestSession;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SnapshotRefusals;
+import pivm.engine.rails.backup.WayBack;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
+
+/**
+ * Rolls a guest back to the snapshot that this run took before the upgrade. Older snapshots are
+ * never used, because rolling back to one would discard the changes made after it was taken.
+ */
+final class PatchUndo {
+  /** HA acts within about 20 seconds, and gives a guest a minute to shut down. */
+  private static final Duration HA_WAIT = Duration.ofMinutes(5);
+
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  static final String MARK = "rolling back to the snapshot";
+  static final String STOPPING = "stopping it through HA for the rollback";
+
+  private final WorkContext context;
+  private final GuestSession guest;
+  private final RunSnapshot snapshots;
+
+  /**
+   * @param runBegan start time of the run
+   * @param upgradeBegan start time of the upgrade; a later snapshot belongs to another run
+   */
+  PatchUndo(WorkContext context, GuestSession guest, Instant runBegan, Instant upgradeBegan) {
+    this.context = context;
+    this.guest = guest;
+    this.snapshots = new RunSnapshot(context, guest, runBegan, upgradeBegan);
+  }
+
+  /** Rolls the guest back and returns a message about the result. */
+  String run(boolean start) {
+    try {
+      Snapshot snapshot = snapshots.latest();
+      if (snapshot == null) {
+        return "not rolled back: it has no snapshot from this run";
+      }
+      if (!snapshots.isFromThisRun(snapshot)) {
+        return "not rolled back: its snapshot " + snapshot.name() + " is not from this run";
+      }
+      var vmids = new TreeSet<>(Set.of(guest.vmid()));
+      Inventory seen =
+          context
+              .observer()
+              .details(
+                  context.observer().observe(ObservationRequest.of(vmids)),
+                  PlanningNeeds.snapshotsOf(vmids));
+      String obstacle = obstacle(snapshot.name(), seen);
+      if (obstacle != null) {
+        return "not rolled back: " + obstacle;
+      }
+      context.mark(MARK);
+      ApiCall rollback = ApiCall.post(guest.path() + "/snapshot/" + snapshot.name() + "/rollback");
+      return runsUnderHa(seen.guest(guest.vmid()))
+          ? underHa(rollback, snapshot.name(), start)
+          : ended(guest.task(rollback.with("start", start)), snapshot.name());
+    } catch (ProxmoxException refused) {
+      return "the rollback failed: " + refused.getMessage();
+    }
+  }
+
+  /** Returns why Proxmox would refuse the rollback; null if no reason is known. */
+  private @Nullable String obstacle(String name, Inventory seen) {
+    List<WayBack> ways = WayBack.of(guest.vmid(), seen);
+    return Objects.requireNonNullElse(ways, List.<WayBack>of()).stream()
+        .filter(way -> way.snapshot().name().equals(name))
+        .flatMap(way -> way.obstacles().stream())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean runsUnderHa(@Nullable ObservedGuest seen) {
+    return seen != null && seen.byHa() && guest.running();
+  }
+
+  /**
+   * Proxmox would stop and lock the guest without telling HA, which would try to start it until it
+   * gives up.
+   */
+  private String underHa(ApiCall rollback, String name, boolean start) {
+    context.mark(STOPPING);
+    guest.task(ApiCall.post(guest.path() + "/status/shutdown").with("timeout", 60));
+    TaskEnd end = null;
+    try {
+      if (await(false)) {
+        end = guest.task(rollback);
+      }
+    } finally {
+      if (start) {
+        guest.start();
+      }
+    }
+    String words = end == null ? "not rolled back: HA did not stop it" : ended(end, name);
+    return !start || await(true)
+        ? words
+        : words + "; HA has not started it yet, see: ha-manager status";
+  }
+
+  private boolean await(boolean running) {
+    Instant until = context.now().plus(HA_WAIT);
+    while (guest.running() != running) {
+      if (!context.now().isBefore(until)) {
+        return false;
+      }
+      context.waiting("for HA to " + (running ? "start" : "stop") + " it");
+      context.pause(POLL);
+    }
+    return true;
+  }
+
+  /** Describes the end of a rollback that was started before an interruption. */
+  String ended(TaskEnd end) {
+    Snapshot snapshot = snapshots.latest();
+    return ended(end, snapshot == null ? OwnSnapshot.NAME : snapshot.name());
+  }
+
+  /** Brings the guest's replicas up to date if the rollback succeeded, and describes the result. */
+  private String ended(TaskEnd end, String name) {
+    if (!end.ok()) {
+      return "the rollback failed: " + SnapshotRefusals.explained(end.exitStatus());
+    }
+    var words = new StringBuilder("rolled back to " + name + " from this run");
+    try {
+      ReplicationWorker.runAll(guest.vmid(), guest.node(), context)
+          .forEach(problem -> words.append("; ").append(problem));
+    } catch (ProxmoxException unknown) {
+      context.log("its replication could not be checked: " + unknown.getMessage());
+    }
+    return words.toString();
+  }
+
+  /** Adds the outcome of the rollback to the result of a failed upgrade. */
+  static PatchResult withRollback(PatchResult result, String rollbackMessage) {
+    Outcome outcome = result.outcome() == Outcome.UPGRADED ? Outcome.UNHEALTHY : result.outcome();
+    return result.with(outcome, result.message() + "; " + rollbackMessage);
+  }
+
+  /**
+   * Returns the rollback task that was active when the run was interrupted; null if none had
+   * started.
+   */
+  static @Nullable Upid begun(CutOff cutOff, GuestSession guest, WorkContext context) {
+    // pve-container, src/PVE/API2/LXC/Snapshot.pm; qemu-server, src/PVE/API2/Qemu.pm
+    String task = guest.type() == GuestType.LXC ? "vzrollback" : "qmrollback";
+    Upid known = cutOff.task();
+    if (known != null && known.type().equals(task)) {
+      return known;
+    }
+    Instant since = context.clockOf(guest.node(), cutOff.begun()).minus(RunSnapshot.SKEW);
+    return context
+        .proxmox()
+        .call(
+            ApiCall.get("/nodes/" + guest.node() + "/tasks")
+                .with("source", "all")
+                .with("vmid", guest.vmid())
+                .with("typefilter", task)
+                .with("since", since.getEpochSecond()))
+        .objects()
+        .stream()
+        .map(entry -> Upid.parse(entry.text("upid")))
+        .filter(Objects::nonNull)
+        .max(Comparator.comparing(Upid::startTime))
+        .orElse(null);
+  }
+}

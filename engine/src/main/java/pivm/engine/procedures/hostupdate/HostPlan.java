@@ -1,0 +1,402 @@
+package pivm.engine.procedures.hostupdate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.LostSnapshot;
+import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.Step;
+import pivm.engine.procedures.maintenance.StoppedGuests;
+import pivm.engine.procedures.node.HostFacts;
+import pivm.engine.procedures.node.HostReader;
+import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.GuestRelations;
+import pivm.engine.rails.move.KeptSnapshots;
+import pivm.engine.rails.review.HostPreflight;
+
+/** Plans a host update, one node after the other. Free of side effects. */
+final class HostPlan {
+  private static final String ALTERNATIVES =
+      "; to avoid this for all guests, set drain: shutdown or reboot: never";
+
+  private final HostUpdates manifest;
+  private final List<String> nodes;
+  private final Observation observation;
+  private final List<Change> changes = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
+  private final List<Obstacle> obstacles = new ArrayList<>();
+  private @Nullable String before;
+
+  private HostPlan(HostUpdates manifest, List<String> nodes, Observation observation) {
+    this.manifest = manifest;
+    this.nodes = nodes;
+    this.observation = observation;
+  }
+
+  /**
+   * The observed state of the cluster.
+   *
+   * @param inventory includes the configuration of running guests if those guests are going to be
+   *     migrated
+   * @param told the nodes' system information, by node
+   * @param evacuations the evacuation of each node; empty if guests are not migrated
+   * @param restarted nodes that have already restarted, and only need their guests moved back
+   */
+  record Observation(
+      Inventory inventory,
+      SortedMap<String, HostReader.Report> told,
+      SortedMap<String, HostPreflight> preflights,
+      SortedSet<String> restarted,
+      WindowState window,
+      SortedMap<String, Evacuation> evacuations,
+      GuestRelations declared,
+      KeptSnapshots kept) {}
+
+  /**
+   * Creates the plan.
+   *
+   * @param nodes the nodes, in the order of their updates
+   */
+  static Plan of(HostUpdates manifest, List<String> nodes, Observation observation) {
+    var plan = new HostPlan(manifest, nodes, observation);
+    WindowState window = observation.window();
+    if (manifest.window() && !window.open() && !observation.restarted().containsAll(nodes)) {
+      plan.obstacles.add(
+          new Obstacle(
+              null,
+              "host update",
+              "it may only start in the maintenance window, which "
+                  + (window.opens() == null
+                      ? "is not set; set rails.maintenanceWindow"
+                      : "opens at " + window.opens())));
+    }
+    nodes.forEach(plan::node);
+    return Planner.assemble(
+        plan.changes,
+        plan.steps,
+        plan.obstacles,
+        observation.inventory().unknown(),
+        new TreeMap<>(),
+        List.of("update hosts " + nodes + " " + manifest));
+  }
+
+  private void node(String node) {
+    if (observation.inventory().node(node) == null) {
+      obstacle(node, "there is no node with that name");
+      return;
+    }
+    if (observation.restarted().contains(node)) {
+      returnGuests(node);
+      return;
+    }
+    int known = obstacles.size();
+    HostReader.Report report = observation.told().get(node);
+    HostFacts facts = report == null ? null : report.facts();
+    if (report == null || facts == null) {
+      // If PIVM has no shell access to the node, the permissions rail reports this and explains how
+      // to fix it.
+      if (report != null && !report.noShell() && !report.reason().isEmpty()) {
+        obstacle(node, "it can't be queried: " + report.reason());
+      }
+    } else {
+      sources(node, report, facts);
+      checkObstacles(node, facts);
+    }
+    if (obstacles.size() == known) {
+      change(node, report);
+      chain(node);
+    }
+  }
+
+  /** The node has already restarted, so all that remains is to move its guests back. */
+  private void returnGuests(String node) {
+    changes.add(
+        new Change(
+            HostOperation.KIND,
+            "node " + node,
+            null,
+            node,
+            ChangeAction.CHANGE,
+            "asked",
+            List.of(),
+            List.of("it has restarted: once it is healthy, its guests are brought back")));
+    add(node, "undrain", undrain(node), ChangeEffect.NONE);
+  }
+
+  private HostOperation undrain(String node) {
+    return new HostOperation.Undrain(
+        node, manifest.drain().word(), manifest.healthChecks(), manifest.timeout());
+  }
+
+  private void obstacle(String node, String reason) {
+    obstacles.add(new Obstacle(null, "node " + node, reason));
+  }
+
+  /** A node isn't restarted if any guest has to keep running on it. */
+  private boolean restarts(String node) {
+    return manifest.reboot() != HostUpdates.Reboot.NEVER
+        && guests(node, move -> move.way() == Evacuation.MoveMethod.STAYS).isEmpty();
+  }
+
+  private List<ObservedGuest> guests(String node, Predicate<Evacuation.GuestMove> which) {
+    Evacuation evacuation = observation.evacuations().get(node);
+    return evacuation == null
+        ? List.of()
+        : evacuation.fates().stream().filter(which).map(Evacuation.GuestMove::guest).toList();
+  }
+
+  private List<ObservedGuest> shutDown(String node) {
+    return guests(node, move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
+  }
+
+  /** An upgrade starts by updating the package lists, so it fails if the lists can't be updated. */
+  private void sources(String node, HostReader.Report report, HostFacts facts) {
+    if (report.stale() != null) {
+      obstacle(
+          node,
+          "its package lists can't be read: "
+              + report.stale()
+              + (lacksSubscription(report, facts)
+                  ? "; they come from the enterprise repository, but the node has no active"
+                      + " subscription ("
+                      + report.subscription()
+                      + "): add one, or use the no-subscription repository"
+                  : ""));
+    }
+  }
+
+  private static boolean lacksSubscription(HostReader.Report report, HostFacts facts) {
+    return facts.enterprise()
+        && report.subscription() != null
+        && !report.subscription().equals("active");
+  }
+
+  private void checkObstacles(String node, HostFacts facts) {
+    if (facts.unfinished()) {
+      obstacle(node, "dpkg was interrupted on it; first run: dpkg --configure -a");
+    }
+    space(node, "/", facts.freeRootMib(), manifest.minFreeMib());
+    space(node, "/boot", facts.freeBootMib(), manifest.minFreeMib() / 4);
+    if (facts.removes().contains("proxmox-ve") && !manifest.securityOnly()) {
+      obstacle(
+          node,
+          "the upgrade would remove proxmox-ve; the node's package sources are wrong or incomplete");
+    }
+    facts
+        .essential()
+        .forEach(name ->
+            obstacle(
+                node, "the upgrade would remove " + name + ", which is essential to the system"));
+    if (!restarts(node)) {
+      return;
+    }
+    if (facts.pendingNetwork()) {
+      obstacle(
+          node,
+          "it has pending network changes that a restart would activate; apply or revert them"
+              + " first");
+    }
+    HostPreflight preflight = observation.preflights().get(node);
+    if (preflight != null && !preflight.keepsQuorum()) {
+      obstacle(
+          node,
+          "the cluster would lose quorum while it restarts: "
+              + preflight.quorum()
+              + "; add a QDevice, or set reboot: never");
+    }
+    obstacles.addAll(stopped(node).losses(node));
+    stranded(node);
+  }
+
+  private StoppedGuests stopped(String node) {
+    return new StoppedGuests(
+        moves(manifest)
+            ? guests(node, move -> move.restarts() || move.way() == Evacuation.MoveMethod.SHUT_DOWN)
+            : EvacuationPlanner.active(node, observation.inventory()));
+  }
+
+  private void space(String node, String part, @Nullable Long free, int least) {
+    if (free != null && free < least) {
+      obstacle(node, part + " has " + free + " MiB free, but needs " + least);
+    }
+  }
+
+  /** True if guests are migrated before a node restarts. */
+  static boolean moves(HostUpdates manifest) {
+    boolean away =
+        manifest.drain() == HostUpdates.Drain.MIGRATE
+            || manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
+    return away && manifest.reboot() != HostUpdates.Reboot.NEVER;
+  }
+
+  private void stranded(String node) {
+    Evacuation evacuation = observation.evacuations().get(node);
+    if (evacuation != null) {
+      evacuation.obstacles().forEach(reason -> obstacle(node, reason + ALTERNATIVES));
+    }
+  }
+
+  private @Nullable String rebootPermission(String node) {
+    HostPreflight preflight = observation.preflights().get(node);
+    return manifest.rebootSaid() && preflight != null && preflight.complete()
+        ? ManifestPermission.rebootNode(manifest.reboot().word())
+        : null;
+  }
+
+  private void chain(String node) {
+    int timeout = manifest.timeout();
+    boolean always = manifest.reboot() == HostUpdates.Reboot.ALWAYS;
+    String drain = manifest.drain().word();
+    add(
+        node,
+        "archive",
+        new HostOperation.Archive(
+            node, nodes.subList(nodes.indexOf(node), nodes.size()), manifest.window()),
+        ChangeEffect.NONE);
+    add(
+        node,
+        "upgrade",
+        new HostOperation.Upgrade(
+            node, manifest.securityOnly(), manifest.hold(), manifest.minFreeMib(), timeout),
+        ChangeEffect.LIVE);
+    if (restarts(node)) {
+      String permission = rebootPermission(node);
+      if (manifest.drain() != HostUpdates.Drain.NONE) {
+        List<Integer> shutDown = shutDown(node).stream().map(ObservedGuest::vmid).toList();
+        Evacuation moves = observation.evacuations().get(node);
+        List<LostSnapshot> lost = moves == null ? null : observation.kept().lostBy(moves);
+        add(
+            node,
+            "drain",
+            new HostOperation.Drain(
+                node, drain, always, permission, timeout, manifest.window(), shutDown, lost),
+            ChangeEffect.LIVE);
+      }
+      add(
+          node,
+          "reboot",
+          new HostOperation.Reboot(
+              node,
+              always,
+              permission,
+              manifest.healthChecks(),
+              timeout,
+              manifest.window() && manifest.drain() == HostUpdates.Drain.NONE),
+          ChangeEffect.RESTART);
+    }
+    add(node, "undrain", undrain(node), ChangeEffect.NONE);
+  }
+
+  private void add(String node, String word, HostOperation operation, ChangeEffect effect) {
+    var after = new TreeSet<String>();
+    if (before != null) {
+      after.add(before);
+    }
+    String id = "node/" + node + "/" + word;
+    steps.add(new Step(id, after, operation, node, effect, 0, new TreeSet<>()));
+    before = id;
+  }
+
+  private static void note(List<String> notes, String heading, List<ObservedGuest> guests) {
+    if (!guests.isEmpty()) {
+      notes.add(heading + ": " + StoppedGuests.names(guests));
+    }
+  }
+
+  private List<String> warnings(String node) {
+    List<String> warnings = new ArrayList<>();
+    Evacuation evacuation = observation.evacuations().get(node);
+    if (evacuation != null) {
+      warnings.addAll(
+          StoppedGuests.missed(
+              evacuation,
+              observation.inventory(),
+              observation.declared().order(observation.inventory())));
+    }
+    if (!manifest.window()) {
+      note(
+          warnings,
+          "warning: without window: true, the update doesn't wait for the window that these entries ask for",
+          stopped(node).windowed(observation.declared().entries()));
+    }
+    return warnings;
+  }
+
+  private void change(String node, HostReader.@Nullable Report report) {
+    HostFacts facts = report == null ? null : report.facts();
+    List<String> notes = new ArrayList<>();
+    HostPreflight preflight = observation.preflights().get(node);
+    if (preflight != null) {
+      notes.addAll(preflight.lines());
+    }
+    if (restarts(node)) {
+      note(notes, "moving restarts containers", guests(node, Evacuation.GuestMove::restarts));
+      note(notes, "shut down until it is back", shutDown(node));
+      notes.addAll(stopped(node).notes());
+      notes.addAll(warnings(node));
+    } else {
+      note(
+          notes,
+          "it is not restarted, since these keep running on it",
+          guests(node, move -> move.way() == Evacuation.MoveMethod.STAYS));
+    }
+    if (facts != null && report != null && lacksSubscription(report, facts)) {
+      notes.add(
+          "warning: its package sources name the enterprise repository, and it has no active subscription ("
+              + report.subscription()
+              + ")");
+    }
+    if (facts != null && facts.zfsRoot() != null) {
+      notes.add("its root is ZFS " + facts.zfsRoot() + ": it gets a snapshot first");
+    }
+    String to =
+        facts == null
+            ? "upgraded"
+            : CountedNouns.of(facts.upgrades().size(), "upgrade")
+                + ", "
+                + CountedNouns.of(facts.fixes(), "security fix", "security fixes");
+    List<FieldChange> fields = new ArrayList<>();
+    fields.add(new FieldChange("packages", "as installed", to, ChangeEffect.LIVE, ""));
+    if (restarts(node)) {
+      fields.add(
+          new FieldChange(
+              "power",
+              "running",
+              "running",
+              ChangeEffect.RESTART,
+              "reboot: " + manifest.reboot().word() + ", drain: " + manifest.drain().word()));
+    }
+    Evacuation moves = restarts(node) ? observation.evacuations().get(node) : null;
+    changes.add(
+        new Change(
+                HostOperation.KIND,
+                "node " + node,
+                null,
+                node,
+                ChangeAction.CHANGE,
+                "asked",
+                fields,
+                notes,
+                preflight == null ? List.of() : preflight.notes())
+            .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory())));
+  }
+}

@@ -1,0 +1,141 @@
+package pivm.engine.procedures.maintenance;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.procedures.node.CephCluster;
+import pivm.engine.procedures.node.CephDaemons;
+import pivm.engine.procedures.node.CephHealth;
+import pivm.engine.procedures.node.NodeUpdate;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.Proxmox;
+
+/** Prepares Ceph for a node's downtime, and undoes the preparations afterwards. */
+public record CephNode(NodeUpdate node) {
+
+  static final String OUT_OF_REACH =
+      "warning: PIVM can't set Ceph's noout, because the node that it is connected to has no Ceph; before you switch the node off, run: ceph osd set noout";
+
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /** The time that OSDs are given to come up after their node is back online. */
+  private static final Duration STARTING = Duration.ofMinutes(5);
+
+  /**
+   * Waits until Ceph can tolerate losing the node. Gives up if Ceph's recovery stops making
+   * progress.
+   *
+   * @param minutes time limit without progress
+   * @return why the node must stay up; null if it may stop
+   */
+  public @Nullable String awaitRecovery(int minutes) {
+    WorkContext context = node.context();
+    Instant deadline = context.now().plus(Duration.ofMinutes(minutes));
+    CephHealth.Recovery best = null;
+    while (true) {
+      CephHealth.Recovery now = CephHealth.read(context.proxmox(), node.name());
+      if (now.problem() == null) {
+        return null;
+      }
+      if (best != null && now.isAhead(best)) {
+        deadline = context.now().plus(Duration.ofMinutes(minutes));
+      }
+      best = best == null ? now : best.best(now);
+      if (!context.now().isBefore(deadline) || context.stopping()) {
+        return now.problem();
+      }
+      context.waiting(node.name() + ": " + now.progress() + now.problem());
+      context.pause(PAUSE);
+    }
+  }
+
+  /**
+   * Sets {@code noout} if the node has OSDs, so that Ceph doesn't copy their data elsewhere while
+   * they are down. If an administrator set the flag, PIVM leaves it alone.
+   */
+  public void preventRebalancing(DrainLog drainLog) throws IOException, InterruptedException {
+    if (daemons().osds().isEmpty()) {
+      return;
+    }
+    switch (ceph().state().noout()) {
+      case UNSET -> {
+        drainLog.change(drain -> drain.withNoout(true));
+        noout(true);
+      }
+      case UNREADABLE -> throw new IOException("Ceph's flags can't be read");
+      case OUT_OF_REACH -> node.context().remark(OUT_OF_REACH);
+      case SET, NO_CEPH -> {}
+    }
+  }
+
+  /**
+   * Unsets {@code noout} if PIVM has set it for this node. The flag applies to the whole cluster,
+   * so if another node with OSDs is out of service, the flag stays set until that node is back in
+   * service.
+   */
+  void allowRebalancing(DrainLog drainLog) throws IOException, InterruptedException {
+    if (!drainLog.read().noout()) {
+      return;
+    }
+    Proxmox proxmox = node.context().proxmox();
+    var pools = new MaintenancePools(proxmox);
+    String heir =
+        pools.all().entrySet().stream()
+            .filter(other -> other.getValue().osds())
+            .map(Map.Entry::getKey)
+            .filter(other -> !other.equals(node.name()))
+            .findFirst()
+            .orElse(null);
+    if (heir == null) {
+      noout(false);
+    } else {
+      pools.drainLog(heir).change(drain -> drain.withNoout(true));
+      node.context().log("Ceph's noout stays set for " + heir);
+    }
+    drainLog.change(drain -> drain.withNoout(false));
+  }
+
+  /**
+   * Waits for the node's OSDs. An OSD that stays down is reported and left for Ceph's recovery to
+   * handle.
+   */
+  public void awaitOsds() {
+    Instant deadline = node.context().now().plus(STARTING);
+    while (true) {
+      List<String> down =
+          daemons().osds().stream()
+              .filter(osd -> !"up".equals(osd.text("status")) && osd.integer("in", 1) == 1)
+              .map(osd -> osd.text("name", "an OSD"))
+              .toList();
+      if (down.isEmpty()) {
+        return;
+      }
+      if (!node.context().now().isBefore(deadline)) {
+        node.context().remark(String.join(", ", down) + " of " + node.name() + " did not come up");
+        return;
+      }
+      node.context().waiting(String.join(", ", down) + " to come up");
+      node.context().pause(PAUSE);
+    }
+  }
+
+  private void noout(boolean set) throws IOException, InterruptedException {
+    String state = set ? "set" : "unset";
+    String problem = ceph().noout(set);
+    if (problem != null) {
+      throw new IOException("Ceph's noout could not be " + state + ": " + problem);
+    }
+    node.context().log("Ceph's noout is " + state);
+  }
+
+  private CephCluster ceph() {
+    return new CephCluster(node.context().proxmox(), node.shell());
+  }
+
+  private CephDaemons daemons() {
+    return new CephDaemons(node.context().proxmox(), node.name());
+  }
+}

@@ -1,0 +1,227 @@
+package pivm.engine.procedures.maintenance;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.MoveReading;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.GuestMemory;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.rails.move.GuestRelations;
+import pivm.engine.rails.move.MoveTargets;
+import pivm.engine.rails.move.NodePlacement;
+import pivm.engine.rails.rule.MemoryLedger;
+import pivm.engine.run.work.WorkContext;
+
+/**
+ * Reserves memory on other nodes for guests that are about to be migrated, without exceeding the
+ * memory rail's limit. A reservation is held until the guest's memory shows up in the target node's
+ * statistics, so that parallel migrations don't count on the same free memory.
+ */
+public final class FreeMemory {
+  private final RailPolicy policy;
+  private final MemoryLedger ledger = new MemoryLedger();
+
+  public FreeMemory(RailPolicy policy) {
+    this.policy = policy;
+  }
+
+  /**
+   * The target of a migration.
+   *
+   * @param node null if no node is suitable
+   * @param reason why no node is suitable
+   * @param guest the guest's current state with its configuration and snapshots; null if it no
+   *     longer exists
+   */
+  record Placement(
+      @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
+
+  /**
+   * Assigns nodes to all guests at once, so that no guest takes memory that another guest will need
+   * when it moves later.
+   *
+   * @param vmids the guests, with those that are hardest to place first
+   * @param planned the planned target nodes, which are used if they still have room, by VMID
+   * @return the nodes by VMID, without the guests for which there is no room
+   */
+  Map<Integer, String> assign(
+      List<Integer> vmids,
+      Map<String, String> planned,
+      GuestRelations declared,
+      WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(vmids, context);
+    MoveTargets targets = targets(seen, declared.groupsIn(seen), begun);
+    var assigned = new TreeMap<Integer, String>();
+    for (boolean anyNode : List.of(false, true)) {
+      for (int vmid : vmids) {
+        ObservedGuest guest = seen.guest(vmid);
+        String wanted = planned.get(Integer.toString(vmid));
+        if (guest != null
+            && !assigned.containsKey(vmid)
+            && (anyNode || wanted != null)
+            && targets.choose(guest, wanted) instanceof NodePlacement.Chosen(String node, _)
+            && (anyNode || node.equals(wanted))) {
+          targets.take(guest, node);
+          assigned.put(vmid, node);
+        }
+      }
+    }
+    return assigned;
+  }
+
+  /**
+   * Reserves a guest's memory on another node.
+   *
+   * @param assigned the node to take if it still has room; null for none
+   * @param anyNode true to choose another node if the assigned one has no room
+   */
+  Placement away(
+      int vmid,
+      @Nullable String assigned,
+      boolean anyNode,
+      GuestGroups groups,
+      WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(List.of(vmid), context);
+    ObservedGuest guest = seen.guest(vmid);
+    if (guest == null) {
+      return new Placement(null, "it is gone", null, seen);
+    }
+    return switch (targets(seen, groups, begun).choose(guest, assigned)) {
+      case NodePlacement.NoneSuitable(String reason) ->
+          new Placement(null, "there is no room on other nodes: " + reason, guest, seen);
+      case NodePlacement.Chosen(String node, _) when guest.power() == PowerState.STOPPED ->
+          new Placement(node, "", guest, seen);
+      case NodePlacement.Chosen(String node, _) ->
+          anyNode || node.equals(assigned)
+              ? reserve(guest, node, seen, begun)
+              : new Placement(null, "there is no room on the planned target node", guest, seen);
+    };
+  }
+
+  private MoveTargets targets(Inventory seen, GuestGroups groups, Instant begun) {
+    var promised = new TreeMap<String, Long>();
+    NodeMemory.all(seen)
+        .forEach((name, memory) -> {
+          if (memory instanceof NodeMemory.Known known) {
+            promised.put(name, ledger.promised(known, begun));
+          }
+        });
+    return new MoveTargets(seen, policy, groups, false, promised);
+  }
+
+  /**
+   * Reserves a guest's memory on the node that it returns to.
+   *
+   * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
+   */
+  Placement home(int vmid, String node, boolean checked, WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(List.of(vmid), context);
+    ObservedGuest guest = seen.guest(vmid);
+    if (guest == null) {
+      return new Placement(null, "it is gone", null, seen);
+    }
+    release(vmid);
+    boolean takes = checked && guest.running() != guest.node().equals(node);
+    return takes ? reserve(guest, node, seen, begun) : new Placement(node, "", guest, seen);
+  }
+
+  private Placement reserve(ObservedGuest guest, String node, Inventory seen, Instant begun) {
+    if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
+      return new Placement(null, "its memory is unknown", guest, seen);
+    }
+    long memory = GuestMemory.afterMove(guest);
+    var claim = new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory);
+    String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
+    return new Placement(
+        refused == null ? node : null, refused == null ? "" : refused, guest, seen);
+  }
+
+  /** The memory of a node; null if it is unknown. */
+  public NodeMemory.@Nullable Known of(String node, WorkContext context) {
+    return NodeMemory.of(observe(List.of(), context), node).known();
+  }
+
+  /**
+   * True if, with all recorded guests back, the node would have no more memory allocated than
+   * before. In that case the guests are moved back even if the node was above the memory rail's
+   * limit.
+   */
+  boolean fitsAsBefore(String node, DrainRecord record, WorkContext context) {
+    SortedSet<Integer> vmids = record.away();
+    vmids.addAll(record.stopped());
+    if (vmids.isEmpty()) {
+      return true;
+    }
+    Inventory seen = observe(List.of(), context);
+    NodeMemory.Known memory = NodeMemory.of(seen, node).known();
+    if (memory == null) {
+      return false;
+    }
+    long after = memory.committed();
+    for (int vmid : vmids) {
+      ObservedGuest guest = seen.guest(vmid);
+      after += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
+    }
+    // The node's total memory may differ slightly, because each kernel reserves a different amount
+    // for itself.
+    return record.memory() > 0
+        && memory.total() >= record.memory() / 100 * 98
+        && after <= record.allocated();
+  }
+
+  private static Inventory observe(List<Integer> vmids, WorkContext context) {
+    var named = new TreeSet<>(vmids);
+    Inventory seen = context.observer().observe(ObservationRequest.of(named));
+    var nodes = new TreeSet<>(seen.nodes().keySet());
+    var needs = new PlanningNeeds(named, named, new TreeMap<>(), nodes);
+    return MoveReading.forGuests(
+        context.observer(), context.observer().details(seen, needs), named, nodes);
+  }
+
+  /**
+   * Returns those HA guests for which HA's maintenance mode may choose a node that doesn't work.
+   */
+  List<Integer> notForHa(List<Integer> vmids, GuestRelations declared, WorkContext context) {
+    if (vmids.isEmpty()) {
+      return List.of();
+    }
+    Inventory seen = observe(vmids, context);
+    MoveTargets targets = targets(seen, declared.groupsIn(seen), context.now());
+    return seen.guests().values().stream()
+        .filter(guest -> vmids.contains(guest.vmid()) && !targets.anyChoiceOfHaWorks(guest))
+        .map(ObservedGuest::vmid)
+        .toList();
+  }
+
+  /** Ends the reservation after a successful migration, once the statistics include the guest. */
+  void done(int vmid, Instant at) {
+    ledger.done(claim(vmid), at);
+  }
+
+  /** Releases the reservation after a failed migration. */
+  void release(int vmid) {
+    ledger.release(claim(vmid));
+  }
+
+  private static String claim(int vmid) {
+    return "move " + vmid;
+  }
+
+  RailPolicy policy() {
+    return policy;
+  }
+}

@@ -1,0 +1,90 @@
+package pivm.engine.procedures.maintenance;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.health.HealthCheck;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+
+/**
+ * Waits for a newly started guest to become healthy before the guests that depend on it are
+ * started.
+ */
+public record NeededGuest(WorkContext context, NodeShell shell) {
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration STORAGES = Duration.ofMinutes(5);
+
+  /**
+   * Returns the health checks that the guest must pass; null if there are none. Checks that run a
+   * command inside the guest are left out, since they need separate approval.
+   */
+  public static @Nullable GuestHealth checks(@Nullable DesiredGuest entry) {
+    GuestHealth health = entry == null ? null : entry.health();
+    return health == null
+        ? null
+        : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
+  }
+
+  /**
+   * Waits until the guest passes its checks, and adds a remark to the result if the wait times out.
+   */
+  public void await(ObservedGuest guest, GuestHealth health) throws InterruptedException {
+    var check =
+        new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
+    String name = guest.type().manifestName() + " " + guest.vmid();
+    Instant until = context.now().plus(health.within());
+    while (true) {
+      String problem;
+      try {
+        HealthDiagnosis found = check.diagnose(guest, health);
+        if (found.works()) {
+          return;
+        }
+        problem = name + ": " + found.reason();
+      } catch (ProxmoxException unread) {
+        problem = name + ": " + String.valueOf(unread.getMessage()).strip();
+      }
+      if (context.stopping() || !context.now().isBefore(until)) {
+        context.remark(problem + "; the guests that depend on it are started anyway");
+        return;
+      }
+      context.waiting(problem);
+      context.pause(PAUSE);
+    }
+  }
+
+  /** Waits until the online nodes report the storages that the guest serves as active. */
+  void awaitServedStorages(ObservedGuest server) {
+    Instant until = context.now().plus(STORAGES);
+    while (!context.stopping() && context.now().isBefore(until)) {
+      Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      List<String> inactive =
+          seen.storages().values().stream()
+              .filter(storage -> Dependencies.of(seen).serves(server, storage))
+              .filter(storage ->
+                  seen.nodes().keySet().stream()
+                      .anyMatch(node ->
+                          seen.online(node) && storage.onNode(node) && !storage.usableOn(node)))
+              .map(Storage::id)
+              .toList();
+      if (inactive.isEmpty()) {
+        return;
+      }
+      context.waiting("for the storage " + String.join(", ", inactive));
+      context.pause(PAUSE);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package pivm.engine.procedures.maintenance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
+import pivm.engine.rails.move.MoveCheck;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.proxmox.GuestType;
+
+/**
+ * Decides how each guest returns to a node at the end of its maintenance.
+ *
+ * @param chosen the guests that the user has chosen to leave where they are
+ * @param noRestart the guests that must not be restarted at the moment, each with the reason
+ */
+record ReturningGuests(
+    String node, StayingGuests chosen, Map<Integer, String> noRestart, Inventory inventory) {
+
+  List<GuestMove> moves(DrainRecord drain) {
+    List<GuestMove> moves = new ArrayList<>();
+    SortedSet<Integer> away = drain.away();
+    for (ObservedGuest guest : inventory.guests().values()) {
+      int vmid = guest.vmid();
+      if (away.contains(vmid) && (!guest.node().equals(node) || "migrate".equals(guest.lock()))) {
+        moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa()));
+      } else if (drain.stopped().contains(vmid) && !guest.running()) {
+        moves.add(new GuestMove(guest, MoveMethod.SHUT_DOWN, "", "", 0));
+      }
+    }
+    return moves;
+  }
+
+  private GuestMove move(ObservedGuest guest, boolean byHa) {
+    if (chosen.has(guest.vmid())) {
+      return byHa
+          ? new GuestMove(
+              guest,
+              MoveMethod.REFUSES,
+              "",
+              "HA moves it back automatically, so it can't stay where it is",
+              0)
+          : new GuestMove(guest, MoveMethod.STAYS, "", "", 0);
+    }
+    List<String> found = new ArrayList<>();
+
+    if (!inventory.online(guest.node())) {
+      found.add("its node " + guest.node() + " is offline");
+    } else if (!guest.node().equals(node)) {
+      MoveCheck check = MoveCheck.of(inventory, guest, node);
+      check.obstacles().forEach(one -> found.add(one.sentence()));
+      check.partners().stream()
+          .filter(partner -> chosen.has(partner.vmid()))
+          .forEach(partner -> found.add("HA would move " + partner.subject() + " with it"));
+    }
+    String reason = noRestart.get(guest.vmid());
+    if (reason != null && guest.type() == GuestType.LXC && guest.running()) {
+      found.add("moving restarts it, and " + reason);
+    }
+    if (found.isEmpty()) {
+      return Evacuation.move(guest, byHa ? MoveMethod.BY_HA : MoveMethod.MOVES, node, inventory);
+    }
+    return new GuestMove(
+        guest,
+        byHa ? MoveMethod.REFUSES : MoveMethod.UNDECIDED,
+        "",
+        String.join(". Also, ", found),
+        0);
+  }
+}

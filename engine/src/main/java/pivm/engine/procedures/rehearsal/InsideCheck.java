@@ -1,0 +1,153 @@
+package pivm.engine.procedures.rehearsal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.kinds.script.GuestScript;
+import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Runs a copy's health check inside the copy itself, because the copy can't be reached over a
+ * network.
+ */
+record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, GuestConfig config) {
+
+  private static final String SCRIPT = script("inside.sh");
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration VM_BOOT = Duration.ofMinutes(2);
+  private static final int WEB = 80;
+
+  /**
+   * The result of checking a copy.
+   *
+   * @param output the guest's output if the check failed
+   */
+  record Result(HealthDiagnosis.State state, String reason, List<String> output) {
+    static Result unknown(String reason) {
+      return new Result(HealthDiagnosis.State.UNKNOWN, reason, List.of());
+    }
+  }
+
+  static String script(String name) {
+    try (InputStream text = InsideCheck.class.getResourceAsStream(name)) {
+      return new String(Objects.requireNonNull(text, name).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(name + " can't be read", unreadable);
+    }
+  }
+
+  /** Retries until the copy is healthy, the time is up, or the user stops the run. */
+  Result await(@Nullable GuestHealth health) throws InterruptedException {
+    boolean vm = copy.type() == GuestType.QEMU;
+    if (health == null || (vm && !GuestAgent.on(config))) {
+      context.pause(PAUSE);
+      return running()
+          ? Result.unknown(health == null ? "no health check is declared" : "it has no guest agent")
+          : stopped();
+    }
+    Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
+    while (true) {
+      Result result = checkOnce(health);
+      if (result.state() == HealthDiagnosis.State.WORKS) {
+        return result;
+      }
+      if (!running()) {
+        return stopped();
+      }
+      if (context.stopping() || !context.now().isBefore(until)) {
+        return result.state() == HealthDiagnosis.State.FAILS ? explained(result) : result;
+      }
+      context.waiting(result.reason());
+      context.pause(PAUSE);
+    }
+  }
+
+  private static Result stopped() {
+    return new Result(
+        HealthDiagnosis.State.FAILS, "it stopped on its own after starting", List.of());
+  }
+
+  private boolean running() {
+    return "running"
+        .equals(
+            context
+                .proxmox()
+                .call(ApiCall.get(copy.path() + "/status/current"))
+                .asObject()
+                .text("status"));
+  }
+
+  private Result checkOnce(GuestHealth health) throws InterruptedException {
+    if (health.agent()) {
+      try {
+        context.proxmox().call(ApiCall.post(copy.path() + "/agent/ping"));
+      } catch (ProxmoxException silent) {
+        if (silent.concernsAllCalls() || silent instanceof ProxmoxException.Forbidden) {
+          throw silent;
+        }
+        return new Result(
+            HealthDiagnosis.State.FAILS, "its guest agent isn't responding", List.of());
+      }
+    }
+    String page = health.http();
+    if (health.tcp() == null && page == null && health.command() == null) {
+      return new Result(HealthDiagnosis.State.WORKS, "", List.of());
+    }
+    int slash = page == null ? 0 : page.indexOf('/');
+    try {
+      return parsed(
+          run(
+              "check",
+              Objects.toString(health.tcp(), ""),
+              page == null ? "" : slash == 0 ? Integer.toString(WEB) : page.substring(1, slash),
+              page == null ? "" : page.substring(slash),
+              Objects.toString(health.command(), "")));
+    } catch (IOException silent) {
+      return Result.unknown("it can't be queried: " + silent.getMessage());
+    }
+  }
+
+  private static Result parsed(List<String> lines) {
+    String[] last = (lines.isEmpty() ? "" : lines.getLast()).split(" ", 2);
+    String reason = last.length < 2 ? "its response can't be read" : last[1];
+    return switch (last[0]) {
+      case "ok" -> new Result(HealthDiagnosis.State.WORKS, "", List.of());
+      case "fails" ->
+          new Result(HealthDiagnosis.State.FAILS, reason, lines.subList(0, lines.size() - 1));
+      default -> Result.unknown(reason);
+    };
+  }
+
+  private Result explained(Result result) throws InterruptedException {
+    var output = new ArrayList<>(result.output());
+    try {
+      output.addAll(run("explain"));
+    } catch (IOException silent) {
+      output.add(String.valueOf(silent.getMessage()));
+    }
+    return new Result(result.state(), result.reason(), output);
+  }
+
+  private List<String> run(String... words) throws IOException, InterruptedException {
+    return GuestScript.of(shell, copy.type(), "pivm-inside", SCRIPT)
+        .run(copy.node(), copy.vmid(), null, words)
+        .lines()
+        .toList();
+  }
+}

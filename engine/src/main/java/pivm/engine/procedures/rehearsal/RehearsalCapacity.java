@@ -1,0 +1,113 @@
+package pivm.engine.procedures.rehearsal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.SpelledNumbers;
+
+/**
+ * The memory and storage that copies may use. Disks are counted at their full size.
+ *
+ * @param storagePercent the maximum usage of any storage, in percent
+ */
+public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
+
+  /** Returns the bytes that copies may use on a storage; 0 if its usage is unknown. */
+  long space(Inventory seen, String node, String id) {
+    Storage storage = seen.storage(id);
+    Storage.Use use = storage == null ? null : storage.use().get(node);
+    Long total = use == null || !use.active() ? null : use.total();
+    Long available = use == null ? null : use.available();
+    return total == null || available == null
+        ? 0
+        : Math.max(0, available - total / 100 * (100 - storagePercent));
+  }
+
+  /**
+   * Returns the amount of memory that copies may use on a node, calculated in the same way as for
+   * the memory rail.
+   */
+  long memory(Inventory seen, String node) {
+    NodeMemory.Known known = NodeMemory.of(seen, node).known();
+    return known == null
+        ? 0
+        : Math.max(
+            0,
+            known.total() * (100 - policy.ramHeadroomPercent()) / 100
+                - known.promised(policy.ramBasis()));
+  }
+
+  /** Returns why copies don't fit on a node; null if they do. */
+  @Nullable String shortage(Inventory seen, String node, long memory, Map<String, Long> disks) {
+    if (NodeMemory.of(seen, node) instanceof NodeMemory.Unknown(_, String reason)) {
+      return "nothing can be started on " + node + ": " + reason;
+    }
+    if (memory > memory(seen, node)) {
+      return "it needs "
+          + SpelledNumbers.memory(memory)
+          + " of memory, but "
+          + node
+          + " can only spare "
+          + SpelledNumbers.memory(memory(seen, node))
+          + " ("
+          + policy.ramHeadroomPercent()
+          + " % must stay free)";
+    }
+    for (var disk : disks.entrySet()) {
+      long space = space(seen, node, disk.getKey());
+      if (disk.getValue() > space) {
+        return "it may need "
+            + SpelledNumbers.size(disk.getValue())
+            + " on "
+            + disk.getKey()
+            + ", which can only spare "
+            + SpelledNumbers.size(space)
+            + " on node "
+            + node
+            + " ("
+            + (100 - storagePercent)
+            + " % must stay free); choose another storage with --storage";
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Reads a node's free resources again. Other copies are left out, since the plan has already
+   * reserved resources for them.
+   *
+   * @return why the copy doesn't fit any more; null if it does
+   */
+  @Nullable String currentShortage(
+      Observer observer, String node, GuestCopy copy, RehearsalOperation.@Nullable Trial trial) {
+    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    var others = new TreeMap<>(seen.guests());
+    others
+        .values()
+        .removeIf(one -> one.rehearsalCopy() || one.isBeingCreated() || !one.node().equals(node));
+    var unreported = new TreeSet<Integer>();
+    others.values().stream()
+        .filter(one -> one.power() == PowerState.UNKNOWN)
+        .forEach(one -> unreported.add(one.vmid()));
+    seen =
+        observer.details(
+            seen.withGuests(others),
+            PlanningNeeds.room(List.of(node)).and(PlanningNeeds.power(unreported)));
+    String problem = copy.problem(node, seen);
+    return problem != null
+        ? problem
+        : shortage(seen, node, Trials.memory(copy, trial), copy.sizes());
+  }
+}

@@ -1,0 +1,97 @@
+package pivm.engine.procedures.hostupdate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.run.progress.RunResult;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.GuestConfig;
+import pivm.simulator.state.SimulatedTime;
+
+/** The guests of a node during its update. */
+class HostUpdateGuestsTest extends HostUpdateScene {
+  private static final String SHUT_DOWN = "{\"reboot\": \"always\", \"drain\": \"shutdown\"}";
+
+  private void pending(Consumer<GuestConfig> change) {
+    cluster.change(state -> change.accept(Objects.requireNonNull(state.findGuest(201)).config()));
+  }
+
+  @Test
+  void aGuestThatCannotMoveIsShutDownOrKeepsItsNodeFromRestarting() throws InterruptedException {
+    config(201, "hostpci0", "0000:01:00.0");
+    config(202, "hostpci0", "0000:01:00.0");
+    chosen = StayingGuests.NONE.and(201, true).and(202, false);
+
+    RunResult result = run(AGREED, null);
+
+    assertThat(result.succeeded()).as(result.toString()).isTrue();
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
+    node("pve-02", node -> assertThat(node.boots()).isEqualTo(2));
+    node("pve-03", node -> assertThat(node.boots()).isEqualTo(1));
+    assertThat(step(result, "node/pve-03/upgrade").message()).contains("a restart is needed");
+    cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
+  }
+
+  @Test
+  void aSingleNodeHasNobodyToTakeItsGuests() throws InterruptedException {
+    use(cluster("pve-01"));
+    assertThat(blocks(plan(AGREED, null))).contains("there is no other node", "vm 201 vm201");
+    PlanningResult planned = plan("{\"reboot\": \"if-required\", \"drain\": \"shutdown\"}", null);
+    assertThat(planned.reviewed().blocked()).isFalse();
+  }
+
+  @Test
+  void severalGuestsAreNotPromisedTheSameRoom() throws InterruptedException {
+    var builder =
+        SimulatedCluster.builder()
+            .seed(1)
+            .time(SimulatedTime.manual(Instant.parse("2026-11-24T04:00:00Z")))
+            .nodes("pve-01", "pve-02")
+            .hardware(16, 8L << 30);
+    List.of(201, 202, 203, 204).forEach(vmid -> guest(builder, vmid, "pve-01"));
+    use(builder.build());
+    cluster.advance(Duration.ofSeconds(15));
+    // Each guest fits on pve-02 on its own, which can allocate 80 % of its 8 GiB, but not all
+    // together.
+    assertThat(blocks(plan(AGREED, null, "pve-01")))
+        .contains("vm 204 vm204 can't be moved: there is no room on other nodes")
+        .doesNotContain("vm 203 vm203 can't be moved");
+  }
+
+  @Test
+  void aNodeIsNotRestartedWhereItsGuestsWouldLoseADisk() throws InterruptedException {
+    pending(config -> config.deleteLater("scsi0", false));
+
+    assertThat(blocks(plan(SHUT_DOWN, null, "pve-01")))
+        .contains("detach scsi0 (local-lvm:vm-201-disk-0)", "pivm guest reboot 201");
+    assertThat(plan(AGREED, null, "pve-01").reviewed().blocked()).isFalse();
+  }
+
+  @Test
+  void whatTheStopOfItsGuestsMakesActiveIsTold() throws InterruptedException {
+    pending(config -> config.putPending("cores", "2"));
+
+    assertThat(plan(SHUT_DOWN, null, "pve-01").plan().changes().getFirst().notes())
+        .contains("pending changes of vm 201 vm201 become active: cores none → 2");
+  }
+
+  @Test
+  void aDiskThatIsRemovedSinceThePlanKeepsItsGuestRunning() throws InterruptedException {
+    PlanningResult planned = plan(SHUT_DOWN, null, "pve-01");
+    pending(config -> config.deleteLater("scsi0", false));
+
+    RunResult result = run(planned, null);
+
+    assertThat(step(result, "node/pve-01/drain").message()).contains("detach scsi0");
+    boolean running =
+        cluster.with(state -> Objects.requireNonNull(state.findGuest(201)).isRunning());
+    assertThat(running).isTrue();
+  }
+}

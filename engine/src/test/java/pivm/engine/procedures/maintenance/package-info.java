@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.procedures.maintenance;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.procedures.node;
+
+import org.jspecify.annotations.NullMarked;
