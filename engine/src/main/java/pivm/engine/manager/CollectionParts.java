@@ -30,17 +30,18 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
         .map(row ->
             new PlannedKind(
                 ResourceKinds.of(row),
-                (_, declared) -> observer(row, declared),
+                (request, declared) -> observer(row, request, declared),
                 new ObjectWorker(row, secrets)))
         .toList();
   }
 
   /** Returns null if nothing is declared, so that the collection isn't read. */
-  private @Nullable KindObserver observer(ClusterCollection row, DeclaredResources declared) {
+  private @Nullable KindObserver observer(
+      ClusterCollection row, Request.Reconcile request, DeclaredResources declared) {
     DesiredObjects objects = declared.of(ResourceKinds.of(row));
     return row.equals(ClusterCollections.BACKUP_JOBS)
-        ? jobs(objects, declared.guests(), declared)
-        : objects.isEmpty() ? null : kind(row, objects, NO_GUESTS);
+        ? jobs(objects, declared.guests(), request, declared)
+        : objects.isEmpty() ? null : kind(row, objects, NO_GUESTS, request);
   }
 
   /**
@@ -53,25 +54,33 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
         request.resources().contains(ResourceKinds.GUESTS)
             && !request.resources().contains(ResourceKinds.BACKUP_JOBS);
     return withoutJobs
-        ? jobs(DesiredObjects.NONE, declared.guests().only(request.guests()), declared)
+        ? jobs(DesiredObjects.NONE, declared.guests().only(request.guests()), request, declared)
         : null;
   }
 
   private @Nullable KindObserver jobs(
-      DesiredObjects jobs, DesiredState guests, DeclaredResources declared) {
+      DesiredObjects jobs,
+      DesiredState guests,
+      Request.Reconcile request,
+      DeclaredResources declared) {
     if (jobs.isEmpty() && BackupJobMembers.named(guests).isEmpty()) {
       return null;
     }
     ManifestFile.check(
         workspace, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
-    return kind(ClusterCollections.BACKUP_JOBS, jobs, guests);
+    return kind(ClusterCollections.BACKUP_JOBS, jobs, guests, request);
   }
 
-  private CollectionKind kind(ClusterCollection row, DesiredObjects objects, DesiredState guests) {
+  private CollectionKind kind(
+      ClusterCollection row,
+      DesiredObjects objects,
+      DesiredState guests,
+      Request.Reconcile request) {
     return new CollectionKind(
         new CollectionReading(row, proxmox),
         objects,
         guests,
-        new SecretComparison(row, secrets, workspace::remark));
+        new SecretComparison(row, secrets, workspace::remark),
+        request.requested());
   }
 }

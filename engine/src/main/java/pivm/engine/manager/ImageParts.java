@@ -14,6 +14,7 @@ import pivm.engine.kinds.image.source.WebClient;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.pipeline.KindObserver;
 import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
@@ -47,8 +48,9 @@ final class ImageParts {
    * need; returns null if there are no such images.
    */
   @Nullable KindObserver observer(Request.Reconcile request, DeclaredResources declared) {
-    DesiredImages images =
-        declared.of(ResourceKinds.IMAGES).neededBy(declared.guests(), request.guests());
+    DesiredImages all = declared.of(ResourceKinds.IMAGES);
+    boolean edited = request.fields() != null && request.fields().has(ImageOperation.KIND);
+    DesiredImages images = edited ? all : all.neededBy(declared.guests(), request.guests());
     return images.images().isEmpty() ? null : kind(images);
   }
 

@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.procedures.power.ShutdownOptions;
 import pivm.engine.rails.move.StayingGuests;
@@ -57,8 +58,9 @@ public sealed interface Request {
     if (runOptions.equals(RunOptions.USUAL)) {
       return this;
     }
-    if (this instanceof Reconcile(var resources, var guests, var network, boolean reset, _)) {
-      return new Reconcile(resources, guests, network, reset, runOptions);
+    if (this
+        instanceof Reconcile(var resources, var guests, var network, boolean reset, _, var only)) {
+      return new Reconcile(resources, guests, network, reset, runOptions, only);
     }
     if (this instanceof Act(var vmids, var action, _)) {
       return new Act(vmids, action, runOptions);
@@ -99,20 +101,31 @@ public sealed interface Request {
    * @param guests selected guests; empty for all
    * @param reset true to also revert power states that users changed manually
    * @param manner null for the usual one
+   * @param fields the only fields to change; null for all that the manifests declare
    */
   record Reconcile(
       SortedSet<ResourceKind<?>> resources,
       SortedSet<Integer> guests,
       NetworkOptions network,
       boolean reset,
-      @Nullable RunOptions manner)
+      @Nullable RunOptions manner,
+      @Nullable RequestedFields fields)
       implements Request {
     public Reconcile(
         SortedSet<ResourceKind<?>> resources,
         SortedSet<Integer> guests,
         NetworkOptions network,
         boolean reset) {
-      this(resources, guests, network, reset, null);
+      this(resources, guests, network, reset, null, null);
+    }
+
+    /** Returns a copy that leaves all other fields as they are; see {@link ManifestDifference}. */
+    public Reconcile only(RequestedFields only) {
+      return new Reconcile(resources, guests, network, reset, manner, only);
+    }
+
+    RequestedFields requested() {
+      return fields == null ? RequestedFields.ALL : fields;
     }
 
     public Reconcile {

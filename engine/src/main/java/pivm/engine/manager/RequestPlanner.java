@@ -131,7 +131,8 @@ final class RequestPlanner {
                 request.resources().contains(ResourceKinds.GUESTS),
                 request.guests(),
                 kinds,
-                runOptions(request.manner())),
+                runOptions(request.manner()),
+                request.requested()),
             request.reset() ? input.resetting(request.guests()) : input,
             observation);
     return PreparedPlan.of(request, planned);

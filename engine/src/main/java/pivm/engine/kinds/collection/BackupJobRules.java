@@ -2,6 +2,7 @@ package pivm.engine.kinds.collection;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -242,5 +243,10 @@ final class BackupJobRules implements CollectionRules {
             "there is no guest "
                 + String.join(", ", skipped)
                 + "; the job only names a VMID once its guest exists");
+  }
+
+  @Override
+  public Set<String> alternatives() {
+    return Set.of("all", "exclude", "pool", "vmid");
   }
 }

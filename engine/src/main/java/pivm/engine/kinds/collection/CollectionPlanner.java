@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -17,12 +18,15 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
 
@@ -31,9 +35,14 @@ import pivm.engine.model.plan.Step;
  *
  * @param guests the guests whose entries may name objects
  * @param seen the state of the collection
+ * @param fields the fields that may be changed
  */
 public record CollectionPlanner(
-    ClusterCollection row, DesiredObjects declared, DesiredState guests, ObjectFacts seen)
+    ClusterCollection row,
+    DesiredObjects declared,
+    DesiredState guests,
+    ObjectFacts seen,
+    RequestedFields fields)
     implements KindPlanner {
 
   @Override
@@ -69,18 +78,16 @@ public record CollectionPlanner(
   private List<ObjectDifference> differences(ObjectFacts facts) {
     List<ObjectDifference> found = new ArrayList<>();
     for (DesiredObject object : wanted(facts).values()) {
-      ObjectDifference difference =
-          isHidden(object.id())
-              ? null
-              : ObjectDifference.of(row, object, facts.objects().get(object.id()));
+      ObjectDifference difference = difference(object, facts);
       if (difference != null) {
         found.add(difference);
       }
     }
     if (declared.others() == DesiredGuest.Others.REMOVE) {
-      undeclared(facts)
-          .forEach((id, values) ->
-              found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
+      SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
+      others.keySet().removeIf(id -> !requested().mayRemove(id));
+      others.forEach((id, values) ->
+          found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
     // A nested object has a longer id than its parent.
     found.sort(
@@ -91,6 +98,34 @@ public record CollectionPlanner(
                 one.action() == ChangeAction.CHANGE
                     && !ObjectReview.of(row, one, facts).risks().isEmpty()));
     return found;
+  }
+
+  private RequestedObjects requested() {
+    return new RequestedObjects(row, fields);
+  }
+
+  private @Nullable ObjectDifference difference(DesiredObject object, ObjectFacts facts) {
+    SortedMap<String, String> present = facts.objects().get(object.id());
+    DesiredObject entry = isHidden(object.id()) ? null : requested().entry(object, present);
+    return entry == null ? null : ObjectDifference.of(row, entry, present);
+  }
+
+  /** Notes the manual changes that a request for some fields keeps or overwrites. */
+  private void addManualChanges(List<Change> changes, ObjectFacts facts) {
+    for (DesiredObject object : wanted(facts).values()) {
+      if (fields.of(kind(), object.id()).isEmpty() || isHidden(object.id())) {
+        continue;
+      }
+      String subject = row.subject(object.id());
+      ObjectDifference planned = difference(object, facts);
+      ManualChanges manual =
+          requested().manualChanges(object, facts.objects().get(object.id()), planned);
+      changes.replaceAll(one -> one.subject().equals(subject) ? manual.noteIn(one) : one);
+      Change report = planned == null ? manual.report(kind(), subject, null, null) : null;
+      if (report != null) {
+        changes.add(report);
+      }
+    }
   }
 
   /** Proxmox's list omits objects that the user isn't allowed to see. */
@@ -174,8 +209,11 @@ public record CollectionPlanner(
       changes.add(change(difference));
       then = then.after(difference);
     }
+    if (!fields.hasAll(kind())) {
+      addManualChanges(changes, now);
+    }
     row.rules()
-        .unmet(guests, then)
+        .unmet(requestedGuests(), then)
         .forEach(message -> obstacles.add(new Obstacle(null, kind().noun() + "s", message)));
     if (declared.others() == DesiredGuest.Others.REPORT) {
       undeclared(now)
@@ -197,6 +235,18 @@ public record CollectionPlanner(
     }
     return new Fragment(
         changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
+  }
+
+  /** Returns the guests whose requirements this plan has to meet. */
+  private DesiredState requestedGuests() {
+    return new DesiredState(
+        guests.guests().stream()
+            .filter(one -> {
+              FieldSelection job = fields.of(kind(), one.backupJob().id());
+              return job.has("vmid." + one.vmid())
+                  || row.rules().alternatives().stream().anyMatch(job::has);
+            })
+            .toList());
   }
 
   /** An entry would lose its object if Proxmox gave the object another id. */

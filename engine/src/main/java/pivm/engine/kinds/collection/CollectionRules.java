@@ -2,6 +2,7 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
@@ -68,6 +69,11 @@ public interface CollectionRules {
   default SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     return declared;
+  }
+
+  /** Returns the fields that exclude each other, so that setting one of them changes the others. */
+  default Set<String> alternatives() {
+    return Set.of();
   }
 
   /** Returns the API calls whose responses are needed by {@link #review}. */

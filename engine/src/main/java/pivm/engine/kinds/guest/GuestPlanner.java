@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.GuestChangePlanner;
 import pivm.engine.kinds.guest.change.GuestPlan;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.RequestedEntry;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.kinds.guest.create.CreationPlanner;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -28,7 +29,9 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanBasis;
@@ -116,8 +119,14 @@ public final class GuestPlanner implements KindPlanner {
               guest.subject(),
               "PIVM can't tell whether it exists without VM.Audit on /vms/" + guest.vmid()));
     }
+    FieldSelection requested = options.fields().ofGuest(guest.vmid());
+    boolean whole = RequestedEntry.isWhole(requested);
+    boolean absent = guest.power() == DesiredGuest.Power.ABSENT;
+    if (!whole && (observed == null) != absent && !(absent && RequestedEntry.hasState(requested))) {
+      return existenceStays(guest, observed, requested);
+    }
     if (observed == null) {
-      return guest.power() == DesiredGuest.Power.ABSENT
+      return absent
           ? done(GuestPlan.NOTHING)
           : guest.doubts().isEmpty() ? creation -> creation.plan(guest) : done(unverified(guest));
     }
@@ -158,17 +167,61 @@ public final class GuestPlanner implements KindPlanner {
     if (observed.unfinished() && !adoptedWithoutRootDisk(guest, observed)) {
       return done(GuestPlan.unknown(guest.subject(), unfinished(observed)));
     }
+    RequestedEntry part =
+        whole ? null : new RequestedEntry(guest, observed, observed.config(), inventory, options);
+    DesiredGuest entry = part == null ? guest : part.entry();
     GuestPlan plan =
-        new GuestChangePlanner(guest, observed, observed.config(), inventory, options).plan();
+        new GuestChangePlanner(entry, observed, observed.config(), inventory, options).plan();
     if (observed.unfinished() && !plan.steps().isEmpty()) {
       return done(GuestPlan.unknown(guest.subject(), unfinished(observed)));
     }
     return creation -> {
       if (plan.obstacles().isEmpty()) {
-        creation.altered(guest, observed);
+        creation.altered(entry, observed);
       }
-      return creation.checked(plan, guest);
+      GuestPlan checked = creation.checked(plan, entry);
+      return part == null ? checked : withManualChanges(checked, part, observed);
     };
+  }
+
+  /** A request for some fields neither creates nor destroys a guest. */
+  private static GuestDraft existenceStays(
+      DesiredGuest guest, @Nullable ObservedGuest observed, FieldSelection requested) {
+    if (observed != null) {
+      var kept =
+          new ManualChanges(List.of(ManualChanges.kept("state", "present", "absent")), List.of());
+      Change report =
+          kept.report(ObjectKind.GUESTS, observed.subject(), guest.vmid(), observed.node());
+      return done(new GuestPlan(report, List.of(), List.of(), null));
+    }
+    if (requested.isEmpty()) {
+      return done(GuestPlan.NOTHING);
+    }
+    if (guest.origin() instanceof Origin.Existing && guest.doubts().isEmpty()) {
+      return creation -> creation.plan(guest);
+    }
+    return done(
+        GuestPlan.obstacle(
+            guest.vmid(),
+            guest.subject(),
+            "it no longer exists, so you have to decide what to do: restore it (pivm guest restore %d), re-create it empty (pivm guest recreate %<d), or remove it from the manifest (pivm guest remove %<d)"
+                .formatted(guest.vmid())));
+  }
+
+  private static GuestPlan withManualChanges(
+      GuestPlan plan, RequestedEntry part, ObservedGuest observed) {
+    Change change = plan.change();
+    if (!plan.obstacles().isEmpty()) {
+      return plan;
+    }
+    ManualChanges manual = part.manualChanges(change == null ? List.of() : change.fields());
+    return new GuestPlan(
+        change == null
+            ? manual.report(ObjectKind.GUESTS, observed.subject(), observed.vmid(), observed.node())
+            : manual.noteIn(change),
+        plan.steps(),
+        plan.obstacles(),
+        plan.unknown());
   }
 
   private static GuestDraft done(GuestPlan plan) {

@@ -28,6 +28,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
 
@@ -171,7 +172,7 @@ public final class NetworkPlanner implements KindPlanner {
 
   @Override
   public Fragment plan(DesiredState guests, Inventory inventory, PlanOptions planOptions) {
-    var builder = new FragmentBuilder(options.with(activeHa(inventory)));
+    var builder = new FragmentBuilder(options.with(activeHa(inventory)), planOptions.fields());
     noSuchNodes(inventory, builder);
     declared(desired, inventory).forEach(builder::node);
     return builder.fragment();
@@ -215,6 +216,7 @@ public final class NetworkPlanner implements KindPlanner {
 
   private final class FragmentBuilder {
     private final NetworkOptions apply;
+    private final RequestedFields fields;
     private final List<Change> changes = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
@@ -222,8 +224,9 @@ public final class NetworkPlanner implements KindPlanner {
     private final List<String> declared = new ArrayList<>();
     private @Nullable String last;
 
-    FragmentBuilder(NetworkOptions apply) {
+    FragmentBuilder(NetworkOptions apply, RequestedFields fields) {
       this.apply = apply;
+      this.fields = fields;
     }
 
     Fragment fragment() {
@@ -242,10 +245,15 @@ public final class NetworkPlanner implements KindPlanner {
     }
 
     private void seen(String node, DesiredNetwork.OfNode of, ObservedNetwork network) {
-      NodePlan plan = NodePlan.of(node, of, network);
-      Stream.concat(
-              plan.changes().stream(),
-              apply.stageOnly() ? Stream.of() : plan.otherChanges().stream())
+      var requested = RequestedNetwork.of(fields, desired, node);
+      NodePlan plan = NodePlan.of(node, requested.entry(of, network.network()), network);
+      List<Change> planned =
+          Stream.concat(
+                  plan.changes().stream(),
+                  apply.stageOnly() ? Stream.of() : plan.otherChanges().stream())
+              .toList();
+      requested
+          .withManualChanges(node, of, network, planned)
           .forEach(change -> changes.add(withNotes(change, !plan.interfaces().isEmpty(), network)));
       obstacles.addAll(plan.obstacles());
       if (network.foreign() != null && plan.interfaces().isEmpty() && plan.obstacles().isEmpty()) {
@@ -296,7 +304,7 @@ public final class NetworkPlanner implements KindPlanner {
           change.reason(),
           change.fields(),
           notes,
-          network.preflightNotes());
+          Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList());
     }
 
     private void apply(String node, List<ApiCall> calls, ObservedNetwork network) {

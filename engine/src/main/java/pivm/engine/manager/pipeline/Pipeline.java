@@ -31,6 +31,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -116,14 +117,16 @@ public final class Pipeline {
    *     they use
    * @param guests selected guests; empty for all
    * @param kinds the other kinds
+   * @param fields the fields that may be changed
    */
   public record Scope(
       boolean withGuests,
       SortedSet<Integer> guests,
       List<KindObserver> kinds,
-      RunOptions runOptions) {
+      RunOptions runOptions,
+      RequestedFields fields) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
-      this(withGuests, guests, kinds, RunOptions.USUAL);
+      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL);
     }
 
     public Scope {
@@ -156,7 +159,7 @@ public final class Pipeline {
   private PlanningResult plan(
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
-    PlanOptions options = options();
+    PlanOptions options = options().with(scope.fields());
     DesiredState desired = all.only(scope.guests());
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);

@@ -46,4 +46,29 @@ public record DesiredImages(
             .toList();
     return new DesiredImages(needed, storage, schedule, false, strict);
   }
+
+  /** True if both declare the same, wherever in their files they do. */
+  public boolean declaresAs(DesiredImages other) {
+    return withoutPlaces().equals(other.withoutPlaces());
+  }
+
+  private DesiredImages withoutPlaces() {
+    List<DesiredImage> plain =
+        images.stream()
+            .map(one ->
+                new DesiredImage(
+                    new Place("", 0, 0),
+                    one.os(),
+                    one.version(),
+                    one.source(),
+                    one.filename(),
+                    one.checksum(),
+                    one.checksumUrl(),
+                    one.content(),
+                    one.nodes(),
+                    one.storage(),
+                    one.keep()))
+            .toList();
+    return new DesiredImages(plain, storage, schedule, deletesObsolete, strict);
+  }
 }

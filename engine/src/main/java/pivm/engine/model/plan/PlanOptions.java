@@ -13,6 +13,7 @@ import pivm.engine.model.settings.RailPolicy;
  * @param incoming images that other parts of the same plan provide
  * @param before earlier declarations of the guests
  * @param setups guests that PIVM created and whose setup has not started
+ * @param fields the fields that may be changed
  */
 public record PlanOptions(
     RailPolicy policy,
@@ -20,7 +21,9 @@ public record PlanOptions(
     int shutdownTimeoutSeconds,
     IncomingImages incoming,
     DeclaredBefore before,
-    SortedSet<Integer> setups) {
+    SortedSet<Integer> setups,
+    RequestedFields fields) {
+
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
   }
@@ -32,19 +35,28 @@ public record PlanOptions(
         shutdownTimeoutSeconds,
         IncomingImages.NOTHING,
         DeclaredBefore.UNKNOWN,
-        new TreeSet<>());
+        new TreeSet<>(),
+        RequestedFields.ALL);
   }
 
   PlanOptions with(IncomingImages others) {
-    return new PlanOptions(policy, windowOpen, shutdownTimeoutSeconds, others, before, setups);
+    return new PlanOptions(
+        policy, windowOpen, shutdownTimeoutSeconds, others, before, setups, fields);
   }
 
   public PlanOptions with(DeclaredBefore known) {
-    return new PlanOptions(policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups);
+    return new PlanOptions(
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups, fields);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
-    return new PlanOptions(policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due);
+    return new PlanOptions(
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due, fields);
+  }
+
+  public PlanOptions with(RequestedFields only) {
+    return new PlanOptions(
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, only);
   }
 
   public static PlanOptions defaults() {

@@ -23,6 +23,7 @@ import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.RailPolicy;
 
 /** The settings of newly created guests. */
@@ -237,7 +238,13 @@ class NewGuestTest {
   private static KindPlanner.Fragment with(IncomingImages incoming, PlanningWorld world) {
     var options =
         new PlanOptions(
-            RailPolicy.defaults(), false, 60, incoming, DeclaredBefore.UNKNOWN, new TreeSet<>());
+            RailPolicy.defaults(),
+            false,
+            60,
+            incoming,
+            DeclaredBefore.UNKNOWN,
+            new TreeSet<>(),
+            RequestedFields.ALL);
     String manifest = entry("lxc", "'storage': 'ceph:8'");
     return new GuestPlanner().plan(PlanningWorld.read(manifest), world.inventory(), options);
   }

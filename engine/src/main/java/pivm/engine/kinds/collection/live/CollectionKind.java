@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -24,7 +25,8 @@ public record CollectionKind(
     CollectionReading reading,
     DesiredObjects declared,
     DesiredState guests,
-    SecretComparison secrets)
+    SecretComparison secrets,
+    RequestedFields fields)
     implements KindObserver {
 
   @Override
@@ -43,7 +45,8 @@ public record CollectionKind(
       }
       return new UnreadableKind(kind(), String.valueOf(refused.getMessage()).strip());
     }
-    return planner(reading, secrets.withoutMet(declared, objects), guests, inventory, objects);
+    return planner(
+        reading, secrets.withoutMet(declared, objects), guests, inventory, objects, fields);
   }
 
   static CollectionPlanner planner(
@@ -51,12 +54,13 @@ public record CollectionKind(
       DesiredObjects wanted,
       DesiredState guests,
       Inventory inventory,
-      SortedMap<String, Json.Obj> objects) {
+      SortedMap<String, Json.Obj> objects,
+      RequestedFields fields) {
     List<ObjectDifference> differences =
         new CollectionPlanner(
-                reading.row(), wanted, guests, reading.facts(inventory, objects, List.of()))
+                reading.row(), wanted, guests, reading.facts(inventory, objects, List.of()), fields)
             .differences();
     return new CollectionPlanner(
-        reading.row(), wanted, guests, reading.facts(inventory, objects, differences));
+        reading.row(), wanted, guests, reading.facts(inventory, objects, differences), fields);
   }
 }

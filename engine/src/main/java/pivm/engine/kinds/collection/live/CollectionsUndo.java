@@ -24,6 +24,7 @@ import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.Proxmox;
@@ -75,7 +76,8 @@ public record CollectionsUndo(
               new DesiredObjects(wanted, DesiredGuest.Others.IGNORE),
               NO_GUESTS,
               inventory,
-              objects));
+              objects,
+              RequestedFields.ALL));
     }
     Inventory then = inventory;
     for (CollectionPlanner planner : planners) {

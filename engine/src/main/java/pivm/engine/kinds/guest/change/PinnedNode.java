@@ -76,7 +76,7 @@ final class PinnedNode {
             .collect(Collectors.toCollection(HashSet::new));
     return keys.isEmpty()
         ? List.of()
-        : differences.stream().filter(one -> keys.contains(key(one)) && atOnce(one)).toList();
+        : differences.stream().filter(one -> keys.contains(one.key()) && atOnce(one)).toList();
   }
 
   private boolean atOnce(KeyDifference difference) {
@@ -87,15 +87,6 @@ final class PinnedNode {
           !running || effect != ChangeEffect.PENDING;
       case KeyDifference.Move _ -> true;
       default -> false;
-    };
-  }
-
-  private static @Nullable String key(KeyDifference difference) {
-    return switch (difference) {
-      case KeyDifference.Set(String key, _, _, _) -> key;
-      case KeyDifference.Delete(String key, _, _) -> key;
-      case KeyDifference.Move(String key, _, _, _, _) -> key;
-      default -> null;
     };
   }
 

@@ -89,11 +89,11 @@ public final class PlacementPlanner {
    */
   private void reportUndeclared(ObservedGuest observed) {
     String pool = observed.pool();
-    if (desired.pool() == null && pool != null) {
+    if (desired.pool() == null && pool != null && !desired.ignored().contains("pool")) {
       fields.add(new FieldChange("pool", pool, null, ChangeEffect.REPORTED, ""));
     }
     HaResource ha = observed.ha();
-    if (desired.ha() == null && ha != null) {
+    if (desired.ha() == null && ha != null && !desired.ignored().contains("ha")) {
       fields.add(new FieldChange("ha.state", ha.state(), null, ChangeEffect.REPORTED, ""));
     }
   }

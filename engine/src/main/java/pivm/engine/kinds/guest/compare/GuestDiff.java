@@ -81,7 +81,7 @@ public final class GuestDiff {
   }
 
   private void name(List<KeyDifference> found) {
-    if (desired.hostname() != null) {
+    if (desired.hostname() != null && !desired.ignored().contains("hostname")) {
       String key = nameKey(desired.type());
       KeyDifference difference =
           settings.of(GuestKeys.of(desired.type()).find(key), key, Setting.of(desired.hostname()));

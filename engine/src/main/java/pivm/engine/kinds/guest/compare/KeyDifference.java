@@ -14,6 +14,9 @@ import pivm.engine.model.plan.FieldChange;
 /** A config key that differs from its declaration, and the change that corrects it. */
 public sealed interface KeyDifference {
 
+  /** The config key. */
+  String key();
+
   List<FieldChange> fields();
 
   /** Sets the key to a value. */

@@ -85,7 +85,7 @@ final class ValueComparer {
     return differing;
   }
 
-  private static String normalName(String part) {
+  static String normalName(String part) {
     return IN_BYTES.contains(part) ? "m" + part : part;
   }
 

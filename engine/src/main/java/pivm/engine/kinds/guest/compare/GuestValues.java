@@ -1,0 +1,230 @@
+package pivm.engine.kinds.guest.compare;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.ValueComparison;
+import pivm.proxmox.config.WordList;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.ValueKind;
+
+/** Lists the values of guests and their entries field by field; see {@link FieldSelection}. */
+public final class GuestValues {
+
+  static final String POWER = "power";
+  static final String NAME = "hostname";
+  static final String CLOUD_INIT = "cloud_init";
+
+  /** The parts of a disk's value that aren't options. */
+  static final String VOLUME = "volume";
+
+  static final String STORAGE = "storage";
+  static final String SIZE = "size";
+
+  /** Fields that aren't values of the guest, but decide what happens to its values. */
+  static final String RESTART = "restart";
+
+  static final String OTHERS = "others";
+
+  private GuestValues() {}
+
+  /** Returns the guests whose entries are new or have changed, with the fields that differ. */
+  public static RequestedFields between(DesiredState before, DesiredState after) {
+    var guests = new TreeMap<String, FieldSelection>();
+    for (DesiredGuest now : after.guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      if (was == null || !was.declaresAs(now)) {
+        guests.put(
+            Integer.toString(now.vmid()),
+            was == null || was.type() != now.type()
+                ? FieldSelection.ALL
+                : FieldSelection.between(declared(was.compared()), declared(now.compared())));
+      }
+    }
+    return RequestedFields.of(ObjectKind.GUESTS, guests);
+  }
+
+  /** Returns the part of a guest's requested fields that a planned change has yet to set. */
+  public static FieldSelection open(FieldSelection requested, Change change) {
+    if (change.action() == ChangeAction.CREATE) {
+      return FieldSelection.ALL;
+    }
+    if (change.action() == ChangeAction.DESTROY || change.action() == ChangeAction.GONE) {
+      return requested;
+    }
+    Set<String> keys = new HashSet<>();
+    change.fields().stream()
+        .filter(field -> field.effect() != ChangeEffect.REPORTED)
+        .forEach(field -> keys.add(field(FieldSelection.key(field.path()))));
+    if (!requested.isAll()) {
+      keys.addAll(Set.of(RESTART, OTHERS, CLOUD_INIT));
+    }
+    return requested.within(keys);
+  }
+
+  /** Translates a key in a plan to the field that causes the change. */
+  static String field(String key) {
+    return switch (key) {
+      case "name" -> NAME;
+      case "template", "setup" -> POWER;
+      default -> key;
+    };
+  }
+
+  static Map<String, String> declared(DesiredGuest entry) {
+    var values = new HashMap<String, String>();
+    entry
+        .settings()
+        .forEach((name, setting) -> {
+          switch (setting) {
+            case Setting.Value(String text) -> put(values, entry.type(), name, text);
+            case Setting.Unset _ -> put(values, entry.type(), name, null);
+            case Setting.Secret(var reference) -> values.put(name, reference.toString());
+          }
+        });
+    put(values, NAME, entry.hostname());
+    put(values, "pool", entry.pool());
+    put(values, "node", entry.pinned() ? entry.node() : null);
+    put(values, POWER, entry.power() == DesiredGuest.Power.UNMANAGED ? null : word(entry.power()));
+    put(values, CLOUD_INIT, entry.cloudInitDrive() ? FieldSelection.SET : null);
+    values.put(RESTART, word(entry.restart()));
+    values.put(OTHERS, word(entry.others()));
+    HighAvailability ha = entry.ha();
+    if (ha != null) {
+      values.put("ha", "");
+    }
+    if (ha != null && !ha.equals(HighAvailability.NONE)) {
+      ha(values, ha.state(), ha.failback(), ha.maxRestart(), ha.maxRelocate());
+      ha.rules().forEach(rule -> values.put("ha.rules." + rule, FieldSelection.SET));
+    }
+    return values;
+  }
+
+  /**
+   * Returns a guest's values for the keys that its entry declares, as they are after its next stop.
+   */
+  static Map<String, String> actual(DesiredGuest entry, ObservedGuest guest, GuestConfig config) {
+    var values = new HashMap<String, String>();
+    entry
+        .settings()
+        .forEach((name, setting) -> {
+          // Proxmox hides secrets, and adds a version to the machine type.
+          if (!(setting instanceof Setting.Secret) && !name.equals("machine")) {
+            put(values, entry.type(), name, config.next(name));
+          }
+        });
+    put(values, NAME, config.next(GuestDiff.nameKey(guest.type())));
+    values.put("pool", Objects.requireNonNullElse(guest.pool(), ""));
+    values.put("node", guest.node());
+    values.put(POWER, guest.template() ? "template" : guest.running() ? "running" : "stopped");
+    values.put("ha", "");
+    HaResource ha = guest.ha();
+    if (ha != null) {
+      ha(values, ha.state(), ha.failback(), ha.maxRestart(), ha.maxRelocate());
+    }
+    return values;
+  }
+
+  private static void ha(
+      Map<String, String> values,
+      @Nullable String state,
+      @Nullable Boolean failback,
+      @Nullable Integer restarts,
+      @Nullable Integer relocations) {
+    values.put("ha", FieldSelection.SET);
+    put(values, "ha.state", state);
+    put(values, "ha.failback", failback);
+    put(values, "ha.max_restart", restarts);
+    put(values, "ha.max_relocate", relocations);
+  }
+
+  /** Returns the fields of one config key. */
+  static Map<String, String> of(GuestType type, String name, @Nullable String text) {
+    var values = new HashMap<String, String>();
+    put(values, type, name, text);
+    return values;
+  }
+
+  private static void put(Map<String, String> values, String path, @Nullable Object value) {
+    if (value != null) {
+      values.put(path, value.toString());
+    }
+  }
+
+  private static void put(
+      Map<String, String> values, GuestType type, String name, @Nullable String text) {
+    GuestKey key = GuestKeys.of(type).find(name);
+    if (key == null) {
+      values.put(name, Objects.requireNonNullElse(text, ""));
+    } else if (key.kind() == ValueKind.TAGS) {
+      words(values, name, WordList.tags(text));
+    } else if (key.kind() != ValueKind.PROPERTY_STRING) {
+      String value = text == null ? key.defaultText() : text;
+      values.put(name, value == null ? "" : ValueComparison.normal(key, value));
+    } else if (text == null) {
+      values.put(name, "");
+    } else {
+      values.put(name, FieldSelection.SET);
+      parts(key, name, text).forEach((part, value) -> values.put(name + "." + part, value));
+    }
+  }
+
+  private static void words(Map<String, String> values, String name, Collection<String> words) {
+    values.put(name, FieldSelection.SET);
+    words.forEach(word -> values.put(name + "." + word, FieldSelection.SET));
+  }
+
+  private static Map<String, String> parts(GuestKey key, String name, String text) {
+    var parts = new HashMap<>(ValueComparison.normalParts(key, text));
+    DiskSetting disk = disk(key.guestType(), name, text);
+    if (disk != null) {
+      parts.keySet().retainAll(normalNames(disk.options().keySet()));
+      boolean stored = disk.makesVolume() || disk instanceof DiskSetting.Attach;
+      put(parts, STORAGE, stored ? disk.storage() : null);
+      put(parts, SIZE, disk.bytes());
+      put(parts, VOLUME, disk.makesVolume() ? null : disk.volume());
+    }
+    return parts;
+  }
+
+  private static Set<String> normalNames(Set<String> parts) {
+    Set<String> names = new HashSet<>();
+    parts.forEach(part -> names.add(ValueComparer.normalName(part)));
+    return names;
+  }
+
+  /** Returns null if the key isn't a disk, or its value can't be read. */
+  static @Nullable DiskSetting disk(GuestType type, String name, String text) {
+    try {
+      return DiskSetting.isDisk(type, name) ? DiskSetting.parse(type, name, text) : null;
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,81 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.network.RequestedNetwork;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ImageOperation;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Finds the fields in which two versions of the manifests differ. It compares what the manifests
+ * declare, not their text, so a change to a profile counts for every guest that uses the profile.
+ */
+public final class ManifestDifference {
+
+  private ManifestDifference() {}
+
+  /**
+   * Returns what has to be applied to get from one version to the other. If a manifest of the
+   * earlier version has errors, everything that the later one declares counts as new.
+   *
+   * @throws PivmException if the later manifests have errors
+   */
+  public static RequestedFields between(Workspace earlier, Workspace later) {
+    var before = new DeclaredResources(earlier);
+    var after = new DeclaredResources(later);
+    DesiredState guests = before(before, ResourceKinds.GUESTS);
+    RequestedFields fields = GuestValues.between(guests, after.guests());
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
+      fields = fields.and(RequestedObjects.between(row, before(before, kind), after.of(kind)));
+    }
+    return fields
+        .and(memberships(guests, after.guests()))
+        .and(
+            RequestedNetwork.between(
+                before(before, ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))
+        .and(
+            before(before, ResourceKinds.IMAGES).declaresAs(after.of(ResourceKinds.IMAGES))
+                ? RequestedFields.NONE
+                : RequestedFields.allOf(ImageOperation.KIND));
+  }
+
+  private static <T> T before(DeclaredResources before, ResourceKind<T> kind) {
+    try {
+      return before.of(kind);
+    } catch (PivmException unreadable) {
+      return kind.format().none().get();
+    }
+  }
+
+  /** A guest's {@code backup_job} is a field of the job that it joins and of the one it leaves. */
+  private static RequestedFields memberships(DesiredState before, DesiredState after) {
+    Map<String, FieldSelection> jobs = new TreeMap<>();
+    for (DesiredGuest now : after.guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      String left =
+          was == null || was.power() == DesiredGuest.Power.ABSENT ? "" : was.backupJob().id();
+      if (!left.equals(now.backupJob().id())) {
+        var member = FieldSelection.of(List.of("vmid." + now.vmid(), "exclude." + now.vmid()));
+        Stream.of(left, now.backupJob().id())
+            .filter(id -> !id.isEmpty())
+            .forEach(id -> jobs.merge(id, member, FieldSelection::and));
+      }
+    }
+    return RequestedFields.of(ClusterCollections.BACKUP_JOBS.kind(), jobs);
+  }
+}
