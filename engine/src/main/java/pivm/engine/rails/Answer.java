@@ -159,7 +159,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
    * the answer was given.
    */
   public boolean answers(Question asked) {
-    return question.sameQuestion(asked) && question.content().equals(asked.content());
+    return question.sameQuestion(asked) && question.sameContent(asked);
   }
 
   /**
@@ -178,7 +178,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     if (!isApproval() && (age.isNegative() || age.compareTo(Question.VALID) > 0)) {
       return "it is older than " + Question.VALID.toMinutes() + " minutes";
     }
-    if (!question.content().equals(asked.content())) {
+    if (!question.sameContent(asked)) {
       return isApproval()
           ? "the plan would now make different changes"
           : "the plan has changed since it was shown";

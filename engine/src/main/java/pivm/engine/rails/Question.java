@@ -8,7 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.plan.EarlierFingerprints;
+import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.Step;
 
 /**
  * A question about a plan that only a user can answer. The questions and accepted answers are the
@@ -20,9 +23,12 @@ import pivm.engine.model.plan.ManifestPermission;
  * @param steps ids of the steps that need the answer
  * @param binding the state of the guest for which an answer is valid; null if the question isn't
  *     about a single guest
- * @param content hash of the actions and losses as shown; an answer is only valid for these
+ * @param content the text of the {@link Fingerprint} of the actions and losses; an answer is only
+ *     valid for these
  * @param issued the time of the question
  * @param loss determines how strictly the answer is checked
+ * @param earlier the content as {@link EarlierFingerprints} computes it, to recognize the answers
+ *     that earlier releases stored
  */
 public record Question(
     String id,
@@ -32,14 +38,14 @@ public record Question(
     @Nullable QuestionBinding binding,
     String content,
     Instant issued,
-    Loss loss) {
-
+    Loss loss,
+    String earlier) {
   private static final int KEY_DIGITS = 8;
   private static final String BEFORE_GUESTS = ": ";
 
   /**
-   * The subject of a question about a whole plan is this prefix followed by the plan's id. Subjects
-   * identify stored answers, so this must not change.
+   * The subject of a question about a whole plan is this prefix followed by the plan's id. Stored
+   * answers contain it, so it must not change.
    */
   public static final String WHOLE_PLAN = "plan ";
 
@@ -70,19 +76,23 @@ public record Question(
     steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
   }
 
-  public static Question ask(
+  public Question(
+      String id,
       String subject,
       String question,
       SortedSet<String> steps,
       @Nullable QuestionBinding binding,
       String content,
-      String planId,
-      Instant now,
+      Instant issued,
       Loss loss) {
-    String id =
-        TextDigest.of(
-            String.join("\n", planId, question, "" + steps, "" + binding, content, "" + now), 6);
-    return new Question(id.substring(0, 8), subject, question, steps, binding, content, now, loss);
+    this(id, subject, question, steps, binding, content, issued, loss, "");
+  }
+
+  /** Returns a copy with an id that is only valid for the given plan and this moment. */
+  public Question withIdFor(String planId) {
+    String text = String.join("\n", planId, "" + steps, "" + binding, content, "" + issued);
+    return new Question(
+        TextDigest.of(text, 4), subject, question, steps, binding, content, issued, loss, earlier);
   }
 
   /**
@@ -98,24 +108,31 @@ public record Question(
         "", subject, words, new TreeSet<>(), null, entry, Instant.EPOCH, Loss.SERVICE);
   }
 
+  /** Variant for a permission that covers one step, because there is no entry for a guest. */
+  public static Question standing(String subject, String words, Step step) {
+    return new Question(
+        "",
+        subject,
+        words,
+        new TreeSet<>(),
+        null,
+        Fingerprint.of(step).text(),
+        Instant.EPOCH,
+        Loss.SERVICE,
+        EarlierFingerprints.ofStanding(step.operation()));
+  }
+
   /**
    * Returns an identifier that stays the same as long as the actions and losses don't change. The
    * question's id, in contrast, changes with each plan.
    */
   public String key() {
+    List<?> state =
+        binding == null
+            ? List.of()
+            : List.of(binding.name(), binding.disks(), binding.snapshots(), binding.protection());
     return TextDigest.of(
-        String.join(
-            "\n",
-            subject,
-            question,
-            steps.toString(),
-            content,
-            binding == null
-                ? ""
-                : List.of(
-                        binding.name(), binding.disks(), binding.snapshots(), binding.protection())
-                    .toString()),
-        KEY_DIGITS);
+        new Fingerprint(content).and(List.of(identity(), state)).text(), KEY_DIGITS);
   }
 
   /** Builds a question's sentence from an action and the guests that it affects. */
@@ -169,13 +186,23 @@ public record Question(
     return subject.startsWith(WHOLE_PLAN);
   }
 
-  /**
-   * True if both questions are about the same action, regardless of id and time. The sentence is
-   * compared too, because an answer only covers the words that the user has read.
-   */
+  /** True if both questions are about the same steps or permission, however they are worded. */
   public boolean sameQuestion(Question other) {
-    return subject.equals(other.subject)
-        && question.equals(other.question)
-        && steps.equals(other.steps);
+    return identity().equals(other.identity());
+  }
+
+  private List<?> identity() {
+    return steps.isEmpty() ? List.of(subject, question) : List.of(steps, isAboutWholePlan());
+  }
+
+  /** True if the given question asks for the same actions and losses as this stored one. */
+  boolean sameContent(Question asked) {
+    if (Fingerprint.isCurrent(content)) {
+      return content.equals(asked.content);
+    }
+    // Earlier releases recorded the losses only in words.
+    return (content.equals(asked.content) || content.equals(asked.earlier))
+        && subject.equals(asked.subject)
+        && question.equals(asked.question);
   }
 }

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
@@ -27,7 +27,6 @@ record PlanSelection(
     SortedMap<Integer, String> done,
     SortedSet<String> steps,
     SortedMap<String, Submission> answers) {
-  private static final int DIGITS = 8;
 
   PlanSelection {
     done = Collections.unmodifiableSortedMap(new TreeMap<>(done));
@@ -61,13 +60,9 @@ record PlanSelection(
     if (planned.inventory().guest(vmid) == null) {
       return "new";
     }
-    var all = new ArrayList<String>();
-    for (Step step : planned.request().plan().steps()) {
-      if (step.vmid() == vmid) {
-        all.add(step.id() + " " + step.operation());
-      }
-    }
-    return TextDigest.of(all.toString(), DIGITS);
+    return Fingerprint.of(
+            planned.request().plan().steps().stream().filter(step -> step.vmid() == vmid).toList())
+        .text();
   }
 
   boolean isEmpty() {

@@ -132,15 +132,16 @@ public final class NetworkPlanner implements KindPlanner {
     List<Change> changes = new ArrayList<>(plan.changes());
     changes.add(
         new Change(
-            KIND,
-            "network",
-            null,
-            node,
-            ChangeAction.CHANGE,
-            "asked",
-            List.of(),
-            notes,
-            network.preflightNotes()));
+                KIND,
+                "network",
+                null,
+                node,
+                ChangeAction.CHANGE,
+                "asked",
+                List.of(),
+                notes,
+                network.preflightNotes())
+            .withFacts(network.preflightFacts()));
     return Planner.assemble(
         changes,
         steps,
@@ -296,15 +297,16 @@ public final class NetworkPlanner implements KindPlanner {
               + (apply.seconds() < options.seconds() ? " (HA services are active)" : ""));
       notes.addAll(network.preflightLines());
       return new Change(
-          change.kind(),
-          change.subject(),
-          null,
-          change.node(),
-          change.action(),
-          change.reason(),
-          change.fields(),
-          notes,
-          Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList());
+              change.kind(),
+              change.subject(),
+              null,
+              change.node(),
+              change.action(),
+              change.reason(),
+              change.fields(),
+              notes,
+              Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList())
+          .withFacts(network.preflightFacts());
     }
 
     private void apply(String node, List<ApiCall> calls, ObservedNetwork network) {

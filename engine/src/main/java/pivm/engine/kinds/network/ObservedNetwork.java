@@ -49,4 +49,8 @@ public record ObservedNetwork(
   List<MarkedNote> preflightNotes() {
     return preflight == null ? List.of() : preflight.notes();
   }
+
+  List<String> preflightFacts() {
+    return preflight == null ? List.of() : preflight.facts();
+  }
 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
  * @param marked those of the notes that are treated in a special way
+ * @param facts the data behind the notes that an approval depends on, such as the guests that a
+ *     node's restart interrupts. The notes themselves can be reworded at any time
  */
 public record Change(
     ObjectKind kind,
@@ -26,12 +28,28 @@ public record Change(
     String reason,
     List<FieldChange> fields,
     List<String> notes,
-    List<MarkedNote> marked) {
+    List<MarkedNote> marked,
+    List<String> facts) {
 
   public Change {
+    facts = List.copyOf(facts);
     fields = List.copyOf(fields);
     notes = List.copyOf(notes);
     marked = List.copyOf(marked);
+  }
+
+  /** Variant without facts. */
+  public Change(
+      ObjectKind kind,
+      String subject,
+      @Nullable Integer vmid,
+      @Nullable String node,
+      ChangeAction action,
+      String reason,
+      List<FieldChange> fields,
+      List<String> notes,
+      List<MarkedNote> marked) {
+    this(kind, subject, vmid, node, action, reason, fields, notes, marked, List.of());
   }
 
   /** Variant without marked notes. */
@@ -47,9 +65,19 @@ public record Change(
     this(kind, subject, vmid, node, action, reason, fields, notes, List.of());
   }
 
-  /** Returns the notes that an approval depends on. */
-  public List<String> lastingNotes() {
-    return notesWithout(MarkedNote.Mark.MOMENTARY);
+  /** Returns a copy with further facts. */
+  public Change withFacts(List<String> more) {
+    return new Change(
+        kind,
+        subject,
+        vmid,
+        node,
+        action,
+        reason,
+        fields,
+        notes,
+        marked,
+        Stream.concat(facts.stream(), more.stream()).toList());
   }
 
   /** Returns the notes that have the given mark. */
@@ -63,7 +91,7 @@ public record Change(
     return notes.stream().filter(note -> !omitted.contains(note)).toList();
   }
 
-  /** Returns a copy with a note added that approvals don't depend on; null adds nothing. */
+  /** Returns a copy with a prominent note that is only true for the moment; null adds nothing. */
   public Change withMomentary(@Nullable String note) {
     return note == null
         ? this
@@ -80,13 +108,14 @@ public record Change(
                     marked.stream(),
                     Stream.of(
                         MarkedNote.of(note, MarkedNote.Mark.MOMENTARY, MarkedNote.Mark.PROMINENT)))
-                .toList());
+                .toList(),
+            facts);
   }
 
   /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return new Change(kind, subject, vmid, node, action, reason, all, notes, marked);
+    return new Change(kind, subject, vmid, node, action, reason, all, notes, marked, facts);
   }
 
   /**

@@ -1,14 +1,37 @@
 package pivm.engine.model.plan;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * An action that destroys or interrupts something.
  *
  * @param words the action, to be followed by the object's name: {@code destroy}
  * @param obvious true if the object's line in a plan already conveys the action
+ * @param facts the data in the words that doesn't come from the operation, such as the time of the
+ *     snapshot that a guest goes back to. Approvals depend on these, not on the words
  */
-public record DestructiveAction(Kind kind, String words, boolean obvious) {
+public record DestructiveAction(Kind kind, String words, boolean obvious, List<String> facts) {
+
+  public DestructiveAction {
+    facts = List.copyOf(facts);
+  }
+
+  public DestructiveAction(Kind kind, String words, boolean obvious) {
+    this(kind, words, obvious, List.of());
+  }
+
   public DestructiveAction(Kind kind, String words) {
     this(kind, words, false);
+  }
+
+  /** Returns a copy with further facts. */
+  public DestructiveAction about(Object... more) {
+    return new DestructiveAction(
+        kind,
+        words,
+        obvious,
+        Stream.concat(facts.stream(), Stream.of(more).map(String::valueOf)).toList());
   }
 
   /** The kinds of destructive actions. Some actions can be permanently approved in a manifest. */

@@ -14,7 +14,11 @@ import pivm.proxmox.config.RedactedValue;
  *     in hotplug}; may be empty
  */
 public record FieldChange(
-    String path, @Nullable String from, @Nullable String to, ChangeEffect effect, String why) {
+    String path,
+    @Nullable String from,
+    @Nullable String to,
+    ChangeEffect effect,
+    @Fingerprint.Omitted String why) {
 
   private static final int LONGEST = 60;
 

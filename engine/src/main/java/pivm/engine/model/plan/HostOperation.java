@@ -216,23 +216,6 @@ public sealed interface HostOperation extends Work {
       };
     }
 
-    /**
-     * Omits components that have their default values, because stored approvals are bound to this
-     * text.
-     */
-    @Override
-    public String toString() {
-      return "Drain[node=%s, mode=%s, always=%s, agreed=%s, timeout=%s, windowed=%s%s]"
-          .formatted(
-              node,
-              mode,
-              always,
-              agreed,
-              timeout,
-              windowed,
-              (shutDown == null ? "" : ", shutDown=" + shutDown) + LostSnapshot.approved(loses));
-    }
-
     private static String migrateAll(String where) {
       return "pvesh create /nodes/" + where + "/migrateall --target NODE";
     }

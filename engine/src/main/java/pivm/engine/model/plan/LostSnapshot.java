@@ -12,15 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param taken null for the snapshot that the same run takes before it updates the guest
  * @param words the guest; for an existing snapshot, also its name and what it protects
  */
-public record LostSnapshot(int guest, @Nullable Instant taken, String words) {
+public record LostSnapshot(int guest, @Nullable Instant taken, @Fingerprint.Omitted String words) {
   /** Operations store null for none, like the journals of earlier versions. */
   static @Nullable List<LostSnapshot> stored(@Nullable List<LostSnapshot> lost) {
     return lost == null || lost.isEmpty() ? null : List.copyOf(lost);
-  }
-
-  /** Returns the addition to an operation's approved text; empty if no snapshot is lost. */
-  static String approved(@Nullable List<LostSnapshot> lost) {
-    return lost == null ? "" : ", loses=" + lost;
   }
 
   /** Returns the deletions, followed by the action that causes them. */

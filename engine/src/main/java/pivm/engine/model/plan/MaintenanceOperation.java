@@ -100,14 +100,14 @@ public sealed interface MaintenanceOperation extends Work {
    */
   record Empty(
       String node,
-      String reason,
-      SortedMap<String, String> targets,
+      @Fingerprint.Omitted String reason,
+      @Fingerprint.KeysOnly SortedMap<String, String> targets,
       List<Integer> restarts,
       List<Integer> shutDown,
       List<Integer> stay,
-      boolean ha,
-      boolean ceph,
-      int parallel,
+      @Fingerprint.Omitted boolean ha,
+      @Fingerprint.Omitted boolean ceph,
+      @Fingerprint.Omitted int parallel,
       boolean windowed,
       @Nullable List<LostSnapshot> loses)
       implements MaintenanceOperation {
@@ -117,34 +117,6 @@ public sealed interface MaintenanceOperation extends Work {
       restarts = List.copyOf(restarts);
       shutDown = List.copyOf(shutDown);
       stay = List.copyOf(stay);
-    }
-
-    /** Omits {@code loses} if it is null, because stored plans are identified by this text. */
-    @Override
-    public String toString() {
-      return "Empty[node=%s, reason=%s, targets=%s, restarts=%s, shutDown=%s, stay=%s, ha=%s, ceph=%s, parallel=%s, windowed=%s%s]"
-          .formatted(
-              node,
-              reason,
-              targets,
-              restarts,
-              shutDown,
-              stay,
-              ha,
-              ceph,
-              parallel,
-              windowed,
-              LostSnapshot.approved(loses));
-    }
-
-    /**
-     * The choice of target nodes changes with their free memory, so the target nodes are not part
-     * of the approval.
-     */
-    @Override
-    public String approved() {
-      return List.of("empty", node, targets.keySet(), restarts, shutDown, stay, windowed)
-          + LostSnapshot.approved(loses);
     }
 
     @Override
@@ -220,22 +192,6 @@ public sealed interface MaintenanceOperation extends Work {
       sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));
       restarts = List.copyOf(restarts);
       start = List.copyOf(start);
-    }
-
-    /** Omits {@code loses} if it is null, because stored approvals are bound to this text. */
-    @Override
-    public String toString() {
-      return "BringBack[node=%s, sources=%s, restarts=%s, start=%s, ha=%s, ceph=%s, parallel=%s, windowed=%s%s]"
-          .formatted(
-              node,
-              sources,
-              restarts,
-              start,
-              ha,
-              ceph,
-              parallel,
-              windowed,
-              LostSnapshot.approved(loses));
     }
 
     @Override

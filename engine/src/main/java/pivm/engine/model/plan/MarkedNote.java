@@ -3,7 +3,7 @@ package pivm.engine.model.plan;
 import java.util.Set;
 
 /**
- * A note that is attached to a change and gets special treatment in reports or approvals.
+ * A note that is attached to a change and gets special treatment in reports.
  *
  * @param general the same note without anything that is specific to one guest, so that the notes of
  *     similar guests can be combined
@@ -11,10 +11,7 @@ import java.util.Set;
 public record MarkedNote(String text, String general, Set<Mark> marks) {
   /** The properties of a note. */
   public enum Mark {
-    /**
-     * The text changes over time (for example, it contains the uptime), so approvals don't depend
-     * on it.
-     */
+    /** The text changes over time; for example, it contains the uptime. */
     MOMENTARY,
     /** The note only says that nothing was found, so short reports omit it. */
     EMPTY,

@@ -121,20 +121,14 @@ public sealed interface NetworkOperation extends Work {
 
   /**
    * Activates the pending changes. The changes are reverted automatically unless confirmed in time.
+   * The user chooses the time limit and the type of confirmation when approving the change.
    *
    * @param seconds the time allowed for confirming the change
    * @param keep true to confirm automatically once the node answers over a new connection;
    *     otherwise a user confirms
    */
-  record Apply(String node, int seconds, boolean keep) implements NetworkOperation {
-    /**
-     * The time limit and the type of confirmation are chosen when the user approves the change, so
-     * they aren't part of the text that the approval is bound to.
-     */
-    @Override
-    public String approved() {
-      return "apply";
-    }
+  record Apply(String node, @Fingerprint.Omitted int seconds, @Fingerprint.Omitted boolean keep)
+      implements NetworkOperation {
 
     @Override
     public boolean needsShell() {

@@ -31,7 +31,7 @@ public record ObjectOperation(
     ApiCall call,
     SortedMap<String, Setting> values,
     String basis,
-    List<RequiredPrivileges> needs,
+    @Fingerprint.Omitted List<RequiredPrivileges> needs,
     List<Risk> risks)
     implements Work {
 
@@ -48,7 +48,7 @@ public record ObjectOperation(
    * @param effect starts with a verb, and contains {@code {}} as a placeholder for the affected
    *     objects: {@code leave {} without a backup job}
    */
-  public record Risk(String effect, String affected) {}
+  public record Risk(@Fingerprint.Omitted String effect, String affected) {}
 
   public ObjectOperation {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));

@@ -2,7 +2,9 @@ package pivm.engine.model.plan;
 
 import static java.util.Map.entry;
 
+import java.lang.reflect.RecordComponent;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -21,6 +23,14 @@ import pivm.proxmox.schema.GuestKeys;
 
 /** The operation of a step: either a single API call for a guest, or a {@link Work}. */
 public sealed interface Operation permits Operation.Call, Work {
+
+  /**
+   * The stored names that differ from the names of components, by {@code component} or {@code
+   * Record.component}. To rename a component, add its old name here.
+   */
+  Map<String, String> JOURNAL_NAMES =
+      Map.of(
+          "Create.parameters", "set", "timeoutSeconds", "timeout", "node", "on", "address", "url");
 
   /** Returns the guest's VMID; 0 for an operation on a node. */
   int vmid();
@@ -41,6 +51,31 @@ public sealed interface Operation permits Operation.Call, Work {
   /** True if the guest is powered off after this operation. */
   default boolean stopsGuest() {
     return this instanceof Shutdown || this instanceof Stop;
+  }
+
+  /** Returns the name of an operation in journals. */
+  static String journalWord(Operation operation) {
+    for (var word : journalWords().entrySet()) {
+      if (word.getValue() == operation.getClass()) {
+        return word.getKey();
+      }
+    }
+    throw new IllegalArgumentException(operation.getClass() + " has no name in journals");
+  }
+
+  /** Returns all types of operations, by their names in journals. */
+  static Map<String, Class<? extends Record>> journalWords() {
+    var words = new HashMap<>(Call.JOURNAL_WORDS);
+    words.putAll(Work.journalWords());
+    return words;
+  }
+
+  /** Returns the name of a component in journals and fingerprints. */
+  static String journalName(RecordComponent component) {
+    String name = component.getName();
+    return JOURNAL_NAMES.getOrDefault(
+        component.getDeclaringRecord().getSimpleName() + "." + name,
+        JOURNAL_NAMES.getOrDefault(name, name));
   }
 
   /** A single action on a guest. {@link OperationCalls} converts it to an API call. */
@@ -304,28 +339,15 @@ public sealed interface Operation permits Operation.Call, Work {
    * Destroys the guest and its volumes, and removes it from jobs and HA.
    *
    * @param keepJobs true to leave its VMID in backup jobs, which Proxmox refuses for a guest with
-   *     HA or replication; otherwise null, so that the field isn't stored
+   *     HA or replication
    */
-  record Destroy(GuestType type, int vmid, @Nullable Boolean keepJobs) implements Call {
-    public Destroy {
-      keepJobs = Boolean.TRUE.equals(keepJobs) ? Boolean.TRUE : null;
-    }
-
+  record Destroy(GuestType type, int vmid, boolean keepJobs) implements Call {
     public Destroy(GuestType type, int vmid) {
-      this(type, vmid, null);
+      this(type, vmid, false);
     }
 
     public boolean purges() {
-      return keepJobs == null;
-    }
-
-    /**
-     * Omits {@code keepJobs} if it has its default value, because stored approvals are bound to
-     * this text.
-     */
-    @Override
-    public String toString() {
-      return "Destroy[type=" + type + ", vmid=" + vmid + (purges() ? "]" : ", keepJobs=true]");
+      return !keepJobs;
     }
   }
 

@@ -41,9 +41,9 @@ public sealed interface Work extends Operation
    */
   List<RequiredPrivileges> privileges(String node, boolean byCommit);
 
-  /** Returns the text that an approval is bound to. */
+  /** Returns the text that earlier releases bound approvals to. */
   default String approved() {
-    return toString();
+    return EarlierFingerprints.approved(this);
   }
 
   default boolean has(WorkDescription.Trait trait) {

@@ -397,6 +397,8 @@ final class HostPlan {
                 fields,
                 notes,
                 preflight == null ? List.of() : preflight.notes())
+            .withFacts(preflight == null ? List.of() : preflight.facts())
+            .withFacts(restarts(node) ? stopped(node).facts() : List.of())
             .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory())));
   }
 }

@@ -30,6 +30,7 @@ final class MaintenancePlan {
   private final Inventory inventory;
   private final Evacuation guests;
   private final String node;
+  private final List<String> facts = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
@@ -156,6 +157,7 @@ final class MaintenancePlan {
         new StoppedGuests(guests.fates().stream().filter(which).map(GuestMove::guest).toList());
     obstacles.addAll(stopped.losses(node));
     stopped.notes().forEach(this::note);
+    facts.addAll(stopped.facts());
   }
 
   private void list(String heading, Predicate<GuestMove> which) {
@@ -187,6 +189,7 @@ final class MaintenancePlan {
                     new FieldChange(
                         "state", begun ? "out of service, but not empty" : from, to, effect, "")),
                 notes)
+            .withFacts(facts)
             .withMomentary(snapshots);
     for (String note : guests.notes(inventory)) {
       change = change.withMomentary(note);

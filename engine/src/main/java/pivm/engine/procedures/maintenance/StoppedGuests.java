@@ -79,6 +79,16 @@ public final class StoppedGuests {
     return notes;
   }
 
+  /** Returns the data behind {@link #notes}, which an approval depends on. */
+  public List<String> facts() {
+    List<String> facts = new ArrayList<>();
+    for (ObservedGuest guest : stopped) {
+      facts.add(guest.vmid() + " " + guest.name() + (guest.byHa() ? " ha" : ""));
+      pending(guest).forEach(one -> facts.add(one.key() + "=" + one.to()));
+    }
+    return facts;
+  }
+
   /** The guests whose entries say {@code restart: window}. */
   public List<ObservedGuest> windowed(DesiredState entries) {
     return stopped.stream()

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Operation;
@@ -173,10 +172,10 @@ final class BackupSteps {
               + ", and "
               + none.reason();
       Question permission =
-          Question.standing(
-              request.subject(vmid),
-              ManifestPermission.NO_SNAPSHOT,
-              entry == null ? TextDigest.of(first.operation().toString(), 6) : Hold.entry(entry));
+          entry == null
+              ? Question.standing(request.subject(vmid), ManifestPermission.NO_SNAPSHOT, first)
+              : Question.standing(
+                  request.subject(vmid), ManifestPermission.NO_SNAPSHOT, Hold.entry(entry));
       if (safeguards.usePermission(
           first, permission, "change without a snapshot or backup", request)) {
         safeguards.allowed(first, message, new Protection(Substitute.NONE, message));

@@ -1,6 +1,8 @@
 package pivm.engine.rails.consequence;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,18 +69,26 @@ public record Consequence(
   }
 
   /**
-   * The words of a question. They contain no counts or times that change from day to day, because
-   * an approval is bound to them.
+   * The words of a question, and the data in them.
    *
    * @param own the action if the guest's own change causes it: {@code take out of its only backup
    *     job}
    * @param others the action if another change causes it, with {@code {}} for the guests: {@code
    *     leave {} without a backup job}
+   * @param facts a fixed word for the loss, followed by the data in the words. An approval depends
+   *     on these, so they contain no counts or times that change from day to day
    */
-  public record Approval(String own, String others) {
-
+  public record Approval(String own, String others, List<String> facts) {
     static Approval of(String others) {
-      return new Approval(others.replace("{}", "this guest"), others);
+      return of(others.replace("{}", "this guest"), others);
+    }
+
+    static Approval of(String own, String others) {
+      return new Approval(own, others, List.of());
+    }
+
+    Approval about(Object... data) {
+      return new Approval(own, others, Stream.of(data).map(String::valueOf).toList());
     }
   }
 

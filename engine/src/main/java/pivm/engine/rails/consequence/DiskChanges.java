@@ -64,9 +64,10 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
       guest.worse(
           Topic.BACKUP_DISKS,
           "the disk " + key + " is no longer backed up",
-          new Approval(
-              "leave " + key + " out of the backups",
-              "leave " + key + " of {} out of the backups"));
+          Approval.of(
+                  "leave " + key + " out of the backups",
+                  "leave " + key + " of {} out of the backups")
+              .about("excluded", key));
     } else if (old != null && !old.inBackup() && disk.inBackup()) {
       guest.note(
           Topic.BACKUP_DISKS, Direction.BETTER, "the disk " + key + " is now included in backups");
@@ -102,8 +103,8 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
       guest.worse(
           Topic.REPLICATION,
           "the disk " + disk.key() + " is no longer replicated" + to,
-          new Approval(
-              "stop replicating " + disk.key(), "stop replicating " + disk.key() + " of {}"));
+          Approval.of("stop replicating " + disk.key(), "stop replicating " + disk.key() + " of {}")
+              .about("excluded", disk.key()));
     } else if (!isReplicated(old, state) && isReplicated(disk, state)) {
       guest.note(
           Topic.REPLICATION,
@@ -124,7 +125,7 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
         guest.worse(
             Topic.REPLICATION,
             "its replication fails until " + disk.key() + " on " + disk.storage() + " is deleted",
-            new Approval("break its replication", "break the replication of {}"));
+            Approval.of("break its replication", "break the replication of {}").about("broken"));
       }
     }
   }

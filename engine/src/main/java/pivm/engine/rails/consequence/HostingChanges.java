@@ -46,7 +46,7 @@ final class HostingChanges {
       guest.worse(
           Topic.START,
           "can no longer start: " + after.reason(),
-          Approval.of("leave {} unable to start on " + will.node()));
+          Approval.of("leave {} unable to start on " + will.node()).about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
     }
@@ -74,7 +74,7 @@ final class HostingChanges {
       guest.worse(
           Topic.NODE_FAILURE,
           "would no longer come back" + event + ": " + after.reason(),
-          Approval.of("leave {} down" + event));
+          Approval.of("leave {} down" + event).about("down", will.node()));
     } else if (!recovered && guest.after().inventory().nodes().size() > 1) {
       guest.note(
           Topic.NODE_FAILURE,

@@ -67,7 +67,7 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
       guest.worse(
           Topic.BACKUP_JOBS,
           "may no longer be backed up: PIVM can't predict a job in vzdump.cron from the cluster's files",
-          Approval.of("perhaps leave {} without a backup job"));
+          Approval.of("perhaps leave {} without a backup job").about("unknown"));
     } else if (!Objects.equals(was.pool(), will.pool())) {
       guest.note(
           Topic.BACKUP_JOBS,
@@ -90,7 +90,8 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
       guest.worse(
           Topic.BACKUP_JOBS,
           "no longer backed up: " + reasons(before.jobs()),
-          new Approval("take out of its only backup job", "leave {} without a backup job"));
+          Approval.of("take out of its only backup job", "leave {} without a backup job")
+              .about("no-job"));
     } else if (before.targets().isEmpty()) {
       guest.note(Topic.BACKUP_JOBS, Direction.BETTER, "now backed up by " + names(after.jobs()));
     } else {
@@ -111,13 +112,14 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
       guest.worse(
           Topic.BACKUP_JOBS,
           "only backed up to " + place + ", which it serves itself",
-          Approval.of("back {} up only to " + place + ", which it serves itself"));
+          Approval.of("back {} up only to " + place + ", which it serves itself")
+              .about("own-storage", after.targets().keySet()));
     } else if (lost.size() > gained.size()) {
       List<BackupJob> jobs = lost.stream().flatMap(one -> before.on(one).jobs().stream()).toList();
       guest.worse(
           Topic.BACKUP_JOBS,
           "no longer backed up to " + storages(lost) + ": " + reasons(jobs),
-          Approval.of("stop backing {} up to " + storages(lost)));
+          Approval.of("stop backing {} up to " + storages(lost)).about("fewer-storages", lost));
     } else if (!lost.isEmpty() && BackupOutlook.isShorter(reach(after), reach(before))) {
       String figures =
           "reach back "
@@ -130,7 +132,8 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
               + storages(lost)
               + ", where backups "
               + figures,
-          Approval.of("back {} up to " + storages(gained) + ", where backups " + figures));
+          Approval.of("back {} up to " + storages(gained) + ", where backups " + figures)
+              .about("shorter", gained, String.valueOf(reach(after))));
     } else if (!lost.isEmpty()) {
       guest.note(
           Topic.BACKUP_JOBS,
@@ -169,13 +172,13 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
       guest.worse(
           Topic.BACKUP_INTERVAL,
           "no longer backed up regularly: the schedule has no further runs",
-          Approval.of("end the regular backups of {}"));
+          Approval.of("end the regular backups of {}").about("never"));
     } else if (was != null && will != null && BackupOutlook.isShorter(was, will)) {
       String figures = RoughTime.of(will) + " instead of " + RoughTime.of(was);
       guest.worse(
           Topic.BACKUP_INTERVAL,
           "the time between backups is up to " + figures,
-          Approval.of("back {} up less often (" + figures + ")"));
+          Approval.of("back {} up less often (" + figures + ")").about("less-often", schedules));
     } else if (was != null && will != null && BackupOutlook.isShorter(will, was)) {
       guest.note(
           Topic.BACKUP_INTERVAL,

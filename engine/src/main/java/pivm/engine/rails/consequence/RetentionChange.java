@@ -48,7 +48,8 @@ record RetentionChange(
                     + name(storage)
                     + ", because "
                     + why,
-                Approval.of("let " + job + " fail for {} once its retention is reached"));
+                Approval.of("let " + job + " fail for {} once its retention is reached")
+                    .about("capped", job));
           }
         });
     after.jobs().stream()
@@ -76,7 +77,9 @@ record RetentionChange(
             Stream.concat(after.pruning().keySet().stream(), after.unknown().stream()).toList());
     String place = " on " + name(storage);
     List<Instant> existing = guest.before().prunable(guest.will(), storage);
-    var approval = Approval.of("let " + jobs + " delete existing backups of {}" + place);
+    var approval =
+        Approval.of("let " + jobs + " delete existing backups of {}" + place)
+            .about("pruned", storage, after.pruning().keySet(), after.unknown());
     int pruned = pruned(now);
     if (guest.was() == null
         && existing != null
@@ -132,10 +135,11 @@ record RetentionChange(
           "backups " + figures + ": " + cause() + place,
           pruned,
           Approval.of(
-              "let the next backups delete older ones, so that those of {}"
-                  + place
-                  + " "
-                  + figures));
+                  "let the next backups delete older ones, so that those of {}"
+                      + place
+                      + " "
+                      + figures)
+              .about("shorter", storage, after.schedules(), keeps()));
     } else if (!onlyKeepsMore()
         && (pruned > 0 || outlook.keepsFewer(after.schedules(), will, was))) {
       guest.worse(
@@ -146,8 +150,8 @@ record RetentionChange(
               + cause()
               + place,
           pruned,
-          Approval.of(
-              "let the next backups delete older ones of {}" + place + " (" + keeps() + ")"));
+          Approval.of("let the next backups delete older ones of {}" + place + " (" + keeps() + ")")
+              .about("fewer", storage, keeps()));
     } else if (!before.unknown().containsAll(after.unknown())) {
       guest.worse(
           Topic.BACKUP_RETENTION,
@@ -156,7 +160,8 @@ record RetentionChange(
               + place
               + " can't be read",
           Approval.of(
-              "let the next backups delete older ones of {}" + place + " (retention unknown)"));
+                  "let the next backups delete older ones of {}" + place + " (retention unknown)")
+              .about("unknown", storage));
     } else if (after.unknown().isEmpty()
         && after.capped().isEmpty()
         && reached != null

@@ -58,7 +58,9 @@ final class WayBackChanges {
       guest.note(Topic.WAY_BACK, Direction.CHANGED, finding);
     } else {
       guest.worse(
-          Topic.WAY_BACK, finding, Approval.of("make the snapshot " + name + " of {} unusable"));
+          Topic.WAY_BACK,
+          finding,
+          Approval.of("make the snapshot " + name + " of {} unusable").about("unusable", name));
     }
   }
 }

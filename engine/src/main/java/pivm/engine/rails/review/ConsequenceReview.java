@@ -110,7 +110,9 @@ final class ConsequenceReview {
   void ask(Function<Step, List<PendingStep>> questions, List<Verdict> verdicts) {
     caused.forEach((step, consequences) -> {
       List<PendingStep> pending = questions.apply(step);
-      List<DestructiveAction> actions = actions(step, consequences);
+      Object[] facts = consequences.stream().map(ConsequenceReview::facts).sorted().toArray();
+      List<DestructiveAction> actions =
+          actions(step, consequences).stream().map(one -> one.about(facts)).toList();
       if (!step.onGuest()) {
         pending.removeIf(one ->
             one.step().id().equals(step.id()) && step.operation() instanceof ObjectOperation);
@@ -160,6 +162,14 @@ final class ConsequenceReview {
     return List.of(
         new DestructiveAction(
             DestructiveAction.Kind.WORSEN, step.onGuest() ? words : words + ", by changing"));
+  }
+
+  private static String facts(Consequence one) {
+    return one.vmid()
+        + " "
+        + one.topic().word()
+        + " "
+        + Objects.requireNonNull(one.approval()).facts();
   }
 
   private static String some(List<String> subjects) {

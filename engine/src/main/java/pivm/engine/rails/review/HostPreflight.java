@@ -68,6 +68,22 @@ public record HostPreflight(
                 && !pending));
   }
 
+  /** Returns the facts that an approval depends on. Uptime and services change by themselves. */
+  public List<String> facts() {
+    return List.of(
+        "guests " + guests,
+        "failover " + failover,
+        "quorum " + keepsQuorum,
+        "held " + known(held),
+        "network " + known(pendingNetwork));
+  }
+
+  private static String known(Preflight.Reading<?> reading) {
+    return reading instanceof Preflight.Reading.Known<?> known
+        ? String.valueOf(known.value())
+        : "?";
+  }
+
   private static MarkedNote note(String text, boolean empty) {
     return empty ? MarkedNote.of(text, Mark.EMPTY) : MarkedNote.of(text);
   }

@@ -4,14 +4,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.EarlierFingerprints;
+import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
@@ -98,16 +103,13 @@ final class PlanQuestions {
       });
       String subject = request.subject(vmid);
       Question question =
-          Question.ask(
+          question(
               subject,
               Question.sentence(String.join(", then ", words.values()), subject),
               steps,
               binding,
-              shown(steps),
-              plan.id(),
-              request.now(),
-              DestructiveActions.loss(
-                  all.stream().flatMap(one -> one.actions().stream()).toList()));
+              actions(all),
+              DestructiveActions.loss(actions(all)));
       single.put(vmid, question);
       ask(question, Rail.DESTRUCTIVE);
     });
@@ -125,14 +127,12 @@ final class PlanQuestions {
         }
       });
       ask(
-          Question.ask(
+          question(
               subject,
               String.join(", then ", words),
               steps,
               null,
-              shown(steps),
-              plan.id(),
-              request.now(),
+              actions(all),
               Question.Loss.SERVICE),
           Rail.DESTRUCTIVE);
     });
@@ -158,14 +158,12 @@ final class PlanQuestions {
     }
     SortedSet<String> reach = BlastRadiusRail.reach(start, chosen);
     ask(
-        Question.ask(
+        question(
             Question.WHOLE_PLAN + plan.id(),
             question,
             reach,
             null,
-            shown(reach),
-            plan.id(),
-            request.now(),
+            List.of(),
             Question.Loss.SERVICE),
         Rail.BLAST_RADIUS);
   }
@@ -189,19 +187,47 @@ final class PlanQuestions {
   private Question change(int vmid, ProjectedCluster start) {
     String subject = request.subject(vmid);
     SortedSet<String> steps = BlastRadiusRail.steps(start, Set.of(vmid));
-    return Question.ask(
-        subject,
-        "change " + subject,
-        steps,
-        null,
-        shown(steps),
-        plan.id(),
-        request.now(),
-        Question.Loss.SERVICE);
+    return question(subject, "change " + subject, steps, null, List.of(), Question.Loss.SERVICE);
   }
 
-  private String shown(SortedSet<String> asked) {
-    return ShownContent.of(plan, asked, inserted);
+  private static List<DestructiveAction> actions(List<PendingStep> steps) {
+    return steps.stream().flatMap(one -> one.actions().stream()).toList();
+  }
+
+  private Question question(
+      String subject,
+      String words,
+      SortedSet<String> steps,
+      @Nullable QuestionBinding binding,
+      List<DestructiveAction> losses,
+      Question.Loss loss) {
+    ShownContent shown = ShownContent.of(plan, steps, inserted);
+    Fingerprint content = Fingerprint.ofQuestion(shown.steps(), shown.changes(), losses);
+    if (binding == null) {
+      content = content.and(guests(shown.steps()));
+    }
+    return new Question(
+            "",
+            subject,
+            words,
+            steps,
+            binding,
+            content.text(),
+            request.now(),
+            loss,
+            EarlierFingerprints.ofQuestion(shown.steps(), shown.changes()))
+        .withIdFor(plan.id());
+  }
+
+  /** Without a binding, nothing else would notice that a VMID belongs to another guest now. */
+  private List<String> guests(List<Step> steps) {
+    return steps.stream()
+        .map(step -> request.inventory().guest(step.vmid()))
+        .filter(Objects::nonNull)
+        .map(guest -> guest.vmid() + " " + guest.name() + " " + GuestIdentity.of(guest))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Checks if a question is answered, and updates the verdicts that it covers. */

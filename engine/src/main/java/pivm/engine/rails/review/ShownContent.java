@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -13,40 +12,31 @@ import pivm.engine.model.plan.Work;
 import pivm.engine.rails.QuestionBinding;
 
 /**
- * Everything that the user is shown with a question: all changes to the affected objects, and the
- * known facts about those objects. An answer is bound to the hash of this content.
+ * The part of a plan that an answer covers.
+ *
+ * @param steps the steps that are asked about, and the earlier steps for the same objects
+ * @param changes the changes to those objects, unless they are guests
  */
-final class ShownContent {
-
-  private ShownContent() {}
+record ShownContent(List<Step> steps, List<Change> changes) {
 
   /**
    * @param asked ids of the steps that the question is about
    * @param inserted ids of steps that only protect others, which may change without a new question
    */
-  static String of(Plan plan, Collection<String> asked, Set<String> inserted) {
+  static ShownContent of(Plan plan, Collection<String> asked, Set<String> inserted) {
     var ids = new TreeSet<String>();
     asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
     ids.removeAll(inserted);
     List<Step> askedSteps =
         plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
-    var content = new TextDigest();
-    for (Step step : plan.steps()) {
-      if (ids.contains(step.id()) && askedSteps.stream().anyMatch(one -> sameObject(one, step))) {
-        content.add(step.id()).add(done(step));
-      }
-    }
-    for (Change change : plan.changes()) {
-      if (askedSteps.stream().anyMatch(step -> concerns(change, step))) {
-        content.add(change.subject()).add(change.action().name()).add(change.fields().toString());
-        change.lastingNotes().forEach(content::add);
-      }
-    }
-    return content.hex(8);
-  }
-
-  private static String done(Step step) {
-    return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
+    return new ShownContent(
+        plan.steps().stream()
+            .filter(step -> ids.contains(step.id()))
+            .filter(step -> askedSteps.stream().anyMatch(one -> sameObject(one, step)))
+            .toList(),
+        plan.changes().stream()
+            .filter(change -> askedSteps.stream().anyMatch(step -> concerns(change, step)))
+            .toList());
   }
 
   private static boolean sameObject(Step one, Step other) {

@@ -1,5 +1,6 @@
 package pivm.engine.rails.rule;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.SnapshotTree;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -51,7 +53,8 @@ public final class DestructiveActions {
   /** A permission in a manifest never covers pending changes that someone made manually. */
   static DestructiveAction pending(PendingChange change) {
     boolean deletes = change.losing() == PendingChange.Removal.DESTROYS;
-    return new DestructiveAction(deletes ? Kind.DELETE_VOLUME : Kind.DETACH, change.loss());
+    return new DestructiveAction(deletes ? Kind.DELETE_VOLUME : Kind.DETACH, change.loss())
+        .about(change.lost(), String.valueOf(change.losing()));
   }
 
   private static List<DestructiveAction> ofItself(Step step, ProjectedCluster before) {
@@ -59,12 +62,14 @@ public final class DestructiveActions {
     boolean running = guest == null || guest.running();
     return switch (step.operation()) {
       case Operation.Destroy _ ->
-          obvious(
-              Kind.DESTROY,
-              before.isRestored(step)
-                  ? "replace its disks with a backup"
-                  : "destroy with its disks",
-              "");
+          List.of(
+              new DestructiveAction(
+                      Kind.DESTROY,
+                      before.isRestored(step)
+                          ? "replace its disks with a backup"
+                          : "destroy with its disks",
+                      true)
+                  .about(before.isRestored(step)));
       case Operation.Create create when create.overwrites() ->
           one(Kind.DESTROY, "overwrite with a backup");
       case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();
@@ -76,8 +81,7 @@ public final class DestructiveActions {
                   : obvious(Kind.SHUTDOWN, "shut down", forced(step.operation(), before));
       case Operation.Reboot _ ->
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
-      case Operation.Rollback rollback ->
-          obvious(Kind.ROLLBACK, "roll back to " + rollback.name() + taken(rollback, before), "");
+      case Operation.Rollback rollback -> List.of(rollingBack(rollback, before));
       case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(delete, before);
       case Operation.TakeSnapshot take -> SnapshotActions.taking(take, before);
       case Operation.DeleteVolume delete ->
@@ -134,16 +138,17 @@ public final class DestructiveActions {
    * Includes the snapshot's timestamp, so that a different snapshot with the same name needs a new
    * approval.
    */
-  private static String taken(Operation.Rollback rollback, ProjectedCluster before) {
+  private static DestructiveAction rollingBack(
+      Operation.Rollback rollback, ProjectedCluster before) {
     var guest = before.inventory().guest(rollback.vmid());
     List<Snapshot> known = guest == null ? null : guest.snapshots();
-    return known == null
-        ? ""
-        : known.stream()
-            .filter(one -> one.name().equals(rollback.name()) && one.taken() != null)
-            .map(one -> " of " + one.taken())
-            .findFirst()
-            .orElse("");
+    Snapshot snapshot = known == null ? null : SnapshotTree.named(rollback.name(), known);
+    Instant taken = snapshot == null ? null : snapshot.taken();
+    return new DestructiveAction(
+            Kind.ROLLBACK,
+            "roll back to " + rollback.name() + (taken == null ? "" : " of " + taken),
+            true)
+        .about(String.valueOf(taken));
   }
 
   /**
@@ -152,7 +157,9 @@ public final class DestructiveActions {
    * @param condition an addition that the line doesn't show; may be empty
    */
   private static List<DestructiveAction> obvious(Kind kind, String words, String condition) {
-    return List.of(new DestructiveAction(kind, words + condition, condition.isEmpty()));
+    return List.of(
+        new DestructiveAction(kind, words + condition, condition.isEmpty())
+            .about(condition.isEmpty()));
   }
 
   private static List<DestructiveAction> one(Kind kind, String words) {
@@ -165,9 +172,10 @@ public final class DestructiveActions {
     List<DestructiveAction> actions = new ArrayList<>();
     for (String key : configure.delete()) {
       if (GuestDisk.isUnused(key)) {
-        actions.add(new DestructiveAction(Kind.DELETE_VOLUME, "delete the volume " + key));
+        actions.add(
+            new DestructiveAction(Kind.DELETE_VOLUME, "delete the volume " + key).about(key));
       } else if (holdsDisk(configure.type(), key, config)) {
-        actions.add(new DestructiveAction(Kind.DETACH, "detach " + key));
+        actions.add(new DestructiveAction(Kind.DETACH, "detach " + key).about(key));
       }
     }
     configure
@@ -176,7 +184,8 @@ public final class DestructiveActions {
           if (setting instanceof Setting.Value(String text)
               && holdsDisk(configure.type(), key, config)
               && otherVolume(config, key, text)) {
-            actions.add(new DestructiveAction(Kind.DETACH, "replace the volume of " + key));
+            actions.add(
+                new DestructiveAction(Kind.DETACH, "replace the volume of " + key).about(key));
           }
         });
     return actions;

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.DestructiveAction;
@@ -149,11 +148,9 @@ public final class DestructiveRail implements RailRule {
       return null;
     }
     DesiredGuest entry = before.request().entry(step.vmid());
-    String content =
-        entry == null || step.operation() instanceof Work
-            ? TextDigest.of(step.operation().toString(), 6)
-            : Hold.entry(entry);
-    return Question.standing(before.subject(step), words, content);
+    return entry == null || step.operation() instanceof Work
+        ? Question.standing(before.subject(step), words, step)
+        : Question.standing(before.subject(step), words, Hold.entry(entry));
   }
 
   private static @Nullable String words(

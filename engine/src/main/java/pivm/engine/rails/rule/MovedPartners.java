@@ -45,12 +45,15 @@ final class MovedPartners {
         if (Downtime.begins(along.operation())) {
           actions.add(
               new DestructiveAction(
-                  DestructiveAction.Kind.RESTART_PARTNER,
-                  "restart " + partner.subject() + ", which HA moves along with it"));
+                      DestructiveAction.Kind.RESTART_PARTNER,
+                      "restart " + partner.subject() + ", which HA moves along with it")
+                  .about(partner.vmid(), partner.name()));
           for (PendingChange change : PendingRemovals.of(along, before)) {
             DestructiveAction loss = DestructiveActions.pending(change);
             actions.add(
-                new DestructiveAction(loss.kind(), loss.words() + " of " + partner.subject()));
+                new DestructiveAction(
+                        loss.kind(), loss.words() + " of " + partner.subject(), false, loss.facts())
+                    .about(partner.vmid()));
           }
         }
       }

@@ -32,10 +32,18 @@ final class SnapshotActions {
     List<DestructiveAction> actions = new ArrayList<>();
     String loss = loss(delete, before);
     if (!loss.isEmpty()) {
-      actions.add(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss));
+      actions.add(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss).about(wayBack(delete, before)));
     }
     actions.addAll(pause("delete", delete.name(), delete.vmid(), before));
     return actions;
+  }
+
+  /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */
+  private static String wayBack(Operation.DeleteSnapshot delete, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(delete.vmid());
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
+    return snapshot != null && OwnSnapshot.is(snapshot) ? String.valueOf(snapshot.taken()) : "";
   }
 
   /** Empty for a safety snapshot that has served its purpose. */
@@ -86,15 +94,16 @@ final class SnapshotActions {
         disks.stream().map(disk -> String.valueOf(disk.storage())).distinct().toList();
     return List.of(
         new DestructiveAction(
-            Kind.PAUSE,
-            "pause to "
-                + verb
-                + " the snapshot "
-                + name
-                + " ("
-                + SpelledNumbers.size(size)
-                + " of qcow2 on "
-                + SpelledNumbers.list(storages)
-                + ", which can take minutes)"));
+                Kind.PAUSE,
+                "pause to "
+                    + verb
+                    + " the snapshot "
+                    + name
+                    + " ("
+                    + SpelledNumbers.size(size)
+                    + " of qcow2 on "
+                    + SpelledNumbers.list(storages)
+                    + ", which can take minutes)")
+            .about(size, storages));
   }
 }

@@ -1,8 +1,6 @@
 package pivm.engine.run.history;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Operation;
@@ -20,12 +18,7 @@ public final class OperationForm {
       new RecordVariants<>(
           Operation.class,
           RecordCodec.COMMON
-              .withNames(
-                  Map.of(
-                      "Create.parameters", "set",
-                      "timeoutSeconds", "timeout",
-                      "node", "on",
-                      "address", "url"))
+              .withNames(Operation.JOURNAL_NAMES)
               .withFlat(Work.journalParts())
               .with(
                   // The first versions of PIVM didn't record the guest type, because only
@@ -41,13 +34,7 @@ public final class OperationForm {
                       json -> Duration.ofSeconds(Long.parseLong(String.valueOf(json.asText())))),
                   new Adapter<>(Setting.class, OperationForm::setting, OperationForm::setting)),
           "do",
-          words());
-
-  private static Map<String, Class<? extends Record>> words() {
-    var words = new HashMap<>(Operation.Call.JOURNAL_WORDS);
-    words.putAll(Work.journalWords());
-    return words;
-  }
+          Operation.journalWords());
 
   public static Json.Obj write(Operation operation) {
     return OPERATIONS.write(operation);

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
-import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.World;
@@ -72,37 +72,61 @@ class ShownContentTest {
     return change(HostOperation.KIND, "node pve-01", "pve-01", "reboot", notes);
   }
 
-  private static Change checked(List<String> momentary, String lasting) {
-    Change node = host();
-    List<String> notes = Stream.concat(momentary.stream(), Stream.of(lasting)).toList();
-    return new Change(
-        node.kind(),
-        node.subject(),
-        null,
-        node.node(),
-        node.action(),
-        node.reason(),
-        node.fields(),
-        notes,
-        momentary.stream().map(note -> MarkedNote.of(note, MarkedNote.Mark.MOMENTARY)).toList());
+  private static World noted(String note, String fact) {
+    return reboot(host(note).withFacts(List.of(fact)));
   }
 
   @Test
-  void whatPassesByItselfOnANodeDoesNotVoidIt() {
-    World then =
-        reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: none"));
-    assertThat(
-            holds(
-                then,
-                reboot(
-                    checked(List.of("up for 3 h 2 min", "services: cron"), "held packages: none"))))
-        .isTrue();
-    assertThat(
-            holds(
-                then,
-                reboot(
-                    checked(
-                        List.of("up for 3 h 1 min", "services: sshd"), "held packages: linux"))))
+  void rewordedNotesVoidNoApprovalButOtherFactsDo() {
+    World then = noted("held packages: none", "held []");
+
+    assertThat(holds(then, noted("no package is held back", "held []"))).isTrue();
+    assertThat(holds(then, noted("held packages: none", "held [linux]"))).isFalse();
+  }
+
+  private static boolean approves(Question stored, World now) {
+    now.approvals.add(new Answer(stored, Answer.When.NEXT_RUN, "eva", World.NOW, false));
+    return review(now).openConfirmations().isEmpty();
+  }
+
+  private static Question stored(Question asked, String subject, String words, String content) {
+    return new Question(
+        asked.id(),
+        subject,
+        words,
+        asked.steps(),
+        asked.binding(),
+        content,
+        asked.issued(),
+        asked.loss());
+  }
+
+  @Test
+  void aRewordedQuestionVoidsNoApprovalOrDecline() {
+    Question asked = review(destroyed(2, 2)).openConfirmations().getFirst();
+    Question reworded = stored(asked, "container web", "wipe out web", asked.content());
+
+    assertThat(approves(reworded, destroyed(2, 2))).isTrue();
+    assertThat(approves(reworded, destroyed(4, 2))).isFalse();
+    assertThat(reworded.key()).isEqualTo(asked.key());
+    assertThat(Answer.decline(reworded, new Actor.Human("eva"), World.NOW).answers(asked)).isTrue();
+  }
+
+  @Test
+  void anApprovalOfAnEarlierReleaseCoversWhatItsWordsSaid() {
+    Question asked = review(destroyed(2, 2)).openConfirmations().getFirst();
+    String hash =
+        new TextDigest()
+            .add("210/configure")
+            .add("Configure[type=LXC, vmid=210, set={cores=Value[text=2]}, delete=[], revert=[]]")
+            .add("210/destroy")
+            .add("Destroy[type=LXC, vmid=210]")
+            .hex(8);
+    Question earlier = stored(asked, asked.subject(), asked.question(), hash);
+
+    assertThat(approves(earlier, destroyed(2, 2))).isTrue();
+    assertThat(approves(earlier, destroyed(4, 2))).isFalse();
+    assertThat(approves(stored(asked, asked.subject(), "restart it", hash), destroyed(2, 2)))
         .isFalse();
   }
 
