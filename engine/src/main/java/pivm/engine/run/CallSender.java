@@ -3,6 +3,7 @@ package pivm.engine.run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
@@ -29,8 +30,8 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Sends a step's API call once and determines the result. A journal entry is written before the
- * call.
+ * Sends a call about a guest once and determines the result. A journal entry is written before the
+ * call. No other class sends such calls.
  */
 final class CallSender {
 
@@ -39,6 +40,8 @@ final class CallSender {
    * API2/LXC/Status.pm).
    */
   private static final String RUNS = "already running";
+
+  private static final int MAX_LOG_LINES = 50;
 
   private final RunContext context;
   private final RunParts parts;
@@ -73,10 +76,18 @@ final class CallSender {
     } catch (RuntimeException secretMissing) {
       return StepAttempt.failed(String.valueOf(secretMissing.getMessage()), List.of());
     }
-    if (before != null) {
-      recorder.changing(step, CallFields.of(operation, before));
+    for (String flag : attempts.options().flags()) {
+      call = call.with(flag, true);
     }
-    recorder.intent(step, attempts.nextSending(), node, digest);
+    int number = attempts.nextSending();
+    if (attempts.isPart()) {
+      recorder.call(step, operation, node, digest);
+    } else {
+      if (before != null) {
+        recorder.changing(step, CallFields.of(operation, before));
+      }
+      recorder.intent(step, number, node, digest);
+    }
     var pendingCall =
         new PendingCall(
             attempts,
@@ -117,8 +128,10 @@ final class CallSender {
   }
 
   private StepAttempt sent(PendingCall pendingCall, ApiCall call) {
+    // A command on a node waits for its task, and prints the task's log.
+    List<String> printed = Collections.synchronizedList(new ArrayList<>());
     try {
-      Proxmox.Response response = context.connection().proxmox().answer(call);
+      Proxmox.Response response = context.connection().proxmox().answer(call, printed::add);
       Upid upid = Upid.parse(response.data().asText());
       if (upid == null) {
         List<String> log = response.log();
@@ -136,7 +149,7 @@ final class CallSender {
       recorder.task(pendingCall.step(), upid.text());
       return followed(pendingCall.withTask(upid), upid);
     } catch (ProxmoxException refused) {
-      return refused(pendingCall, refused);
+      return refused(pendingCall, refused, last(printed));
     }
   }
 
@@ -183,7 +196,12 @@ final class CallSender {
         : TaskTypes.onlyAsksHa(upid.type());
   }
 
-  private StepAttempt refused(PendingCall pendingCall, ProxmoxException refused) {
+  private static List<String> last(List<String> lines) {
+    return List.copyOf(lines.subList(Math.max(0, lines.size() - MAX_LOG_LINES), lines.size()));
+  }
+
+  private StepAttempt refused(PendingCall pendingCall, ProxmoxException refused, List<String> log) {
+    pendingCall.attempts().refused(refused);
     return switch (refused) {
       case ProxmoxException.Unreachable lost when lost.mayHaveTakenEffect() ->
           settle(pendingCall, refused);
@@ -197,8 +215,8 @@ final class CallSender {
       case ProxmoxException.DigestMismatch _ -> new StepAttempt.Retry(text(refused), Duration.ZERO);
       case ProxmoxException.NotFound _ -> maybeMoved(pendingCall, text(refused), List.of());
       case ProxmoxException.AlreadyExists _ -> exists(pendingCall, text(refused));
-      case ProxmoxException.TaskFailed task -> failed(pendingCall, text(task), List.of());
-      default -> advised(failed(pendingCall, text(refused), List.of()), refused);
+      case ProxmoxException.TaskFailed task -> failed(pendingCall, text(task), log);
+      default -> advised(failed(pendingCall, text(refused), log), refused);
     };
   }
 
@@ -240,6 +258,9 @@ final class CallSender {
                   recorder.task(pendingCall.step(), upid.text());
                 });
     recorder.settled(pendingCall.step().id(), settlement);
+    if (!(settlement instanceof CallSettlement.NotDone)) {
+      pendingCall.attempts().refused(null);
+    }
     PendingCall known = found[0] == null ? pendingCall : pendingCall.withTask(found[0]);
     return switch (settlement) {
       case CallSettlement.Done done -> effect(known, done.evidence(), done.log());

@@ -84,17 +84,8 @@ public final class Executor {
       this.plan = plan;
       this.context = context;
       this.recorder = new RunRecorder(context.journal(), listener, context.time());
-      var waits = new RunWaits(context.time(), context.stop());
-      RunParts parts =
-          RunParts.of(
-              context.connection().proxmox(),
-              context.connection().observer(),
-              waits,
-              context.limits(),
-              context.connection().user(),
-              context.services().unlocker());
-      this.steps =
-          new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder, waits);
+      RunParts parts = RunParts.of(context, new RunWaits(context.time(), context.stop()));
+      this.steps = new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder);
       this.schedule =
           new StepSchedule(plan.runnable(), context.limits().perNode(), context.limits().total());
     }

@@ -5,16 +5,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
-import pivm.engine.model.plan.OperationCalls;
 import pivm.engine.model.plan.RestartSteps;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepCommand;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.SentCall;
@@ -24,6 +28,7 @@ import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.history.Journal;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
+import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEventListener;
@@ -32,11 +37,11 @@ import pivm.engine.run.progress.StepResult;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.settle.RestartSettlement;
 import pivm.engine.run.settle.TaskLeftovers;
+import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -121,9 +126,6 @@ public final class RunResumer {
   public Report settle(Run run, Journal journal, Map<Integer, Hold> holds) {
     JournalRecord.RunStarted start = run.started();
     var waits = new RunWaits(time, stop);
-    RunParts parts =
-        RunParts.of(
-            proxmox, observer, waits, limits, start == null ? null : start.user(), unlocker);
     List<JournalRecord> records = new ArrayList<>(run.records());
     Journal both =
         one -> {
@@ -131,6 +133,18 @@ public final class RunResumer {
           records.add(one);
         };
     var recorder = new RunRecorder(both, RunEventListener.none(), time);
+    var context =
+        new RunContext(
+            run.id(),
+            new RunConnection(proxmox, observer, start == null ? null : start.user(), null),
+            new RunSettings(new Actor.Timer("resume"), "", RailPolicy.defaults(), limits),
+            RunServices.none().withUnlocker(unlocker),
+            time,
+            both,
+            StepGuard.admitting(),
+            stop,
+            ClusterLock.NONE);
+    RunParts parts = RunParts.of(context, waits);
     run.steps().forEach(step -> step.upids().forEach(parts.settler()::claim));
     List<Finding> findings = new ArrayList<>();
     boolean allSettled = true;
@@ -141,7 +155,12 @@ public final class RunResumer {
         findings.add(
             switch (flight.intent().operation()) {
               case Operation.Call call -> settler.settle(call, Upid.parse(flight.upid()));
-              case Work work -> settler.settle(work, flight, context(flight, recorder, waits));
+              case Work work ->
+                  settler.settle(
+                      work,
+                      flight,
+                      CallRunner.workContext(
+                          step(flight.intent()), List.of(), context, parts, recorder));
             });
         allSettled &= settler.certain;
       } catch (RunWaits.Abandoned abandoned) {
@@ -153,7 +172,7 @@ public final class RunResumer {
       Run now = new Run(run.id(), records, run.damaged());
       for (JournalRecord.Intent shutdown : now.openRestarts()) {
         Hold hold = holds.get(shutdown.operation().vmid());
-        findings.add(startAgain(parts, recorder, now, shutdown, hold));
+        findings.add(startAgain(context, parts, recorder, now, shutdown, hold));
       }
     } catch (RunWaits.Abandoned abandoned) {
       allSettled = false;
@@ -168,6 +187,7 @@ public final class RunResumer {
   }
 
   private Finding startAgain(
+      RunContext context,
       RunParts parts,
       RunRecorder recorder,
       Run run,
@@ -192,13 +212,20 @@ public final class RunResumer {
             found.node(),
             null,
             StepCommand.of(start, found.node()));
-    var flight = new Run.InFlight(intent, null, null, List.of());
+    var flight = new Run.InFlight(intent, null, null, List.of(), null);
     var settler = new StepSettler(parts, recorder, flight, shutdown.at());
-    return found.settled() == null ? settler.send(start) : settler.end(found.settled());
+    return found.settled() == null ? settler.send(start, context) : settler.end(found.settled());
   }
 
-  private WorkContext context(Run.InFlight flight, RunRecorder recorder, RunWaits waits) {
-    return new WorkContext(flight.intent().step(), proxmox, observer, recorder, waits);
+  private static Step step(JournalRecord.Intent intent) {
+    return new Step(
+        intent.step(),
+        new TreeSet<>(),
+        intent.operation(),
+        intent.node(),
+        ChangeEffect.NONE,
+        0,
+        new TreeSet<>());
   }
 
   /** Settles a single step. */
@@ -235,39 +262,68 @@ public final class RunResumer {
     private CallSettlement settle(
         OperationWorker worker, Work work, Run.InFlight flight, WorkContext around) {
       try {
-        return worker.settle(
-            new CutOff(
-                intent.step(),
-                work,
-                intent.node(),
-                runBegan,
-                intent.at(),
-                Upid.parse(flight.upid()),
-                flight.marks()),
-            around);
+        CallSettlement last = lastCall(flight);
+        return last instanceof CallSettlement.OutOfReach
+            ? last
+            : worker.settle(
+                new CutOff(
+                    intent.step(),
+                    work,
+                    intent.node(),
+                    runBegan,
+                    intent.at(),
+                    Upid.parse(flight.upid()),
+                    flight.marks()),
+                around);
       } catch (ProxmoxException cannotAsk) {
         return new CallSettlement.OutOfReach(String.valueOf(cannotAsk.getMessage()));
       }
     }
 
+    /**
+     * Waits for the end of the last call that the step's worker has sent; null if there is none.
+     */
+    private @Nullable CallSettlement lastCall(Run.InFlight flight) {
+      JournalRecord.CallSent sent = flight.call();
+      if (sent == null || !(sent.operation() instanceof Operation.Call call) || call.makesGuest()) {
+        return null;
+      }
+      SentCall[] known = {
+        new SentCall(
+            sent.step(), call, sent.node(), sent.digest(), sent.at(), Upid.parse(flight.upid()))
+      };
+      CallSettlement asked =
+          parts
+              .settler()
+              .settle(
+                  known[0],
+                  _ -> {},
+                  found -> {
+                    known[0] = known[0].withTask(found);
+                    recorder.write(
+                        new JournalRecord.TaskKnown(recorder.now(), sent.step(), found.text()));
+                  });
+      return acted(asked, known[0]);
+    }
+
     /** Starts a container that the run shut down for a restart. */
-    Finding send(Operation.Start start) {
-      recorder.write(intent);
-      Upid upid = null;
-      try {
-        ApiCall call = new OperationCalls(SecretReference::locator).of(start, intent.node(), null);
-        upid = Upid.parse(proxmox.call(call).asText());
-      } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
-        // Proxmox may have received the call.
-      } catch (ProxmoxException refused) {
-        String why = String.valueOf(refused.getMessage());
-        return end(new CallSettlement.Failed(why, why, List.of()));
-      }
-      if (upid != null) {
-        parts.settler().claim(upid.text());
-        recorder.write(new JournalRecord.TaskKnown(recorder.now(), intent.step(), upid.text()));
-      }
-      Finding started = settle(start, upid);
+    Finding send(Operation.Start start, RunContext context) {
+      var attempts = new StepAttempts(step(intent), start, CallOptions.USUAL);
+      attempts.begin();
+      StepAttempt attempt =
+          new CallSender(context, parts, new BasisTracker(new TreeMap<>()), recorder)
+              .send(attempts, null, intent.node());
+      Finding started =
+          end(
+              switch (attempt) {
+                case StepAttempt.Retry retry -> new CallSettlement.NotDone(retry.reason());
+                case StepAttempt.End end when !end.settled() ->
+                    new CallSettlement.OutOfReach(end.message());
+                case StepAttempt.End end ->
+                    end.status() == StepStatus.DONE
+                        ? new CallSettlement.Done(end.message(), end.log())
+                        : new CallSettlement.Failed(end.message(), end.message(), end.log());
+              });
       return started.with(
           "container "
               + start.vmid()

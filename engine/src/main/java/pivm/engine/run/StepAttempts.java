@@ -1,7 +1,11 @@
 package pivm.engine.run;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
+import pivm.engine.run.work.CallOptions;
+import pivm.proxmox.ProxmoxException;
 
 /** Counts the attempts to execute a step. Instances are only used by a single thread. */
 final class StepAttempts {
@@ -19,9 +23,31 @@ final class StepAttempts {
   private int moves;
   private boolean waited;
 
-  StepAttempts(Step step, Operation.Call call) {
+  private @Nullable ProxmoxException refusal;
+  private final CallOptions options;
+
+  StepAttempts(Step step, Operation.Call call, CallOptions options) {
     this.step = step;
     this.call = call;
+    this.options = options;
+  }
+
+  CallOptions options() {
+    return options;
+  }
+
+  /** True if the call is a part of the step's work, and not the step itself. */
+  boolean isPart() {
+    return step.operation() instanceof Work;
+  }
+
+  void refused(@Nullable ProxmoxException error) {
+    refusal = error;
+  }
+
+  /** Returns the error that kept the last attempt from starting a task; null if there is none. */
+  @Nullable ProxmoxException refusal() {
+    return refusal;
   }
 
   Operation.Call call() {
@@ -34,6 +60,7 @@ final class StepAttempts {
 
   void begin() {
     tries++;
+    refusal = null;
   }
 
   int tries() {

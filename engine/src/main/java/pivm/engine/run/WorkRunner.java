@@ -75,13 +75,7 @@ final class WorkRunner {
 
   private StepAttempt.End work(Step step, OperationWorker worker, String node) {
     recorder.intent(step, 1, node, null);
-    var around =
-        new WorkContext(
-            step.id(),
-            context.connection().proxmox(),
-            context.connection().observer(),
-            recorder,
-            waits);
+    WorkContext around = CallRunner.workContext(step, List.of(), context, parts, recorder);
     try {
       WorkEnd end = worker.work(step.on(node), around);
       boolean settled = end.status() != StepStatus.UNSETTLED;

@@ -10,7 +10,10 @@ import pivm.engine.kinds.script.GuestSession;
 import pivm.engine.kinds.script.ScriptAnswer;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.SetupSnippet;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.SetupHandOver;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -105,10 +108,7 @@ final class CloudInit {
       snippets.takeBack(given, vmid, node, context);
     } else if (!agent) {
       context.waiting("for the guest to read its cloud-init drive");
-      Instant read = context.now().plus(READING);
-      while (context.now().isBefore(read)) {
-        context.pause(PAUSE);
-      }
+      context.await(Wait.upTo(READING).every(PAUSE), () -> "");
     }
     Result result =
         agent ? end(inside(vmid, node, context), given.id(), context) : new Result(null, false, "");
@@ -156,12 +156,16 @@ final class CloudInit {
    * user in the VM can read it.
    */
   private static void renewDrive(int vmid, String node, WorkContext context) {
+    String problem;
     try {
-      context.proxmox().call(ApiCall.put("/nodes/" + node + "/qemu/" + vmid + "/cloudinit"));
+      TaskEnd end = context.run(new Operation.RegenerateCloudInit(GuestType.QEMU, vmid), node);
+      problem = end.ok() ? null : end.exitStatus();
     } catch (ProxmoxException refused) {
+      problem = refused.getMessage();
+    }
+    if (problem != null) {
       context.remark(
-          "the setup script stays on its cloud-init drive until the next start: "
-              + refused.getMessage());
+          "the setup script stays on its cloud-init drive until the next start: " + problem);
     }
   }
 

@@ -5,10 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.SetupSnippet;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -59,7 +68,8 @@ final class Snippets {
       throws IOException, InterruptedException {
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     run(node, text, "put", snippet.volume(), Integer.toString(vmid), Integer.toString(bytes));
-    context.proxmox().call(ApiCall.put(config(vmid, node)).with("cicustom", snippet.cicustom()));
+    configure(
+        vmid, node, new TreeMap<>(Map.of("cicustom", Setting.of(snippet.cicustom()))), context);
   }
 
   /**
@@ -71,7 +81,7 @@ final class Snippets {
     String config = config(vmid, node);
     String named = context.proxmox().call(ApiCall.get(config)).asObject().text("cicustom");
     if (snippet.cicustom().equals(named)) {
-      context.proxmox().call(ApiCall.put(config).with("delete", "cicustom"));
+      configure(vmid, node, new TreeMap<>(), context);
     }
     try {
       run(node, null, "drop", snippet.volume());
@@ -97,5 +107,18 @@ final class Snippets {
 
   private static String config(int vmid, String node) {
     return "/nodes/" + node + "/qemu/" + vmid + "/config";
+  }
+
+  /**
+   * @param set the setting; empty to remove it
+   */
+  private static void configure(
+      int vmid, String node, SortedMap<String, Setting> set, WorkContext context) {
+    var delete = new TreeSet<>(set.isEmpty() ? List.of("cicustom") : List.<String>of());
+    TaskEnd end = context.run(new Operation.Configure(GuestType.QEMU, vmid, set, delete), node);
+    if (!end.ok()) {
+      throw new ProxmoxException.TaskFailed(
+          null, null, end.exitStatus(), ProxmoxException.Remedy.PERSON);
+    }
   }
 }

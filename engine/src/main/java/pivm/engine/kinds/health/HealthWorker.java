@@ -1,7 +1,5 @@
 package pivm.engine.kinds.health;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -11,6 +9,7 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.TimeSource;
@@ -18,7 +17,6 @@ import pivm.proxmox.command.NodeShell;
 
 /** Waits until guests are healthy. */
 public final class HealthWorker implements OperationWorker {
-  private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private final NodeShell nodes;
 
@@ -33,27 +31,17 @@ public final class HealthWorker implements OperationWorker {
     }
     var check =
         new HealthCheck(context.proxmox(), ContainerShell.over(nodes), TimeSource.system(), nodes);
-    Instant until = context.now().plus(healthOperation.health().within());
-    try {
-      while (true) {
-        String fault = fault(healthOperation, check, context);
-        if (fault == null) {
-          return WorkEnd.done(healthOperation.health().words());
-        }
-        if (!context.now().isBefore(until)) {
-          return WorkEnd.failed(
-              "it is not healthy after "
-                  + healthOperation.health().within().toSeconds()
-                  + " s: "
-                  + fault);
-        }
-        context.waiting(fault);
-        context.pause(PAUSE);
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.skipped("interrupted before its health check passed");
-    }
+    String fault =
+        context.await(
+            Wait.upTo(healthOperation.health().within()),
+            () -> fault(healthOperation, check, context));
+    return fault == null
+        ? WorkEnd.done(healthOperation.health().words())
+        : WorkEnd.failed(
+            "it is not healthy after "
+                + healthOperation.health().within().toSeconds()
+                + " s: "
+                + fault);
   }
 
   private static @Nullable String fault(

@@ -1,7 +1,6 @@
 package pivm.engine.kinds.reattach;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.AttachmentCalls;
@@ -9,6 +8,7 @@ import pivm.engine.model.plan.GuestAttachment;
 import pivm.engine.model.plan.ReattachOperation.RenewReplica;
 import pivm.engine.model.plan.ReattachOperation.RenewReplica.Means;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
@@ -72,15 +72,10 @@ record ReplicaRenewal(RenewReplica operation, AttachmentCalls calls, WorkContext
   }
 
   private boolean awaitRemoval() {
-    Instant until = context.now().plus(REMOVAL);
-    context.waiting("for Proxmox to remove the old replica");
-    while (present() != null) {
-      if (context.now().isAfter(until)) {
-        return false;
-      }
-      context.pause(PAUSE);
-    }
-    return true;
+    return context.await(
+            Wait.upTo(REMOVAL).every(PAUSE),
+            () -> present() == null ? null : "for Proxmox to remove the old replica")
+        == null;
   }
 
   /** Returns the error of a task that failed; null if all volumes are gone. */

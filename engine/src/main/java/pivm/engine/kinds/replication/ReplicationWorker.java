@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.plan.ReplicationRun;
@@ -12,6 +13,7 @@ import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
@@ -83,16 +85,17 @@ public final class ReplicationWorker implements OperationWorker {
           + ": "
           + ReplicationRun.command(job);
     }
-    while (context.now().isBefore(began.plus(LONGEST)) && !context.stopping()) {
-      Json.Obj status = context.proxmox().call(ApiCall.get(path + "/status")).asObject();
-      if (!status.has("pid") && status.integer("last_try", 0) >= since) {
-        return status.integer("fail_count", 0) == 0
-            ? null
-            : "failed: " + status.text("error", "see pvesr status on " + node).strip();
-      }
-      context.waiting("for the replication job " + job);
-      context.pause(POLL);
+    Predicate<Json.Obj> ended = now -> !now.has("pid") && now.integer("last_try", 0) >= since;
+    Json.Obj status =
+        context.await(
+            Wait.upTo(LONGEST).every(POLL).unlessStopped(),
+            () -> context.proxmox().call(ApiCall.get(path + "/status")).asObject(),
+            now -> ended.test(now) ? null : "for the replication job " + job);
+    if (!ended.test(status)) {
+      return "hasn't finished yet; follow it on " + node + " with: pvesr status";
     }
-    return "hasn't finished yet; follow it on " + node + " with: pvesr status";
+    return status.integer("fail_count", 0) == 0
+        ? null
+        : "failed: " + status.text("error", "see pvesr status on " + node).strip();
   }
 }

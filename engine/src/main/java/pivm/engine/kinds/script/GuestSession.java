@@ -6,13 +6,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /** Runs a script in one guest and controls that guest's power state. */
@@ -32,7 +33,7 @@ public final class GuestSession {
   private static final int WAIT_SECONDS = 8;
 
   private static final Duration BOOT = Duration.ofMinutes(3);
-  private static final Duration BETWEEN_PINGS = Duration.ofSeconds(2);
+
   private static final Duration BETWEEN_WAITS = Duration.ofSeconds(1);
 
   private final GuestScript script;
@@ -100,23 +101,33 @@ public final class GuestSession {
    */
   public String askWith(@Nullable String input, String... words)
       throws NoResponseException, InterruptedException {
-    Instant until = context.now().plus(SILENCE);
-    while (true) {
-      try {
-        return script.run(node, vmid, input, words);
-      } catch (IOException failed) {
-        String reason = String.valueOf(failed.getMessage());
-        if (!running()) {
-          throw new NoResponseException(
-              script.type().manifestName() + " " + vmid + " is no longer running (" + reason + ")");
-        }
-        if (!context.now().isBefore(until)) {
-          throw new NoResponseException(reason);
-        }
-        context.waiting(reason + "; trying again");
-        context.pause(PAUSE);
-      }
+    String[] output = {""};
+    String silence =
+        context.await(
+            Wait.upTo(SILENCE).every(PAUSE),
+            () -> {
+              try {
+                output[0] = script.run(node, vmid, input, words);
+                return null;
+              } catch (IOException failed) {
+                String reason = String.valueOf(failed.getMessage());
+                if (!running()) {
+                  throw new NoResponseException(
+                      script.type().manifestName()
+                          + " "
+                          + vmid
+                          + " is no longer running ("
+                          + reason
+                          + ")");
+                }
+                return reason;
+              }
+            },
+            reason -> reason == null ? null : reason + "; trying again");
+    if (silence != null) {
+      throw new NoResponseException(silence);
     }
+    return output[0];
   }
 
   /**
@@ -131,15 +142,15 @@ public final class GuestSession {
       followed = id;
       seen = 0;
     }
-    while (true) {
-      ScriptAnswer answer = poll(id);
-      seen += answer.log().size();
-      answer.log().forEach(this::logLine);
-      if (answer.state() != ScriptAnswer.State.RUNNING || !context.now().isBefore(deadline)) {
-        return answer;
-      }
-      context.pause(BETWEEN_WAITS);
-    }
+    return context.await(
+        Wait.upTo(Duration.between(context.now(), deadline)).every(BETWEEN_WAITS),
+        () -> {
+          ScriptAnswer answer = poll(id);
+          seen += answer.log().size();
+          answer.log().forEach(this::logLine);
+          return answer;
+        },
+        answer -> answer.state() == ScriptAnswer.State.RUNNING ? "" : null);
   }
 
   private ScriptAnswer poll(String id) throws NoResponseException, InterruptedException {
@@ -177,50 +188,42 @@ public final class GuestSession {
     }
   }
 
-  /** Starts a Proxmox task and waits for it to finish. */
-  public TaskEnd task(ApiCall call) {
-    Upid upid = Upid.parse(context.proxmox().call(call).asText());
-    return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid);
-  }
-
   public TaskEnd start() {
-    return task(ApiCall.post(path() + "/status/start"));
+    return context.run(new Operation.Start(type(), vmid), node);
   }
 
   /** Shuts the guest down without forcing it. */
+  public TaskEnd shutdown(int seconds) {
+    return context.run(new Operation.Shutdown(type(), vmid, seconds), node);
+  }
+
   public TaskEnd shutdown() {
-    return task(ApiCall.post(path() + "/status/shutdown").with("timeout", 180));
+    return shutdown(180);
   }
 
   public TaskEnd reboot() {
     TaskEnd end =
-        task(
-            ApiCall.post(path() + "/status/reboot")
-                .with("timeout", PatchOperation.RESTART_SECONDS));
+        context.run(new Operation.Reboot(type(), vmid, PatchOperation.RESTART_SECONDS), node);
     if (end.ok() && type() == GuestType.QEMU) {
       awaitAgent();
     }
     return end;
   }
 
-  /**
-   * Waits while a VM boots. A reboot task ends once the VM has shut down, and Proxmox starts the VM
-   * a moment later (qemu-server, src/PVE/CLI/qm.pm {@code cleanup}).
-   */
   private void awaitAgent() {
-    Instant until = context.now().plus(BOOT);
-    while (context.now().isBefore(until)) {
-      try {
-        context.proxmox().call(ApiCall.post(path() + "/agent/ping"));
-        return;
-      } catch (ProxmoxException booting) {
-        if (booting.concernsAllCalls()) {
-          throw booting;
-        }
-        context.waiting("for its guest agent");
-        context.pause(BETWEEN_PINGS);
-      }
-    }
+    context.await(
+        Wait.upTo(BOOT),
+        () -> {
+          try {
+            context.proxmox().call(ApiCall.post(path() + "/agent/ping"));
+            return null;
+          } catch (ProxmoxException booting) {
+            if (booting.concernsAllCalls()) {
+              throw booting;
+            }
+            return "for its guest agent";
+          }
+        });
   }
 
   public String path() {

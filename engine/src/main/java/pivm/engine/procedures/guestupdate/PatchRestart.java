@@ -10,13 +10,13 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /** Restarts one guest. */
 final class PatchRestart {
-  private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
-  private static final int HEALTH_TRIES = 12;
+  private static final Wait HEALTH = Wait.upTo(Duration.ofMinutes(1)).every(Duration.ofSeconds(5));
 
   private final PatchRun run;
   private final PatchOperation.Restarting reboot;
@@ -87,32 +87,29 @@ final class PatchRestart {
   /** Gives the services some time to start, then returns those that are still not running. */
   private List<String> failedServices(List<String> before)
       throws GuestSession.NoResponseException, InterruptedException {
-    var missing = new TreeSet<String>();
-    for (int tries = 0; tries < HEALTH_TRIES; tries++) {
-      missing.clear();
-      missing.addAll(before);
-      List.of(guest.ask("services").split("\\s+")).forEach(missing::remove);
-      if (missing.isEmpty()) {
-        break;
-      }
-      context.pause(HEALTH_PAUSE);
-    }
-    return List.copyOf(missing);
+    return context.await(
+        HEALTH,
+        () -> {
+          var missing = new TreeSet<>(before);
+          List.of(guest.ask("services").split("\\s+")).forEach(missing::remove);
+          return List.copyOf(missing);
+        },
+        missing -> missing.isEmpty() ? null : "");
   }
 
   /** The reason why the health check fails; null if it passes. */
   private @Nullable String healthProblem()
       throws GuestSession.NoResponseException, InterruptedException {
     String check = reboot.terms().healthCheck();
-    String problem = "";
-    for (int tries = 0; check != null && tries < HEALTH_TRIES; tries++) {
-      problem = guest.ask("health", check).strip();
-      if (problem.startsWith("health 0")) {
-        return null;
-      }
-      context.pause(HEALTH_PAUSE);
+    if (check == null) {
+      return null;
     }
-    return check == null
+    String problem =
+        context.await(
+            HEALTH,
+            () -> guest.ask("health", check).strip(),
+            output -> output.startsWith("health 0") ? null : "");
+    return problem.startsWith("health 0")
         ? null
         : "its health check has been failing since its restart, "
             + problem.replaceFirst("^health (\\d+) *", "ending with $1: ");

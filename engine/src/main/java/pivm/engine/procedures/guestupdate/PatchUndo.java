@@ -1,6 +1,5 @@
 package pivm.engine.procedures.guestupdate;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import pivm.engine.kinds.script.GuestSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
@@ -20,6 +20,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.SnapshotRefusals;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
@@ -32,10 +33,6 @@ import pivm.proxmox.Upid;
  * never used, because rolling back to one would discard the changes made after it was taken.
  */
 final class PatchUndo {
-  /** HA acts within about 20 seconds, and gives a guest a minute to shut down. */
-  private static final Duration HA_WAIT = Duration.ofMinutes(5);
-
-  private static final Duration POLL = Duration.ofSeconds(2);
 
   static final String MARK = "rolling back to the snapshot";
   static final String STOPPING = "stopping it through HA for the rollback";
@@ -76,10 +73,13 @@ final class PatchUndo {
         return "not rolled back: " + obstacle;
       }
       context.mark(MARK);
-      ApiCall rollback = ApiCall.post(guest.path() + "/snapshot/" + snapshot.name() + "/rollback");
+      var rollback = new Operation.Rollback(guest.type(), guest.vmid(), snapshot.name());
       return runsUnderHa(seen.guest(guest.vmid()))
-          ? underHa(rollback, snapshot.name(), start)
-          : ended(guest.task(rollback.with("start", start)), snapshot.name());
+          ? underHa(rollback, start)
+          : ended(
+              context.run(
+                  rollback, guest.node(), start ? CallOptions.with("start") : CallOptions.USUAL),
+              snapshot.name());
     } catch (ProxmoxException refused) {
       return "the rollback failed: " + refused.getMessage();
     }
@@ -103,35 +103,20 @@ final class PatchUndo {
    * Proxmox would stop and lock the guest without telling HA, which would try to start it until it
    * gives up.
    */
-  private String underHa(ApiCall rollback, String name, boolean start) {
+  private String underHa(Operation.Rollback rollback, boolean start) {
     context.mark(STOPPING);
-    guest.task(ApiCall.post(guest.path() + "/status/shutdown").with("timeout", 60));
     TaskEnd end = null;
+    boolean runs;
     try {
-      if (await(false)) {
-        end = guest.task(rollback);
+      if (guest.shutdown(60).ok()) {
+        end = context.run(rollback, guest.node());
       }
     } finally {
-      if (start) {
-        guest.start();
-      }
+      runs = !start || guest.start().ok();
     }
-    String words = end == null ? "not rolled back: HA did not stop it" : ended(end, name);
-    return !start || await(true)
-        ? words
-        : words + "; HA has not started it yet, see: ha-manager status";
-  }
-
-  private boolean await(boolean running) {
-    Instant until = context.now().plus(HA_WAIT);
-    while (guest.running() != running) {
-      if (!context.now().isBefore(until)) {
-        return false;
-      }
-      context.waiting("for HA to " + (running ? "start" : "stop") + " it");
-      context.pause(POLL);
-    }
-    return true;
+    String words =
+        end == null ? "not rolled back: HA did not stop it" : ended(end, rollback.name());
+    return runs ? words : words + "; HA has not started it yet, see: ha-manager status";
   }
 
   /** Describes the end of a rollback that was started before an interruption. */

@@ -2,7 +2,6 @@ package pivm.engine.procedures.maintenance;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +9,7 @@ import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephDaemons;
 import pivm.engine.procedures.node.CephHealth;
 import pivm.engine.procedures.node.NodeUpdate;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.Proxmox;
 
@@ -33,23 +33,24 @@ public record CephNode(NodeUpdate node) {
    */
   public @Nullable String awaitRecovery(int minutes) {
     WorkContext context = node.context();
-    Instant deadline = context.now().plus(Duration.ofMinutes(minutes));
-    CephHealth.Recovery best = null;
-    while (true) {
-      CephHealth.Recovery now = CephHealth.read(context.proxmox(), node.name());
-      if (now.problem() == null) {
-        return null;
-      }
-      if (best != null && now.isAhead(best)) {
-        deadline = context.now().plus(Duration.ofMinutes(minutes));
-      }
-      best = best == null ? now : best.best(now);
-      if (!context.now().isBefore(deadline) || context.stopping()) {
-        return now.problem();
-      }
-      context.waiting(node.name() + ": " + now.progress() + now.problem());
-      context.pause(PAUSE);
-    }
+    CephHealth.@Nullable Recovery[] best = {null};
+    boolean[] ahead = {false};
+    return context
+        .await(
+            Wait.upTo(Duration.ofMinutes(minutes))
+                .every(PAUSE)
+                .unlessStopped()
+                .extendedWhile(() -> ahead[0]),
+            () -> {
+              CephHealth.Recovery now = CephHealth.read(context.proxmox(), node.name());
+              CephHealth.Recovery before = best[0];
+              ahead[0] = before != null && now.isAhead(before);
+              best[0] = before == null ? now : before.best(now);
+              return now;
+            },
+            now ->
+                now.problem() == null ? null : node.name() + ": " + now.progress() + now.problem())
+        .problem();
   }
 
   /**
@@ -103,22 +104,19 @@ public record CephNode(NodeUpdate node) {
    * handle.
    */
   public void awaitOsds() {
-    Instant deadline = node.context().now().plus(STARTING);
-    while (true) {
-      List<String> down =
-          daemons().osds().stream()
-              .filter(osd -> !"up".equals(osd.text("status")) && osd.integer("in", 1) == 1)
-              .map(osd -> osd.text("name", "an OSD"))
-              .toList();
-      if (down.isEmpty()) {
-        return;
-      }
-      if (!node.context().now().isBefore(deadline)) {
-        node.context().remark(String.join(", ", down) + " of " + node.name() + " did not come up");
-        return;
-      }
-      node.context().waiting(String.join(", ", down) + " to come up");
-      node.context().pause(PAUSE);
+    List<String> down =
+        node.context()
+            .await(
+                Wait.upTo(STARTING).every(PAUSE),
+                () ->
+                    daemons().osds().stream()
+                        .filter(
+                            osd -> !"up".equals(osd.text("status")) && osd.integer("in", 1) == 1)
+                        .map(osd -> osd.text("name", "an OSD"))
+                        .toList(),
+                names -> names.isEmpty() ? null : String.join(", ", names) + " to come up");
+    if (!down.isEmpty()) {
+      node.context().remark(String.join(", ", down) + " of " + node.name() + " did not come up");
     }
   }
 

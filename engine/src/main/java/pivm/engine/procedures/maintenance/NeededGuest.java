@@ -1,7 +1,6 @@
 package pivm.engine.procedures.maintenance;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -24,7 +24,7 @@ import pivm.proxmox.command.NodeShell;
  * started.
  */
 public record NeededGuest(WorkContext context, NodeShell shell) {
-  private static final Duration PAUSE = Duration.ofSeconds(2);
+
   private static final Duration STORAGES = Duration.ofMinutes(5);
 
   /**
@@ -45,46 +45,38 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
     var check =
         new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
     String name = guest.type().manifestName() + " " + guest.vmid();
-    Instant until = context.now().plus(health.within());
-    while (true) {
-      String problem;
-      try {
-        HealthDiagnosis found = check.diagnose(guest, health);
-        if (found.works()) {
-          return;
-        }
-        problem = name + ": " + found.reason();
-      } catch (ProxmoxException unread) {
-        problem = name + ": " + String.valueOf(unread.getMessage()).strip();
-      }
-      if (context.stopping() || !context.now().isBefore(until)) {
-        context.remark(problem + "; the guests that depend on it are started anyway");
-        return;
-      }
-      context.waiting(problem);
-      context.pause(PAUSE);
+    String problem =
+        context.await(
+            Wait.upTo(health.within()).unlessStopped(),
+            () -> {
+              try {
+                HealthDiagnosis found = check.diagnose(guest, health);
+                return found.works() ? null : name + ": " + found.reason();
+              } catch (ProxmoxException unread) {
+                return name + ": " + String.valueOf(unread.getMessage()).strip();
+              }
+            });
+    if (problem != null) {
+      context.remark(problem + "; the guests that depend on it are started anyway");
     }
   }
 
   /** Waits until the online nodes report the storages that the guest serves as active. */
   void awaitServedStorages(ObservedGuest server) {
-    Instant until = context.now().plus(STORAGES);
-    while (!context.stopping() && context.now().isBefore(until)) {
-      Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      List<String> inactive =
-          seen.storages().values().stream()
-              .filter(storage -> Dependencies.of(seen).serves(server, storage))
-              .filter(storage ->
-                  seen.nodes().keySet().stream()
-                      .anyMatch(node ->
-                          seen.online(node) && storage.onNode(node) && !storage.usableOn(node)))
-              .map(Storage::id)
-              .toList();
-      if (inactive.isEmpty()) {
-        return;
-      }
-      context.waiting("for the storage " + String.join(", ", inactive));
-      context.pause(PAUSE);
-    }
+    context.await(
+        Wait.upTo(STORAGES).unlessStopped(),
+        () -> {
+          Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+          List<String> inactive =
+              seen.storages().values().stream()
+                  .filter(storage -> Dependencies.of(seen).serves(server, storage))
+                  .filter(storage ->
+                      seen.nodes().keySet().stream()
+                          .anyMatch(node ->
+                              seen.online(node) && storage.onNode(node) && !storage.usableOn(node)))
+                  .map(Storage::id)
+                  .toList();
+          return inactive.isEmpty() ? null : "for the storage " + String.join(", ", inactive);
+        });
   }
 }

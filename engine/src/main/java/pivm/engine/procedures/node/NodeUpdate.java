@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -80,18 +81,23 @@ public final class NodeUpdate {
   }
 
   private String repeated(Query query) throws IOException, InterruptedException {
-    Instant until = context.now().plus(SILENCE);
-    while (true) {
-      try {
-        return query.ask();
-      } catch (IOException failed) {
-        if (!context.now().isBefore(until)) {
-          throw failed;
-        }
-        context.waiting(failed.getMessage() + "; trying again");
-        context.pause(PAUSE);
-      }
+    String[] output = {""};
+    IOException silence =
+        context.<@Nullable IOException, RuntimeException>await(
+            Wait.upTo(SILENCE).every(PAUSE),
+            () -> {
+              try {
+                output[0] = query.ask();
+                return null;
+              } catch (IOException failed) {
+                return failed;
+              }
+            },
+            failed -> failed == null ? null : failed.getMessage() + "; trying again");
+    if (silence != null) {
+      throw silence;
     }
+    return output[0];
   }
 
   /**
@@ -99,16 +105,16 @@ public final class NodeUpdate {
    * still running.
    */
   public ScriptAnswer follow(String id, Instant deadline) throws IOException, InterruptedException {
-    int seen = 0;
-    while (true) {
-      ScriptAnswer answer = ScriptAnswer.parse(patch("poll", id, Integer.toString(seen)));
-      seen += answer.log().size();
-      answer.log().forEach(context::log);
-      if (answer.state() != ScriptAnswer.State.RUNNING || !context.now().isBefore(deadline)) {
-        return answer;
-      }
-      context.pause(PAUSE);
-    }
+    int[] seen = {0};
+    return context.await(
+        Wait.upTo(Duration.between(context.now(), deadline)).every(PAUSE),
+        () -> {
+          ScriptAnswer answer = ScriptAnswer.parse(patch("poll", id, Integer.toString(seen[0])));
+          seen[0] += answer.log().size();
+          answer.log().forEach(context::log);
+          return answer;
+        },
+        answer -> answer.state() == ScriptAnswer.State.RUNNING ? "" : null);
   }
 
   public TaskEnd task(ApiCall call) {

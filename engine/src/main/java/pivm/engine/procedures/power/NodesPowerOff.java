@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.PowerOperation;
@@ -37,7 +38,7 @@ record NodesPowerOff(
   WorkEnd run() throws InterruptedException {
     var switches = new ClusterSwitches(context.proxmox());
     Queue<String> problems = new ConcurrentLinkedQueue<>();
-    PowerWorker.Problem disarming =
+    WorkContext.Probe<@Nullable String, RuntimeException> disarming =
         () -> switches.arming() != Arming.DISARMING ? null : "HA's watchdogs are still active";
     if (off.ha() && PowerWorker.await(context, PowerWorker.HA, disarming) != null) {
       problems.add("HA has not released its watchdogs, so they may reset the nodes");
@@ -115,7 +116,7 @@ record NodesPowerOff(
   }
 
   private void awaitOffline(List<String> nodes) throws InterruptedException {
-    PowerWorker.Problem stillOn =
+    WorkContext.Probe<@Nullable String, RuntimeException> stillOn =
         () -> {
           var on = new TreeSet<>(new ClusterSwitches(context.proxmox()).otherNodesOnline());
           on.retainAll(nodes);

@@ -1,7 +1,6 @@
 package pivm.engine.procedures.power;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -15,23 +14,24 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.maintenance.NeededGuest;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 
 /** Executes the steps that shut down or start a cluster. Every step can safely be repeated. */
@@ -46,7 +46,6 @@ final class PowerWorker implements OperationWorker {
 
   private static final Duration CEPH = Duration.ofMinutes(10);
   private static final Duration STORAGE = Duration.ofMinutes(5);
-  private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private final Store store;
   private final NodeShell shell;
@@ -82,29 +81,12 @@ final class PowerWorker implements OperationWorker {
     }
   }
 
-  /** A check that is repeated. */
-  interface Problem {
-    /** Returns the problem, or null if there is none. */
-    @Nullable String find() throws InterruptedException;
-  }
-
   /** Waits until a problem is resolved; returns the problem on timeout. */
-  static @Nullable String await(WorkContext context, Duration limit, Problem check)
-      throws InterruptedException {
-    Instant until = context.now().plus(limit);
-    while (true) {
-      String problem;
-      try {
-        problem = check.find();
-      } catch (ProxmoxException unread) {
-        problem = String.valueOf(unread.getMessage()).strip();
-      }
-      if (problem == null || context.stopping() || !context.now().isBefore(until)) {
-        return problem;
-      }
-      context.waiting(problem);
-      context.pause(PAUSE);
-    }
+  static @Nullable String await(
+      WorkContext context,
+      Duration limit,
+      WorkContext.Probe<@Nullable String, RuntimeException> check) {
+    return context.awaitDespiteErrors(Wait.upTo(limit).unlessStopped(), check);
   }
 
   private WorkEnd begin(PowerOperation.BeginShutdown begin, WorkContext context)
@@ -169,30 +151,15 @@ final class PowerWorker implements OperationWorker {
     if (arming == Arming.ARMED || arming == Arming.FROZEN) {
       return "HA isn't disarmed";
     }
-    String problem =
-        task(context, call(guest, "shutdown").with("timeout", seconds).with("forceStop", true));
-    if (problem != null || arming.isHaInactive()) {
-      return problem;
-    }
-    return await(
-        context,
-        HA_IN_A_HURRY.plusSeconds(seconds),
-        () -> {
-          ObservedGuest now = context.observer().guest(guest.vmid());
-          return now != null && now.running() ? "HA has not stopped " + guest.subject() : null;
-        });
+    return problem(
+        context.run(
+            new Operation.Shutdown(guest.type(), guest.vmid(), seconds),
+            guest.node(),
+            CallOptions.with("forceStop").inAHurry(HA_IN_A_HURRY.plusSeconds(seconds))));
   }
 
-  private static ApiCall call(ObservedGuest guest, String verb) {
-    return ApiCall.post(
-        new GuestLocation(guest.type(), guest.vmid(), guest.node()).path() + "/status/" + verb);
-  }
-
-  /** Runs a task, and returns its error; null on success. */
-  private static @Nullable String task(WorkContext context, ApiCall call) {
-    Upid upid = Upid.parse(context.proxmox().call(call).asText());
-    TaskEnd end = upid == null ? null : context.follow(upid);
-    return end == null || end.ok() ? null : end.exitStatus();
+  private static @Nullable String problem(TaskEnd end) {
+    return end.ok() ? null : end.exitStatus();
   }
 
   static void attempt(String failure, Queue<String> problems, Runnable call) {
@@ -221,7 +188,8 @@ final class PowerWorker implements OperationWorker {
       await(context, STORAGE, () -> offlineStorage(guest, context));
       String problem;
       try {
-        problem = task(context, call(guest, "start"));
+        problem =
+            problem(context.run(new Operation.Start(guest.type(), guest.vmid()), guest.node()));
       } catch (ProxmoxException refused) {
         problem = refused.getMessage();
       }
@@ -231,16 +199,7 @@ final class PowerWorker implements OperationWorker {
         return WorkEnd.failed(
             name + " could not be started: " + problem + "; to retry: pivm cluster start");
       }
-      // If HA is armed and manages the guest, the task only sends a request to HA.
-      if (guest.byHa()) {
-        await(
-            context,
-            HA,
-            () -> {
-              ObservedGuest seen = context.observer().guest(on.guest());
-              return seen == null || seen.running() ? null : "for HA to start " + name;
-            });
-      }
+
       context.pause(Duration.ofSeconds(on.delay()));
     }
     started.add(on.guest());

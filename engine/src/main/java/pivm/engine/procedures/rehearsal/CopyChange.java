@@ -69,7 +69,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
   }
 
   private TaskEnd send(Operation.Call call) {
-    return CopyRemoval.send(context, call, copy.node(), null);
+    return context.run(call, copy.node());
   }
 
   private InsideCheck.Result upgrade(int original) throws IOException, InterruptedException {

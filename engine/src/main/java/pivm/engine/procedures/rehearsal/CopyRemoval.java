@@ -3,17 +3,15 @@ package pivm.engine.procedures.rehearsal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
-import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.Operation;
-import pivm.engine.model.plan.OperationCalls;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -23,26 +21,8 @@ import pivm.proxmox.json.Json;
 /** Removes copies. This is the only rehearsal code that stops or destroys a guest. */
 record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
 
-  private static final Duration PAUSE = Duration.ofSeconds(2);
-
   /** A backup job that covers all guests may have started to back up the copy. */
   private static final Duration LOCK_WAIT = Duration.ofMinutes(10);
-
-  /** Sends a call and waits for its task. */
-  static TaskEnd send(
-      WorkContext context, Operation.Call call, String node, @Nullable String digest) {
-    var calls = new OperationCalls(SecretReference::locator);
-    List<String> lines = Collections.synchronizedList(new ArrayList<>());
-    try {
-      Upid upid =
-          Upid.parse(
-              context.proxmox().answer(calls.of(call, node, digest), lines::add).data().asText());
-      return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid, _ -> {});
-    } catch (ProxmoxException.Refused | ProxmoxException.TaskFailed failed) {
-      // Proxmox's commands on a node wait for their task to finish, and fail if the task fails.
-      return new TaskEnd(false, String.valueOf(failed.getMessage()), lines);
-    }
-  }
 
   /**
    * Removes a copy that this step has just restored, whatever network it is on.
@@ -108,20 +88,21 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
    * even if PIVM is killed.
    */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
-    Instant until = context.now().plus(LOCK_WAIT);
-    while (true) {
-      boolean busy =
-          tasks(copy, "active", Instant.EPOCH).stream()
-              .anyMatch(task -> !task.has("endtime") && !task.text("type", "").endsWith("proxy"));
-      ObservedGuest guest = context.observer().guest(copy);
-      if (guest == null
-          || !(busy || "backup".equals(guest.lock()))
-          || (!context.now().isBefore(until) && !guest.isBeingCreated())) {
-        return guest;
-      }
-      context.waiting("a task is running on " + guest.subject());
-      context.pause(PAUSE);
-    }
+    @Nullable ObservedGuest[] guest = {null};
+    context.await(
+        Wait.upTo(LOCK_WAIT).extendedWhile(() -> guest[0] != null && guest[0].isBeingCreated()),
+        () -> {
+          boolean busy =
+              tasks(copy, "active", Instant.EPOCH).stream()
+                  .anyMatch(
+                      task -> !task.has("endtime") && !task.text("type", "").endsWith("proxy"));
+          ObservedGuest now = context.observer().guest(copy);
+          guest[0] = now;
+          return now != null && (busy || "backup".equals(now.lock()))
+              ? "a task is running on " + now.subject()
+              : null;
+        });
+    return guest[0];
   }
 
   private @Nullable String remove(ObservedGuest guest) {
@@ -134,7 +115,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     // The copy may already have stopped on its own, so only the result of the destroy call matters.
     for (Operation.Call call : calls) {
       try {
-        TaskEnd end = send(context, call, guest.node(), null);
+        TaskEnd end = context.run(call, guest.node());
         problem = end.ok() ? null : end.exitStatus();
       } catch (ProxmoxException refused) {
         if (refused.concernsAllCalls() || refused instanceof ProxmoxException.NodeUnreachable) {

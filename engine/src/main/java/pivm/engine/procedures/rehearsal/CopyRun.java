@@ -112,7 +112,7 @@ final class CopyRun {
     parameters.putAll(CopyMark.parameters(member.copy(), member.vmid()));
     goOn("restoring " + member.backup() + " as " + member.copy());
     Instant began = context.now();
-    TaskEnd restored = send(new Operation.Create(member.type(), member.copy(), parameters), null);
+    TaskEnd restored = send(new Operation.Create(member.type(), member.copy(), parameters));
     restoring = Duration.between(began, context.now());
     if (!restored.ok()) {
       return failed("its backup can't be restored", taskOutput(restored));
@@ -182,7 +182,7 @@ final class CopyRun {
     phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();
     goOn("starting its copy");
-    TaskEnd started = send(new Operation.Start(member.type(), member.copy()), null);
+    TaskEnd started = send(new Operation.Start(member.type(), member.copy()));
     if (!started.ok()) {
       return new InsideCheck.Result(
           HealthDiagnosis.State.FAILS, "it doesn't start", taskOutput(started));
@@ -213,9 +213,7 @@ final class CopyRun {
     }
     network.open();
     if (!cards.isEmpty() || !shared(config).isEmpty()) {
-      send(
-          new Operation.Configure(member.type(), member.copy(), cards, shared(config)),
-          config.digest());
+      send(new Operation.Configure(member.type(), member.copy(), cards, shared(config)));
       config = config();
     }
     var left = new TreeSet<>(CopyMark.connected(config));
@@ -248,8 +246,8 @@ final class CopyRun {
     return config;
   }
 
-  private TaskEnd send(Operation.Call call, @Nullable String digest) {
-    return CopyRemoval.send(context, call, copy.node(), digest);
+  private TaskEnd send(Operation.Call call) {
+    return context.run(call, copy.node());
   }
 
   RehearsalResult failed(String reason, List<String> output) {

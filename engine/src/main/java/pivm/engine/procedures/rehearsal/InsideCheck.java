@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +14,7 @@ import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -61,21 +61,20 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
           ? Result.unknown(health == null ? "no health check is declared" : "it has no guest agent")
           : stopped();
     }
-    Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
-    while (true) {
-      Result result = checkOnce(health);
-      if (result.state() == HealthDiagnosis.State.WORKS) {
-        return result;
-      }
-      if (!running()) {
-        return stopped();
-      }
-      if (context.stopping() || !context.now().isBefore(until)) {
-        return result.state() == HealthDiagnosis.State.FAILS ? explained(result) : result;
-      }
-      context.waiting(result.reason());
-      context.pause(PAUSE);
-    }
+    Result result =
+        context.await(
+            Wait.upTo(health.within().plus(vm ? VM_BOOT : Duration.ZERO)).unlessStopped(),
+            () -> {
+              Result now = checkOnce(health);
+              return now.state() == HealthDiagnosis.State.WORKS || running() ? now : stopped();
+            },
+            now ->
+                now.state() == HealthDiagnosis.State.WORKS || now.equals(stopped())
+                    ? null
+                    : now.reason());
+    return result.state() == HealthDiagnosis.State.FAILS && !result.equals(stopped())
+        ? explained(result)
+        : result;
   }
 
   private static Result stopped() {

@@ -65,4 +65,10 @@ public final class RunWaits {
       stop.ask();
     }
   }
+
+  /** Returns the exception that ends a step whose thread was interrupted. */
+  public Abandoned interrupted() {
+    stop.ask();
+    return new Abandoned();
+  }
 }

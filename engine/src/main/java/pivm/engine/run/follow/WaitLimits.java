@@ -59,4 +59,10 @@ public record WaitLimits(
     Duration pause = retryPause.multipliedBy(1L << Math.min(tries - 1, 10));
     return pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
   }
+
+  /** Returns limits under which a call is sent once, and a lost answer is only looked for once. */
+  public WaitLimits hurried(Duration forHa) {
+    return new WaitLimits(
+        perNode, total, 1, retryPause, lockPoll, forHa, Duration.ZERO, Duration.ZERO);
+  }
 }

@@ -143,4 +143,16 @@ public sealed interface JournalRecord {
    *     settled} (by a later run)
    */
   record RunEnded(Instant at, String result, String message) implements JournalRecord {}
+
+  /**
+   * A step's worker is about to send a call about a guest. The members are those of {@link Intent}.
+   */
+  record CallSent(
+      Instant at,
+      String step,
+      Operation operation,
+      String node,
+      @Nullable String digest,
+      String command)
+      implements JournalRecord {}
 }

@@ -40,17 +40,18 @@ final class RecordForm {
               new Adapter<>(Verdict.class, RecordForm::verdict, RecordForm::verdict),
               new Adapter<>(FieldChange.class, RecordForm::field, RecordForm::field)),
           "record",
-          Map.of(
-              "run-started", JournalRecord.RunStarted.class,
-              "intent", JournalRecord.Intent.class,
-              "changing", JournalRecord.Changing.class,
-              "task", JournalRecord.TaskKnown.class,
-              "mark", JournalRecord.Mark.class,
-              "settled", JournalRecord.Settled.class,
-              "outcome", JournalRecord.Outcome.class,
-              "remark", JournalRecord.Remark.class,
-              "removing", JournalRecord.Removing.class,
-              "run-ended", JournalRecord.RunEnded.class));
+          Map.ofEntries(
+              Map.entry("run-started", JournalRecord.RunStarted.class),
+              Map.entry("intent", JournalRecord.Intent.class),
+              Map.entry("changing", JournalRecord.Changing.class),
+              Map.entry("task", JournalRecord.TaskKnown.class),
+              Map.entry("mark", JournalRecord.Mark.class),
+              Map.entry("settled", JournalRecord.Settled.class),
+              Map.entry("outcome", JournalRecord.Outcome.class),
+              Map.entry("remark", JournalRecord.Remark.class),
+              Map.entry("removing", JournalRecord.Removing.class),
+              Map.entry("run-ended", JournalRecord.RunEnded.class),
+              Map.entry("call", JournalRecord.CallSent.class)));
 
   static Json.Obj write(JournalRecord journalRecord) {
     Json.Builder form = Json.object().put("at", journalRecord.at().toString());

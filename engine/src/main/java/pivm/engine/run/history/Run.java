@@ -34,28 +34,34 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
    * @param removing fingerprint of the incomplete guest that was being removed; null if there is
    *     none
    * @param marks the step's completed parts
+   * @param call the last call that the step's worker has sent; null if there is none
    */
   public record InFlight(
       JournalRecord.Intent intent,
       @Nullable String upid,
       @Nullable String removing,
-      List<String> marks) {
+      List<String> marks,
+      JournalRecord.@Nullable CallSent call) {
     public InFlight {
       marks = List.copyOf(marks);
     }
 
     InFlight withTask(String found) {
-      return new InFlight(intent, found, removing, marks);
+      return new InFlight(intent, found, removing, marks, call);
+    }
+
+    InFlight withCall(JournalRecord.CallSent sent) {
+      return new InFlight(intent, null, null, marks, sent);
     }
 
     InFlight withRemoving(String fingerprint) {
-      return new InFlight(intent, upid, fingerprint, marks);
+      return new InFlight(intent, upid, fingerprint, marks, call);
     }
 
     InFlight withMark(String text) {
       List<String> more = new ArrayList<>(marks);
       more.add(text);
-      return new InFlight(intent, upid, removing, more);
+      return new InFlight(intent, upid, removing, more, call);
     }
   }
 
@@ -103,7 +109,9 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     for (JournalRecord journalRecord : records) {
       switch (journalRecord) {
         case JournalRecord.Intent intent ->
-            open.put(intent.step(), new InFlight(intent, null, null, List.of()));
+            open.put(intent.step(), new InFlight(intent, null, null, List.of(), null));
+        case JournalRecord.CallSent call ->
+            open.computeIfPresent(call.step(), (_, flight) -> flight.withCall(call));
         case JournalRecord.TaskKnown task ->
             open.computeIfPresent(task.step(), (_, flight) -> flight.withTask(task.upid()));
         case JournalRecord.Removing removing ->
@@ -180,6 +188,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
             JournalRecord.Mark _,
             JournalRecord.Remark _,
             JournalRecord.Removing _,
+            JournalRecord.CallSent _,
             JournalRecord.RunEnded _ -> {}
       }
     }
@@ -189,5 +198,13 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   private static StepRecord step(Map<String, StepRecord> steps, String id) {
     return steps.computeIfAbsent(
         id, _ -> new StepRecord(id, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null));
+  }
+
+  /** Returns the calls that workers have sent, in their order. */
+  public List<JournalRecord.CallSent> calls() {
+    return records.stream()
+        .filter(JournalRecord.CallSent.class::isInstance)
+        .map(JournalRecord.CallSent.class::cast)
+        .toList();
   }
 }

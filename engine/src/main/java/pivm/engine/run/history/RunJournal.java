@@ -27,6 +27,7 @@ public final class RunJournal implements Journal, AutoCloseable {
           JournalRecord.Mark _,
           JournalRecord.Outcome _,
           JournalRecord.Removing _,
+          JournalRecord.CallSent _,
           JournalRecord.RunEnded _ ->
           true;
       case JournalRecord.Changing _,

@@ -51,6 +51,7 @@ public final class UnfinishedJournal {
             case JournalRecord.Intent intent ->
                 open.contains(intent.step()) || restarts.contains(intent.step());
             case JournalRecord.Outcome outcome -> restarts.contains(outcome.step());
+            case JournalRecord.CallSent call -> open.contains(call.step());
             case JournalRecord.Mark mark -> open.contains(mark.step());
             case JournalRecord.Removing removing -> open.contains(removing.step());
             case JournalRecord.TaskKnown task -> tasks++ < LAST_TASKS || open.contains(task.step());

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepCommand;
 import pivm.engine.model.plan.StepStatus;
@@ -134,5 +135,12 @@ public final class RunRecorder {
 
   public StepResult notBegun(Step step, StepStatus status, String message) {
     return new StepResult(step.id(), status, message, Duration.ZERO, List.of());
+  }
+
+  /** Records a call that a step's worker is about to send. */
+  public void call(Step step, Operation.Call call, String node, @Nullable String digest) {
+    write(
+        new JournalRecord.CallSent(
+            now(), step.id(), call, node, digest, StepCommand.of(call, node)));
   }
 }

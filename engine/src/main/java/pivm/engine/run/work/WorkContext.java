@@ -6,7 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.TaskEnd;
@@ -14,7 +17,9 @@ import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunRecorder;
+import pivm.engine.run.progress.StepResult;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
@@ -33,8 +38,29 @@ public final class WorkContext {
   private final TaskFollower tasks;
   private final Deque<String> log = new ArrayDeque<>();
 
+  private final Calls calls;
+  private final List<StepResult> unmet;
+
+  /** Sends a worker's calls about guests; see {@link #run(Operation.Call, String)}. */
+  public interface Calls {
+    TaskEnd run(Operation.Call call, String node, CallOptions options);
+  }
+
+  /** Reads the current state of something that a worker waits for. */
+  public interface Probe<T extends @Nullable Object, E extends Exception> {
+    T read() throws E, InterruptedException;
+  }
+
   public WorkContext(
-      String step, Proxmox proxmox, Observer observer, RunRecorder recorder, RunWaits waits) {
+      String step,
+      Proxmox proxmox,
+      Observer observer,
+      RunRecorder recorder,
+      RunWaits waits,
+      Calls calls,
+      List<StepResult> unmet) {
+    this.calls = calls;
+    this.unmet = List.copyOf(unmet);
     this.step = step;
     this.proxmox = proxmox;
     this.observer = observer;
@@ -53,6 +79,87 @@ public final class WorkContext {
 
   public Instant now() {
     return recorder.now();
+  }
+
+  /** Returns the results of the steps that this one follows although they didn't succeed. */
+  public List<StepResult> unmet() {
+    return unmet;
+  }
+
+  /**
+   * Sends a call about a guest and waits for its effect. Like a step, the call is journalled, waits
+   * for the guest's lock, and is retried if it had no effect; a lost answer is settled.
+   *
+   * @param node the guest's expected node; the call follows a guest that has moved
+   * @return a failure if the task fails, or if Proxmox refuses the call for no specific reason
+   * @throws pivm.proxmox.ProxmoxException for any other refusal, if the guest is gone or stays
+   *     locked, and if the result stays unknown
+   */
+  public TaskEnd run(Operation.Call call, String node) {
+    return run(call, node, CallOptions.USUAL);
+  }
+
+  public TaskEnd run(Operation.Call call, String node, CallOptions options) {
+    TaskEnd end = calls.run(call, node, options);
+    end.log().forEach(this::keep);
+    return end;
+  }
+
+  /**
+   * Waits until a problem is gone, and shows it to the user in the meantime.
+   *
+   * @param problem returns null when the wait is over
+   * @return the problem that is left at the end of the wait; null if there is none
+   */
+  public <E extends Exception> @Nullable String await(Wait wait, Probe<@Nullable String, E> problem)
+      throws E {
+    return this.<@Nullable String, E>await(wait, problem, found -> found);
+  }
+
+  /**
+   * Reads a state again and again until it is the wanted one, or the wait ends.
+   *
+   * @param pending returns null for the wanted state; otherwise the reason to show, which may be
+   *     empty
+   * @return the last state
+   */
+  public <T extends @Nullable Object, E extends Exception> T await(
+      Wait wait, Probe<T, E> probe, Function<T, @Nullable String> pending) throws E {
+    Instant until = now().plus(wait.limit());
+    while (true) {
+      T state;
+      try {
+        state = probe.read();
+      } catch (InterruptedException interrupted) {
+        throw waits.interrupted();
+      }
+      String reason = pending.apply(state);
+      if (reason == null) {
+        return state;
+      }
+      until = wait.progress().getAsBoolean() ? now().plus(wait.limit()) : until;
+      if (!now().isBefore(until) || (wait.stoppable() && stopping())) {
+        return state;
+      }
+      if (!reason.isEmpty()) {
+        waiting(reason);
+      }
+      pause(wait.poll());
+    }
+  }
+
+  /** Like {@link #await(Wait, Probe)}, but an error of Proxmox counts as the problem. */
+  public @Nullable String awaitDespiteErrors(
+      Wait wait, Probe<@Nullable String, RuntimeException> problem) {
+    return await(
+        wait,
+        () -> {
+          try {
+            return problem.read();
+          } catch (ProxmoxException unread) {
+            return String.valueOf(unread.getMessage()).strip();
+          }
+        });
   }
 
   /**
@@ -95,13 +202,17 @@ public final class WorkContext {
 
   /** Reports a log line; the last few lines are recorded in the journal. */
   public void log(String line) {
+    keep(line);
+    recorder.log(step, line);
+  }
+
+  private void keep(String line) {
     synchronized (log) {
       log.addLast(line);
       if (log.size() > MAX_LOG_LINES) {
         log.removeFirst();
       }
     }
-    recorder.log(step, line);
   }
 
   public List<String> logged() {

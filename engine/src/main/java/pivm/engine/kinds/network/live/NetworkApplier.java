@@ -11,6 +11,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
@@ -140,12 +141,11 @@ final class NetworkApplier {
       WorkContext context)
       throws InterruptedException {
     String node = apply.node();
-    String problem = reach.problem(node);
-    while (problem != null && context.now().isBefore(until)) {
-      context.waiting("a new connection to " + node + ": " + problem);
-      context.pause(PAUSE);
-      problem = reach.problem(node);
-    }
+    String problem =
+        context.await(
+            Wait.upTo(Duration.between(context.now(), until)).every(PAUSE),
+            () -> reach.problem(node),
+            found -> found == null ? null : "a new connection to " + node + ": " + found);
     if (problem != null) {
       return awaitRevert(apply, id, problem, context);
     }
@@ -268,13 +268,11 @@ final class NetworkApplier {
       NetworkOperation.Apply apply, String id, String problem, WorkContext context)
       throws InterruptedException {
     String node = apply.node();
-    Instant end = context.now().plus(RETURN);
-    String since = reach.problem(node);
-    while (since != null && context.now().isBefore(end)) {
-      context.waiting(node + " to revert its network");
-      context.pause(PAUSE);
-      since = reach.problem(node);
-    }
+    String since =
+        context.await(
+            Wait.upTo(RETURN).every(PAUSE),
+            () -> reach.problem(node),
+            found -> found == null ? null : node + " to revert its network");
     if (since != null) {
       return WorkEnd.unsettled(
           node
