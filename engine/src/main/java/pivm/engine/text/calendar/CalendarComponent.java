@@ -1,5 +1,6 @@
 package pivm.engine.text.calendar;
 
+import java.util.BitSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -7,37 +8,37 @@ import java.util.stream.IntStream;
 /** A component of a calendar expression, such as the hour, and the numbers that it matches. */
 final class CalendarComponent {
 
-  /**
-   * Every {@code step}-th number from {@code first} to {@code last}.
-   *
-   * @param fromEnd true to count backwards from the end of the month ({@code ~1} is the last day)
-   */
-  record Range(int first, int last, int step, boolean fromEnd) {
-    boolean matches(int value) {
-      return value >= first && value <= last && (value - first) % step == 0;
-    }
-  }
+  /** Every {@code step}-th number from {@code first} to {@code last}. */
+record Range(int first, int last, int step) {}
 
-  private final List<Range> ranges;
+  private final BitSet numbers = new BitSet();
+
+/** True if the numbers count backwards from the end of the month ({@code ~1} is the last day). */
+private final boolean fromEnd;
 
   /** True if it was written in a way that systemd refuses. */
   private final boolean foreign;
 
   CalendarComponent(List<Range> ranges) {
-    this(ranges, false);
+    this(ranges, false, false);
   }
 
-  private CalendarComponent(List<Range> ranges, boolean foreign) {
-    this.ranges = List.copyOf(ranges);
+  private CalendarComponent(List<Range> ranges, boolean fromEnd, boolean foreign) {
+for (Range range : ranges) {
+for (long number = range.first(); number <= range.last(); number += range.step()) {
+numbers.set((int) number);
+}
+}
+this.fromEnd = fromEnd;
     this.foreign = foreign;
   }
 
   static CalendarComponent any(int least, int greatest) {
-    return new CalendarComponent(List.of(new Range(least, greatest, 1, false)));
+    return new CalendarComponent(List.of(new Range(least, greatest, 1)));
   }
 
   static CalendarComponent only(int value) {
-    return new CalendarComponent(List.of(new Range(value, value, 1, false)));
+    return new CalendarComponent(List.of(new Range(value, value, 1)));
   }
 
   /**
@@ -55,7 +56,7 @@ final class CalendarComponent {
       // systemd refuses a step that never repeats.
       foreign |= part.contains("/") && range.last() - range.first() < range.step();
     }
-    return new CalendarComponent(ranges, foreign || (fromEnd && text.equals("*")));
+    return new CalendarComponent(ranges, fromEnd, foreign || (fromEnd && text.equals("*")));
   }
 
   private static Range range(String part, int least, int greatest, boolean fromEnd) {
@@ -63,7 +64,7 @@ final class CalendarComponent {
     String base = slash < 0 ? part : part.substring(0, slash);
     int step = slash < 0 ? 1 : number(part.substring(slash + 1), 1, Integer.MAX_VALUE);
     if (base.equals("*")) {
-      return new Range(least, greatest, step, fromEnd);
+      return new Range(least, greatest, step);
     }
     int dots = base.indexOf("..");
     if (dots >= 0) {
@@ -72,14 +73,14 @@ final class CalendarComponent {
       if (first > last) {
         throw new IllegalArgumentException("'" + base + "' is a range that ends before it starts");
       }
-      return new Range(first, last, step, fromEnd);
+      return new Range(first, last, step);
     }
     int only = number(base, least, greatest);
     if (fromEnd && slash >= 0) {
       // The steps lead towards the end of the month.
-      return new Range((only - 1) % step + 1, only, step, true);
+      return new Range((only - 1) % step + 1, only, step);
     }
-    return new Range(only, slash < 0 ? only : greatest, step, fromEnd);
+    return new Range(only, slash < 0 ? only : greatest, step);
   }
 
   static int number(String text, int least, int greatest) {
@@ -96,30 +97,31 @@ final class CalendarComponent {
   }
 
   boolean matches(int value) {
-    return ranges.stream().anyMatch(range -> range.matches(value));
-  }
+    return numbers.get(value); }
+
+/** Returns the first matching number from the given one on; -1 if there is none. */
+int from(int value) { return numbers.nextSetBit(value); }
 
   boolean isForeign() {
     return foreign;
   }
 
   boolean countsFromEnd() {
-    return ranges.getFirst().fromEnd();
+    return fromEnd;
   }
 
   /** Lists the matching numbers, or returns a star if all of them match. */
   String listed(int least, int greatest) {
-    List<String> numbers =
+    List<String> listed =
         IntStream.rangeClosed(least, greatest)
             .filter(this::matches)
             .mapToObj(number -> (number < 10 ? "0" : "") + number)
             .toList();
-    return numbers.size() > greatest - least ? "*" : String.join(",", numbers);
+    return listed.size() > greatest - least ? "*" : String.join(",", listed);
   }
 
   /** Variant of {@link #matches} for a day in a month of the given length. */
   boolean matchesDay(int day, int length) {
-    return ranges.stream()
-        .anyMatch(range -> range.matches(range.fromEnd() ? length - day + 1 : day));
+    return matches(fromEnd ? length - day + 1 : day);
   }
 }

@@ -325,25 +325,16 @@ public final class CalendarExpression {
 
   /** Returns the first matching time of day at or after the given time. */
   private @Nullable LocalTime first(LocalTime from) {
-    for (int hour = from.getHour(); hour < 24; hour++) {
-      if (!hours.matches(hour)) {
-        continue;
-      }
-      boolean sameHour = hour == from.getHour();
-      for (int minute = sameHour ? from.getMinute() : 0; minute < 60; minute++) {
-        if (!minutes.matches(minute)) {
-          continue;
-        }
-        boolean sameMinute = sameHour && minute == from.getMinute();
-        for (int second = sameMinute ? from.getSecond() : 0; second < 60; second++) {
-          if (seconds.matches(second)) {
-            return LocalTime.of(hour, minute, second);
-          }
-        }
-      }
-    }
-    return null;
-  }
+    for (int hour = hours.from(from.getHour()); hour >= 0; hour = hours.from(hour + 1)) {
+boolean sameHour = hour == from.getHour();
+for (int minute = minutes.from(sameHour ? from.getMinute() : 0); minute >= 0; minute = minutes.from(minute + 1)) {
+int second = seconds.from(sameHour && minute == from.getMinute() ? from.getSecond() : 0);
+if (second >= 0) {
+return LocalTime.of(hour, minute, second);
+}
+}
+}
+return null; }
 
   @Override
   public String toString() {

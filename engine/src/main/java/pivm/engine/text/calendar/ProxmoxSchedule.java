@@ -93,7 +93,7 @@ public final class ProxmoxSchedule {
     String text = parts.group(group) == null ? absent : parts.group(group);
     if (text.startsWith("*")) {
       int step = text.length() == 1 ? 1 : CalendarComponent.number(text.substring(2), 1, greatest);
-      return new CalendarComponent(List.of(new Range(least, greatest, step, false)));
+      return new CalendarComponent(List.of(new Range(least, greatest, step)));
     }
     List<Range> ranges = new ArrayList<>();
     for (String one : text.split(",", -1)) {
@@ -117,6 +117,6 @@ public final class ProxmoxSchedule {
       throw new IllegalArgumentException("'" + text + "' is a range that ends before it starts");
     }
     int step = range.group(3) == null ? 1 : CalendarComponent.number(range.group(3), 0, greatest);
-    return step == 0 ? new Range(first, first, 1, false) : new Range(first, last, step, false);
+    return step == 0 ? new Range(first, first, 1) : new Range(first, last, step);
   }
 }
