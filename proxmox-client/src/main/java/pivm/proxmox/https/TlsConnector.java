@@ -1,5 +1,7 @@
 package pivm.proxmox.https;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -43,8 +45,13 @@ public final class TlsConnector {
    */
   private static final String[] QUICK_GROUPS = {"x25519"};
 
-  private final Set<CertificateFingerprint> pinned;
-  private final ReentrantLock lock = new ReentrantLock();
+  /**
+ * Connectors with the same pins share their TLS sessions, so that a process which runs many commands
+ * can skip most of each handshake.
+ */
+private static final Map<Set<CertificateFingerprint>, SSLSocketFactory> PINNED = new ConcurrentHashMap<>();
+
+private final Set<CertificateFingerprint> pinned; private final ReentrantLock lock = new ReentrantLock();
   private @Nullable SSLSocketFactory cachedFactory;
 
   /**
@@ -87,7 +94,7 @@ public final class TlsConnector {
     try {
       SSLSocketFactory factory = cachedFactory;
       if (factory == null) {
-        factory = context(pinned).getSocketFactory();
+        factory = pinned.isEmpty() ? context(pinned).getSocketFactory() : PINNED.computeIfAbsent(pinned, pins -> context(pins).getSocketFactory());
         cachedFactory = factory;
       }
       return factory;
