@@ -220,20 +220,9 @@ class ClusterPowerTest {
     }
     Store.Held timer = new FileStore(records).lock("apply");
     assertThat(pivm.run("cluster", "start", "--yes", "--wait", "0").err()).contains("another run");
-    // The first two managers find out that the nodes are back, and that the timer is running.
-    var managers = new AtomicInteger();
-    Faults.in(simulation.cluster())
-        .once(
-            request -> {
-              if (request.path().endsWith("/certificates/info")
-                  && managers.incrementAndGet() == 3) {
-                timer.close();
-              }
-              return false;
-            },
-            new Fault.ErrorResponse(500, "never"));
-    InProcess.Result up = pivm.run("cluster", "start", "--yes");
-    assertThat(up.err()).contains("Waiting for another run to finish.");
+    var screen = new Typist();
+screen.whenShown("waits: for another run", 1, timer::close);
+assertThat(pivm.run(screen, "cluster", "start", "--yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(running()).isEqualTo(before);
   }
 

@@ -78,7 +78,7 @@ class TwoClustersTest {
     Store busy = FileStores.all(state()).getFirst();
     try (var held = busy.lock("apply")) {
       assertThat(held).isNotNull();
-      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests", "--yes").err())
+      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests", "--yes", "--no-wait").err())
           .contains("another run");
       assertThat(check(on(other), ExitCode.DONE, "history", "--json").out()).isEqualTo("[]\n");
       check(on(other), ExitCode.DONE, "apply", "guests", "--yes");
@@ -114,7 +114,7 @@ class TwoClustersTest {
     try (var held = new FileStore(state()).lock("apply")) {
       assertThat(held).isNotNull();
       assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");
-      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests").err()).contains("another run");
+      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests", "--no-wait").err()).contains("another run");
     }
     assertThat(FileStores.all(state())).isEmpty();
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");

@@ -89,9 +89,7 @@ final class Operator {
     PlanningResult again = plan(manifest);
     assertThat(again.plan().steps()).as("left to do: %s", again.plan().changes()).isEmpty();
     assertThat(again.plan().obstacles()).isEmpty();
-    try (PlanApplier application = PlanApplier.begin(context, "e2e")) {
-      application.remember(planned, again);
-    }
+    PlanApplier.remember(context.store(), planned, again);
     return planned;
   }
 

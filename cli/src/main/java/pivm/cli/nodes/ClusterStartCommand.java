@@ -20,7 +20,7 @@ import pivm.proxmox.TimeSource;
 final class ClusterStartCommand implements Command {
   private static final int WAIT_SECONDS = 600;
   private static final Duration PAUSE = Duration.ofSeconds(5);
-  private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
+  
 
   @Override
   public void declare(CommandOptions options) {
@@ -37,25 +37,7 @@ final class ClusterStartCommand implements Command {
     boolean forget = call.parsed().has("--forget");
     int seconds = call.parsed().number("--wait", shows || forget ? 0 : WAIT_SECONDS, 0, 86_400);
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
-    boolean told = false;
-    while (true) {
-      try {
-        return start(call, shows, forget);
-      } catch (PivmException failure) {
-        if (!isAnotherRun(failure) || (seconds == 0 && call.parsed().has("--wait"))) {
-          throw failure;
-        }
-        if (!told) {
-          call.printProgress("Waiting for another run to finish.");
-          told = true;
-        }
-        TimeSource.system().sleep(BETWEEN_TRIES);
-      }
-    }
-  }
-
-  private static ExitCode start(CommandCall call, boolean shows, boolean forget)
-      throws InterruptedException {
+    
     try (ClusterManager manager = PowerManager.open(call)) {
       if (manager.power().unfinished() == null) {
         call.printProgress("There is no cluster shutdown to undo; nothing to do.");
@@ -66,7 +48,8 @@ final class ClusterStartCommand implements Command {
         flow.show();
         return flow.shown();
       }
-      ExitCode exit = flow.apply();
+      boolean now = seconds == 0 && call.parsed().has("--wait");
+ExitCode exit = (now ? flow.impatient() : flow).apply();
       String left = flow.outcome().run() == null ? null : manager.power().unfinished();
       if (left != null) {
         call.printProgress("Not finished: " + left);
@@ -95,9 +78,5 @@ final class ClusterStartCommand implements Command {
     }
   }
 
-  /** At boot, a timer may be quicker than this command. */
-  private static boolean isAnotherRun(PivmException failure) {
-    return failure.getCause() instanceof Store.Busy
-        || failure.getCause() instanceof ClusterLock.Busy;
-  }
+  
 }

@@ -47,7 +47,7 @@ public final class ApplyFlow implements ApplyClient {
   private @Nullable String awaited;
   private boolean shows = true;
   private boolean printsResult = true;
-  private boolean asks = true;
+  private boolean asks = true; private boolean waits = true;
   private boolean someLeftOut;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
@@ -72,7 +72,8 @@ public final class ApplyFlow implements ApplyClient {
         .flag(
             "--skip-blocked",
             "skip blocked changes without asking; exits with 5 if any were skipped")
-        .flag("--atomic", "apply all changes or none")
+        .flag("--no-wait", "give up if another run is in progress, instead of waiting for it")
+.flag("--atomic", "apply all changes or none")
         .value("--parallel", "N", "number of steps to run in parallel on a node (default 4)")
         .flag("--commands", "also print the equivalent Proxmox commands")
         .connection();
@@ -103,7 +104,10 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
-  /** Doesn't print the result of a successful run, because the calling command prints its own. */
+  /** Gives up if another run is in progress, as {@code --no-wait} does. */
+public ApplyFlow impatient() { waits = false; return this; }
+
+/** Doesn't print the result of a successful run, because the calling command prints its own. */
   public ApplyFlow silentOnSuccess() {
     printsResult = false;
     return this;
@@ -325,8 +329,17 @@ public final class ApplyFlow implements ApplyClient {
     return chosen;
   }
 
-  @Override
-  public boolean backsUpFirst() {
+  @Override public boolean asksPerson() { return new Prompt(call).present(); }
+
+@Override public void planChanged() {
+call.printProgress("\nAnother run has changed the cluster in the meantime, so the plan has changed.");
+shows = true;
+someLeftOut = false;
+}
+
+@Override public boolean waits() { return waits && !call.parsed().has("--no-wait"); }
+
+@Override public boolean backsUpFirst() {
     return call.parsed().has(Prompt.BACKUP_FIRST);
   }
 

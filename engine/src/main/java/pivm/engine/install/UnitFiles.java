@@ -125,7 +125,8 @@ public final class UnitFiles {
         + "\nConditionPathIsDirectory="
         + layout.install()
         + "\nWants=network-online.target"
-        + "\nAfter=network-online.target pve-cluster.service pveproxy.service\n";
+        + "\nAfter=network-online.target pve-cluster.service pveproxy.service"
++ (job.changes() ? " pivm-cluster-start.service\n" : "\n");
   }
 
   /**
@@ -137,7 +138,7 @@ public final class UnitFiles {
   private String run(ScheduledJob job) {
     String command = InstallLayout.PROGRAM + " " + String.join(" ", job.command());
     return job.changes()
-        ? "/usr/bin/flock --no-fork --timeout 21600 " + lock + " " + command
+        ? "/usr/bin/flock --no-fork " + lock + " " + command
         : command;
   }
 

@@ -1,5 +1,7 @@
 package pivm.engine.manager;
 
+import pivm.engine.store.Store;
+import pivm.engine.run.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,21 +49,17 @@ record RequestApplier(
     }
     var answers =
         new PlanApprovals(parts.context(), workspace, answerStore, ids, client.backsUpFirst());
-    try (FollowedRun run = begin(request, client)) {
-      settled(run);
-      PreparedPlan prepared = planning.plan(request, () -> answers);
-      if (answers.withdrawUnauthorized(prepared.planned())) {
-        prepared = planning.plan(request, () -> answers);
-      }
-      answers.keep(prepared);
-      if (!(client.decide(prepared) instanceof PlanDecision.Run decision)) {
-        return new ApplyOutcome(prepared, null, null);
-      }
-      PreparedPlan approved = answered(prepared, decision, answers);
+    try (Turn turn = turn(request, client)) {
+Decided decided = decided(request, client, turn, answers);
+PreparedPlan prepared = decided.plan();
+if (!(decided.decision() instanceof PlanDecision.Run decision)) {
+  return new ApplyOutcome(prepared, null, null);
+}
+PreparedPlan approved = answered(prepared, decision, answers);
       var edits = new ManifestEdits(workspace, parts.context().store());
       if (approved.planned().plan().steps().isEmpty()) {
         if (request.isRepeatable()) {
-          run.application().remember(approved.planned(), approved.planned());
+          remember(approved.planned(), approved.planned());
         }
         edits.follow(approved, null);
         if (request instanceof Request.Resume(int vmid)) {
@@ -76,14 +74,14 @@ record RequestApplier(
       }
       rollback().before(approved);
       Integer replaced = parts.unfinishedRestores().begin(approved);
-      RunResult result = run.run(approved, answers);
+      RunResult result = run(turn, approved, answers);
       PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
       if (again != null) {
         workspace.remark(
             "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
         approved = again;
         replaced = parts.unfinishedRestores().begin(again);
-        result = run.run(again, unanswered());
+        result = run(turn, again, unanswered());
       }
       if (replaced != null) {
         parts.unfinishedRestores().end(replaced, approved, result);
@@ -91,8 +89,8 @@ record RequestApplier(
       try {
         edits.follow(approved, result);
         switchedBack(prepared, approved).after(request, result);
-        rollback().after(back -> run.run(back, unanswered()));
-        @Nullable PlanningResult left = left(run.application(), approved, answers);
+        rollback().after(back -> run(turn, back, unanswered()));
+        @Nullable PlanningResult left = left(approved, answers);
         if (left != null) {
           looked(request, left);
         }
@@ -103,8 +101,63 @@ record RequestApplier(
     }
   }
 
+  private record Decided(PreparedPlan plan, PlanDecision decision) {}
+
   /**
-   * Errors in manifests say that nothing was changed, because they are usually found before a run.
+   * Plans and asks without holding up other runs, then waits for the turn. If another run has come
+   * in between, the request is planned again, and the decision only stands if the plan is the same.
+   */
+  private Decided decided(Request request, ApplyClient client, Turn turn, PlanApprovals answers)
+      throws InterruptedException {
+    Store store = parts.context().store();
+    List<String> runs = store.journals();
+    // A plan that is made during another run would show that run's half-done work.
+    if (store.holder() != null || isUnsettled(store)) {
+      settled(turn, client);
+      runs = store.journals();
+    }
+    PreparedPlan prepared = planned(request, answers);
+    while (true) {
+      answers.keep(prepared);
+      if (client.asksPerson()) {
+        turn.close();
+      }
+      PlanDecision decision = client.decide(prepared);
+      if (!(decision instanceof PlanDecision.Run run) || prepared.planned().plan().steps().isEmpty()) {
+        return new Decided(prepared, decision);
+      }
+      turn.take();
+      boolean overtaken = !store.journals().equals(runs);
+      if (overtaken) {
+        settled(turn, client);
+      }
+      if (!turn.lockCluster() && !overtaken) {
+        return new Decided(prepared, decision);
+      }
+      runs = store.journals();
+      PreparedPlan again = planned(request, answers);
+      PlanDecision.Run renewed = run.renewed(prepared.planned(), again.planned());
+      if (renewed != null) {
+        return new Decided(again, renewed);
+      }
+      client.planChanged();
+      prepared = again;
+    }
+  }
+
+  private static boolean isUnsettled(Store store) {
+    return ClusterManager.isUnsettled(store) || !new History(store).unfinished().isEmpty();
+  }
+
+  private PreparedPlan planned(Request request, PlanApprovals answers) throws InterruptedException {
+    PreparedPlan prepared = planning.plan(request, () -> answers);
+    return answers.withdrawUnauthorized(prepared.planned())
+        ? planning.plan(request, () -> answers)
+        : prepared;
+  }
+
+/**
+ * Errors in manifests say that nothing was changed, because they are usually found before a run.
    */
   private static PivmException afterChanges(PivmException failure, RunResult result) {
     if (result.count(StepStatus.DONE) == 0) {
@@ -130,10 +183,9 @@ record RequestApplier(
    */
   private ApplyOutcome urgently(Request request, ApplyClient client) throws InterruptedException {
     var answers = new PlanApprovals(parts.context(request), workspace);
-    try (FollowedRun run = begin(request, client)) {
-      PreparedPlan prepared = planning.plan(request, () -> answers);
+    try (Turn turn = turn(request, client)) { turn.take(); PreparedPlan prepared = planning.plan(request, () -> answers);
       boolean runs = client.decide(prepared) instanceof PlanDecision.Run;
-      return new ApplyOutcome(prepared, runs ? run.run(prepared, answers) : null, null);
+      return new ApplyOutcome(prepared, runs ? run(turn, prepared, answers) : null, null);
     }
   }
 
@@ -172,14 +224,11 @@ record RequestApplier(
    * run.
    */
   void settle(ApplyClient client) throws InterruptedException {
-    try (FollowedRun run = begin(Request.Reconcile.of(ResourceKinds.GUESTS), client)) {
-      settled(run);
-    }
-  }
+    try (Turn turn = turn(Request.Reconcile.of(ResourceKinds.GUESTS), client)) { settled(turn, client); } }
 
-  private void settled(FollowedRun run) throws InterruptedException {
-    run.client().settled(run.settle());
-    rollback().after(back -> run.run(back, unanswered()));
+private void settled(Turn turn, ApplyClient client) throws InterruptedException {
+client.settled(turn.settle());
+    rollback().after(back -> run(turn, back, unanswered()));
   }
 
   /** Applies the user's decision to the plan. */
@@ -199,21 +248,25 @@ record RequestApplier(
    * entries.
    */
   private @Nullable PlanningResult left(
-      PlanApplier application, PreparedPlan applied, PlanApprovals answers)
+      PreparedPlan applied, PlanApprovals answers)
       throws InterruptedException {
     if (!applied.request().isRepeatable()) {
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();
-    application.remember(applied.planned(), now);
-    return now;
-  }
+    remember(applied.planned(), now); return now; }
 
-  private FollowedRun begin(Request request, ApplyClient client) {
-    PipelineContext context = parts.context(request);
-    return FollowedRun.begin(
-        context.withLimits(parts.limits(request, declared)), client, GitSource.commitOf(workspace));
-  }
+private void remember(PlanningResult applied, PlanningResult now) {
+PlanApplier.remember(parts.context().store(), applied, now);
+}
+
+private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers) throws InterruptedException {
+boolean declared = approved.request() instanceof Request.Reconcile;
+return turn.run(approved, answers, declared ? GitSource.commitOf(workspace) : null);
+}
+
+  private Turn turn(Request request, ApplyClient client) {
+return new Turn(parts.context(request).withLimits(parts.limits(request, declared)), client, request); }
 
   private PlanApprovals unanswered() {
     return new PlanApprovals(parts.context(), workspace);

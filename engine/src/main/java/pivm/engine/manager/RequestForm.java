@@ -90,8 +90,18 @@ final class RequestForm {
     return REQUESTS.write(request);
   }
 
-  /**
-   * Parses a request.
+  /** Names the kind of a request without its objects: {@code update containers}. */
+static String words(Request request) {
+  String word = switch (request) {
+    case Request.Reconcile _ -> "apply";
+    case Request.Act act -> ACTIONS.write(act.action()).text("do", "");
+    default -> write(request).text("request", "");
+  };
+  return word.replace('-', ' ');
+}
+
+/**
+ * Parses a request.
    *
    * @throws IllegalArgumentException if it was written by a later version
    */

@@ -106,8 +106,9 @@ public record FileStore(Path folder) implements Store {
     }
   }
 
-  @Override
-  public @Nullable String holder() {
+  @Override public Place enqueue(boolean first) { return new RunQueue(folder, first); }
+
+@Override public @Nullable String holder() {
     return RunLock.holder(folder);
   }
 

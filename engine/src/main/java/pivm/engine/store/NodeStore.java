@@ -213,8 +213,9 @@ public final class NodeStore implements Store {
     return local.lock(purpose);
   }
 
-  @Override
-  public @Nullable String holder() {
+  @Override public Place enqueue(boolean first) { return local.enqueue(first); }
+
+@Override public @Nullable String holder() {
     return local.holder();
   }
 

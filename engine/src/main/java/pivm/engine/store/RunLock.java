@@ -1,5 +1,7 @@
 package pivm.engine.store;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -21,31 +23,50 @@ final class RunLock implements Store.Held {
 
   private static final String FILE = "pivm.lock";
 
+  /**
+   * The locks of this process, with their holders. Closing any descriptor of a file releases all of
+   * the process's locks on it (fcntl(2)), so these files must not be opened a second time.
+   */
+  private static final Map<Path, String> HELD = new HashMap<>();
+
+  private final Path path;
   private final FileChannel file;
 
-  private RunLock(FileChannel file) {
+  private RunLock(Path path, FileChannel file) {
+    this.path = path;
     this.file = file;
   }
 
-  static RunLock take(Path state, String purpose) throws IOException {
-    Path path = state.resolve(FILE);
-    FileChannel file = OwnerOnly.open(path);
-    if (tryLock(file) == null) {
-      file.close();
-      throw new Store.Busy(busy(state, Files.readString(path).strip()));
+  static synchronized RunLock take(Path state, String purpose) throws IOException {
+    OwnerOnly.makeFolder(state);
+    Path path = state.toRealPath().resolve(FILE);
+    if (HELD.containsKey(path)) {
+      throw new Store.Busy(busy(state, HELD.get(path)));
     }
-    file.truncate(0);
-    OwnerOnly.write(file, "process " + ProcessHandle.current().pid() + ", " + purpose);
-    return new RunLock(file);
+    FileChannel file = OwnerOnly.open(path);
+    try {
+      if (file.tryLock() == null) {
+        throw new Store.Busy(busy(state, Files.readString(path).strip()));
+      }
+      String holder = "process " + ProcessHandle.current().pid() + ", " + purpose;
+      file.truncate(0);
+      OwnerOnly.write(file, holder);
+      HELD.put(path, holder);
+      return new RunLock(path, file);
+    } catch (IOException | Store.Busy failed) {
+      file.close();
+      throw failed;
+    }
   }
 
   private static final Pattern SERVICE =
       Pattern.compile("/system\\.slice/(?:[^/\n]+/)*(pivm[^/\n]*)\\.service");
 
   /** Implements {@link Store#holder}. */
-  static @Nullable String holder(Path state) {
-    try {
-      String holder = Files.readString(state.resolve(FILE)).strip();
+  static synchronized @Nullable String holder(Path state) { try {
+Path path = state.toRealPath().resolve(FILE);
+if (HELD.containsKey(path)) { return HELD.get(path); }
+String holder = Files.readString(path).strip();
       Matcher process = PROCESS.matcher(holder);
       return process.find()
               && ProcessHandle.of(Long.parseLong(process.group(1)))
@@ -58,13 +79,7 @@ final class RunLock implements Store.Held {
     }
   }
 
-  private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
-    try {
-      return file.tryLock();
-    } catch (OverlappingFileLockException heldByThisProcess) {
-      return null;
-    }
-  }
+  
 
   private static String busy(Path state, String holder) {
     return "another run ("
@@ -97,11 +112,6 @@ final class RunLock implements Store.Held {
 
   @Override
   public void close() {
-    try {
-      file.truncate(0);
-      file.close();
-    } catch (IOException cannotClose) {
-      throw new UncheckedIOException(cannotClose);
-    }
+    synchronized (RunLock.class) { HELD.remove(path); try (file) { file.truncate(0); } catch (IOException cannotClose) { throw new UncheckedIOException(cannotClose); } }
   }
 }

@@ -51,7 +51,26 @@ public interface Store {
   Held lock(String purpose);
 
   /**
-   * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This
+   * Joins the runs that wait for the lock.
+   *
+   * @param first true to go before the runs that are waiting already
+   */
+  default Place enqueue(boolean first) {
+    return () -> 0;
+  }
+
+  /** A place in the queue for the lock. */
+  @FunctionalInterface
+  interface Place extends AutoCloseable {
+    /** Counts the runs that wait further ahead. Call it every second, or the place is given up. */
+    int ahead();
+
+    @Override
+    default void close() {}
+  }
+
+/**
+ * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This
    * method doesn't acquire the lock, so it never delays a run.
    */
   @Nullable String holder();

@@ -109,7 +109,7 @@ class UnitFilesTest {
   void jobsThatChangeSomethingWaitForEachOther() {
     assertThat(units().service(job(Confinement.GUESTS)))
         .contains(
-            "ExecStart=/usr/bin/flock --no-fork --timeout 21600 /run/pivm/timers.lock"
+            "ExecStart=/usr/bin/flock --no-fork /run/pivm/timers.lock"
                 + " /usr/bin/pivm",
             "KillMode=mixed");
     assertThat(units().service(job(Confinement.READER))).contains("ExecStart=/usr/bin/pivm drift");

@@ -93,14 +93,14 @@ final class MaintenanceTimer implements AutoCloseable {
       schedule().all().stream()
           .filter(one -> one.isDue(time.now().minus(TICK)))
           .findFirst()
-          .ifPresent(due -> starter.start(due.by(), manager -> run(due, manager)));
+          .ifPresent(due -> starter.start(due, due.by(), manager -> run(due, manager)));
       var plans = new ScheduledPlans(schedule().store());
       plans.due(time.now()).stream()
           .filter(due ->
               ScheduledPlans.isForPage(
                   cache.lasting("site", ClusterManager::workspace), due, time.now()))
           .findFirst()
-          .ifPresent(due -> starter.start(due.approver(), manager -> run(plans, due, manager)));
+          .ifPresent(due -> starter.start(due.id(), due.approver(), manager -> run(plans, due, manager)));
       if (!plans.running().isEmpty()) {
         cache.read(manager -> plans.settle(manager, time.now()));
       }

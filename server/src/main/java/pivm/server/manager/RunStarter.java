@@ -1,5 +1,9 @@
 package pivm.server.manager;
 
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -23,14 +27,18 @@ import pivm.proxmox.ProxmoxException;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
 
-/** Starts the runs that users request on the web page. Only one run is active at a time. */
+/** Carries out the runs that users request on the web page, one after the other. */
 final class RunStarter {
   private final ManagerFactory managers;
   private final ClusterCache cache;
   private final RunTracker board;
   private final ProposalApi proposals;
-  private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile @Nullable Thread running;
+  private final ExecutorService runs = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
+
+/** What the running job and the waiting ones do, so that a second click adds nothing. */
+private final Set<Object> accepted = ConcurrentHashMap.newKeySet();
+
+private volatile boolean closed;
 
   /**
    * The user who started the run in progress; empty if the run wasn't started from the web page.
@@ -62,39 +70,48 @@ final class RunStarter {
    * @param chosen the selected part of the plan
    */
   RequestResult start(RunOrder runOrder, PlanReport chosen, DateText dates) {
-    boolean started =
-        start(
-            runOrder.visitor().user(),
-            () -> board.announce(chosen, dates),
-            manager -> run(runOrder, manager));
-    return new RequestResult(
-        started,
-        started ? "The run has started." : "Another run is in progress. Nothing was done.");
-  }
-
-  /** The work of a run. */
-  interface Job {
-    void run(ClusterManager manager) throws InterruptedException;
-  }
-
-  /** Starts a job on behalf of a user, unless another job is in progress. */
-  void start(String user, Job job) {
-    start(user, () -> {}, job);
-  }
-
-  private boolean start(String user, Runnable announce, Job job) {
-    if (!busy.compareAndSet(false, true)) {
-      return false;
+  Object key = List.of(runOrder.request(), runOrder.choice());
+  boolean waits;
+  synchronized (this) {
+    waits = isBusy() || board.isRunning();
+    if (!accepted.add(key)) {
+      return new RequestResult(true, "This is already being done.");
     }
-    by = user;
-    announce.run();
-    running = Thread.ofPlatform().name("run").start(() -> run(user, job));
-    return true;
+    if (!waits) {
+      by = runOrder.visitor().user();
+      board.announce(chosen, dates);
+    }
   }
+  queue(key, runOrder.visitor().user(), manager -> run(runOrder, manager));
+  return new RequestResult(
+      true, waits ? "It starts when the run in progress has finished." : "The run has started.");
+}
 
-  boolean isBusy() {
-    return busy.get();
+/** The work of a run. */
+interface Job {
+  void run(ClusterManager manager) throws InterruptedException;
+}
+
+/** Queues a job on behalf of a user, unless one with the same key is waiting or running. */
+void start(Object key, String user, Job job) {
+  if (accepted.add(key)) {
+    queue(key, user, job);
   }
+}
+
+private void queue(Object key, String user, Job job) {
+  runs.execute(() -> {
+    try {
+      if (!closed) {
+        run(user, job);
+      }
+    } finally {
+      accepted.remove(key);
+    }
+  });
+}
+
+boolean isBusy() { return !accepted.isEmpty(); }
 
   boolean began(LoggedInUser visitor) {
     return by.equals(visitor.user());
@@ -111,7 +128,7 @@ final class RunStarter {
     }
   }
 
-  private void run(String user, Job job) {
+  private void run(String user, Job job) { by = user;
     try (ClusterManager manager = managers.open(new Actor.Human(user))) {
       job.run(manager);
     } catch (PivmException | ProxmoxException failed) {
@@ -122,7 +139,7 @@ final class RunStarter {
       board.over();
       by = "";
       cache.forget(board.guests());
-      busy.set(false);
+      
     }
   }
 
@@ -157,17 +174,9 @@ final class RunStarter {
     }
   }
 
-  /** Stops a run in progress: running steps are finished, and no new ones start. */
-  void close() {
-    Thread run = running;
-    if (run == null) {
-      return;
-    }
-    board.stop();
-    try {
-      run.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
+  /**
+ * Stops a run in progress: running steps are finished, and no new ones start. Waiting runs are
+ * dropped.
+ */
+void close() { closed = true; board.stop(); runs.close(); }
 }

@@ -81,7 +81,10 @@ public record PipelineContext(
         shell);
   }
 
-  public PipelineContext withShell(NodeShell other) {
+  public PipelineContext withLock(ClusterLock other) {
+return new PipelineContext(connection, settings, services, time, store, preflights, other, shell); }
+
+public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
         connection, settings, services, time, store, preflights, clusterLock, other);
   }

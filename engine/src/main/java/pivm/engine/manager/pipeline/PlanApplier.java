@@ -171,8 +171,7 @@ public final class PlanApplier implements AutoCloseable {
    * @param applied the applied plan
    * @param now a plan of the same entries after the run
    */
-  public void remember(PlanningResult applied, PlanningResult now) {
-    new DeclaredStore(pipelineContext.store())
+  public static void remember(Store store, PlanningResult applied, PlanningResult now) { new DeclaredStore(store)
         .change(before ->
             AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
   }
