@@ -1,6 +1,6 @@
 package pivm.assistant;
 
-import pivm.gitops.plan.UserRights;
+import pivm.engine.manager.assistant.UserRights;
 
 /**
  * The user on whose behalf a tool is called.

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.run.activity.ActivityEntry;
@@ -22,7 +23,6 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.gitops.git.Commit;
-import pivm.gitops.plan.PlanTopic;
 import pivm.proxmox.json.Json;
 
 /**

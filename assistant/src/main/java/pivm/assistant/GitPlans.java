@@ -11,13 +11,13 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.order.ScheduleNotes;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.GitPlanRecords;
-import pivm.gitops.plan.ScheduleNotes;
-import pivm.gitops.plan.UserRights;
+import pivm.gitops.proposal.GitPlanRecords;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanNotes;
+import pivm.engine.manager.order.ScheduleNotes;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.move.StayingGuests;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.PlanNotes;
-import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 

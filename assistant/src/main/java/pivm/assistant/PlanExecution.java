@@ -9,12 +9,12 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
-import pivm.gitops.plan.ApprovalNeed;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.PlanRuns;
-import pivm.gitops.plan.RunObserver;
-import pivm.gitops.plan.UserRights;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRuns;
+import pivm.engine.manager.order.RunObserver;
 import pivm.proxmox.TimeSource;
 
 /** Implements {@code apply_plan}, the only tool that changes a cluster. */

@@ -20,14 +20,14 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.PlanRuns;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -13,6 +13,7 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.ScheduleNotes;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -26,7 +27,6 @@ import pivm.engine.report.PlanReport;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
-import pivm.gitops.plan.ScheduleNotes;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {

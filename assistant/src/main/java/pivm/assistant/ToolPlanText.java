@@ -13,6 +13,10 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.RequestedChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -25,11 +29,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanReport;
-import pivm.gitops.plan.ApprovalNeed;
-import pivm.gitops.plan.GitPlanRecords;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.RequestedChanges;
+import pivm.gitops.proposal.GitPlanRecords;
 import pivm.proxmox.json.Json;
 
 /** Describes a plan briefly: its effect, and the approval that it needs. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.PlanRecords;
-import pivm.gitops.plan.AssistantPolicy;
+import pivm.engine.manager.assistant.AssistantPolicy;
 
 /** One server answers assistants for several clusters, each with tokens of its own. */
 class AssistantsOfSeveralClustersTest {

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.AssistantPolicy.Mode;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 
 /**
  * A case, line by line: {@code mode operate}; {@code call TOOL JSON}, where {@code $plan} is the

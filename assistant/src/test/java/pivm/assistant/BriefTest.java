@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.PlanRecords;
-import pivm.gitops.plan.AssistantLimits;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.AssistantPolicy.Mode;
+import pivm.engine.manager.assistant.AssistantLimits;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 
 /** What users ask for most, in as few calls as stated, judged by the cluster itself. */
 class BriefTest {

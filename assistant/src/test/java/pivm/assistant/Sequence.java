@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.AssistantPolicy.Mode;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.simulator.state.Guest;
 
 /**

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.assistant.mcp.StdioServer;
-import pivm.gitops.cluster.PageAddress;
-import pivm.gitops.plan.AssistantPolicy.Mode;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.workspace.PageAddress;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

@@ -221,8 +221,8 @@ class ClusterPowerTest {
     Store.Held timer = new FileStore(records).lock("apply");
     assertThat(pivm.run("cluster", "start", "--yes", "--wait", "0").err()).contains("another run");
     var screen = new Typist();
-screen.whenShown("waits: for another run", 1, timer::close);
-assertThat(pivm.run(screen, "cluster", "start", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    screen.whenShown("waits: for another run", 1, timer::close);
+    assertThat(pivm.run(screen, "cluster", "start", "--yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(running()).isEqualTo(before);
   }
 

@@ -1,28 +1,27 @@
 package pivm.cli;
 
-import java.util.Objects;
-import pivm.engine.workspace.SafeFile;
-import java.nio.file.Path;
-import java.util.List;
-import pivm.engine.store.Store;
-import org.junit.jupiter.api.Test;
-import pivm.engine.run.history.Run;
-import java.io.IOException;
-import pivm.engine.ExitCode;
-import pivm.simulator.Simulation;
-import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.run.history.History;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.store.FileStores;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess.Result;
 import pivm.cli.terminal.Terminal;
-import pivm.simulator.state.Guest;
+import pivm.engine.ExitCode;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.FileStores;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.Simulation;
 
 /** Runs wait for each other, and a person who looks at a plan holds up nobody. */
 @Timeout(120)
@@ -58,7 +57,9 @@ class QueueTest {
   }
 
   private String config(int vmid, String key) {
-    return simulation.cluster().with(c -> Objects.requireNonNull(c.findGuest(vmid)).config().get(key, ""));
+    return simulation
+        .cluster()
+        .with(c -> Objects.requireNonNull(c.findGuest(vmid)).config().get(key, ""));
   }
 
   private Store.Held anotherRun() {
@@ -72,7 +73,8 @@ class QueueTest {
     var waits = new CompletableFuture<Boolean>();
     screen.whenShown("waits: for another run", 1, () -> waits.complete(true));
     CompletableFuture<Result> result =
-        CompletableFuture.supplyAsync(() -> as(actor).run(screen, line), Thread::startVirtualThread);
+        CompletableFuture.supplyAsync(
+            () -> as(actor).run(screen, line), Thread::startVirtualThread);
     CompletableFuture.anyOf(waits, result).join();
     return result;
   }
@@ -117,7 +119,8 @@ class QueueTest {
                 }));
     Result applied = atTerminal().run(person, "apply", "100");
     assertThat(applied.exit()).as(applied.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(List.of(config(100, "memory"), config(104, "memory"))).containsExactly("1024", "2048");
+    assertThat(List.of(config(100, "memory"), config(104, "memory")))
+        .containsExactly("1024", "2048");
   }
 
   @Test

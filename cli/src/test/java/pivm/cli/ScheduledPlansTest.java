@@ -18,13 +18,13 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.workspace.SafeFile;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.RunObserver;
-import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 

@@ -114,7 +114,8 @@ class TwoClustersTest {
     try (var held = new FileStore(state()).lock("apply")) {
       assertThat(held).isNotNull();
       assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");
-      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests", "--no-wait").err()).contains("another run");
+      assertThat(check(on(one), ExitCode.FAILED, "apply", "guests", "--no-wait").err())
+          .contains("another run");
     }
     assertThat(FileStores.all(state())).isEmpty();
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");

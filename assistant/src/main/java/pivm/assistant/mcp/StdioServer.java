@@ -16,7 +16,7 @@ import pivm.assistant.AssistantTools;
 import pivm.assistant.ToolCalls;
 import pivm.engine.manager.StreamServer;
 import pivm.engine.workspace.Workspace;
-import pivm.gitops.cluster.PageAddress;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 
@@ -42,7 +42,7 @@ public final class StdioServer implements StreamServer {
                       .protocol()
                       .answer(
                           message,
-                          new ToolCalls.CallOrigin(lines.client, PageAddress.of(workspace)),
+                          new ToolCalls.CallOrigin(lines.client, ManagedClusters.pages(workspace)),
                           lines::write));
     } catch (IOException gone) {
       throw new UncheckedIOException("the connection to the client was lost", gone);

@@ -6,8 +6,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.assistant.CallLog;
 import pivm.engine.report.TextTable;
-import pivm.gitops.plan.CallLog;
 
 /**
  * {@code pivm assistant log}: shows the requests that assistants have made, including unsuccessful

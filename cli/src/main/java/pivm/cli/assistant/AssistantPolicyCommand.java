@@ -10,10 +10,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.assistant.AssistantLimits;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.engine.store.Store;
-import pivm.gitops.plan.AssistantLimits;
-import pivm.gitops.plan.AssistantPolicy;
-import pivm.gitops.plan.AssistantPolicy.Mode;
 
 /**
  * {@code pivm assistant allow}, {@code stop} and {@code resume}: control the permissions of AI

@@ -8,10 +8,10 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.run.follow.StopSignal;
-import pivm.gitops.plan.PlanTopic;
-import pivm.gitops.plan.RunObserver;
-import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 
 /** {@code pivm assistant run-scheduled}: runs the approved plans whose start time has come. */

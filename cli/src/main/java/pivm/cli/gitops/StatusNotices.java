@@ -5,7 +5,7 @@ import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.report.notice.Notice;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.SyncStatus;
-import pivm.gitops.cluster.PageAddress;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.TimeSource;
 
 /** Sends notifications when the sync status of a cluster changes. */
@@ -21,7 +21,7 @@ final class StatusNotices {
           .sendOnce(
               new Notice(
                       event, status.sentence(), status.details(), settings.command("gitops status"))
-                  .on(PageAddress.of(settings)),
+                  .on(ManagedClusters.pages(settings)),
               TimeSource.system().now());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -8,11 +8,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.run.lock.ClusterLock;
-import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -20,7 +17,6 @@ import pivm.proxmox.TimeSource;
 final class ClusterStartCommand implements Command {
   private static final int WAIT_SECONDS = 600;
   private static final Duration PAUSE = Duration.ofSeconds(5);
-  
 
   @Override
   public void declare(CommandOptions options) {
@@ -37,7 +33,7 @@ final class ClusterStartCommand implements Command {
     boolean forget = call.parsed().has("--forget");
     int seconds = call.parsed().number("--wait", shows || forget ? 0 : WAIT_SECONDS, 0, 86_400);
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
-    
+
     try (ClusterManager manager = PowerManager.open(call)) {
       if (manager.power().unfinished() == null) {
         call.printProgress("There is no cluster shutdown to undo; nothing to do.");
@@ -49,7 +45,7 @@ final class ClusterStartCommand implements Command {
         return flow.shown();
       }
       boolean now = seconds == 0 && call.parsed().has("--wait");
-ExitCode exit = (now ? flow.impatient() : flow).apply();
+      ExitCode exit = (now ? flow.impatient() : flow).apply();
       String left = flow.outcome().run() == null ? null : manager.power().unfinished();
       if (left != null) {
         call.printProgress("Not finished: " + left);
@@ -77,6 +73,4 @@ ExitCode exit = (now ? flow.impatient() : flow).apply();
       TimeSource.system().sleep(PAUSE);
     }
   }
-
-  
 }

@@ -20,6 +20,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -46,7 +47,6 @@ import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
-import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.json.Json;
 
 /**

@@ -47,7 +47,8 @@ public final class ApplyFlow implements ApplyClient {
   private @Nullable String awaited;
   private boolean shows = true;
   private boolean printsResult = true;
-  private boolean asks = true; private boolean waits = true;
+  private boolean asks = true;
+  private boolean waits = true;
   private boolean someLeftOut;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
@@ -73,7 +74,7 @@ public final class ApplyFlow implements ApplyClient {
             "--skip-blocked",
             "skip blocked changes without asking; exits with 5 if any were skipped")
         .flag("--no-wait", "give up if another run is in progress, instead of waiting for it")
-.flag("--atomic", "apply all changes or none")
+        .flag("--atomic", "apply all changes or none")
         .value("--parallel", "N", "number of steps to run in parallel on a node (default 4)")
         .flag("--commands", "also print the equivalent Proxmox commands")
         .connection();
@@ -105,9 +106,12 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /** Gives up if another run is in progress, as {@code --no-wait} does. */
-public ApplyFlow impatient() { waits = false; return this; }
+  public ApplyFlow impatient() {
+    waits = false;
+    return this;
+  }
 
-/** Doesn't print the result of a successful run, because the calling command prints its own. */
+  /** Doesn't print the result of a successful run, because the calling command prints its own. */
   public ApplyFlow silentOnSuccess() {
     printsResult = false;
     return this;
@@ -329,17 +333,26 @@ public ApplyFlow impatient() { waits = false; return this; }
     return chosen;
   }
 
-  @Override public boolean asksPerson() { return new Prompt(call).present(); }
+  @Override
+  public boolean asksPerson() {
+    return new Prompt(call).present();
+  }
 
-@Override public void planChanged() {
-call.printProgress("\nAnother run has changed the cluster in the meantime, so the plan has changed.");
-shows = true;
-someLeftOut = false;
-}
+  @Override
+  public void planChanged() {
+    call.printProgress(
+        "\nAnother run has changed the cluster in the meantime, so the plan has changed.");
+    shows = true;
+    someLeftOut = false;
+  }
 
-@Override public boolean waits() { return waits && !call.parsed().has("--no-wait"); }
+  @Override
+  public boolean waits() {
+    return waits && !call.parsed().has("--no-wait");
+  }
 
-@Override public boolean backsUpFirst() {
+  @Override
+  public boolean backsUpFirst() {
     return call.parsed().has(Prompt.BACKUP_FIRST);
   }
 

@@ -16,15 +16,15 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanTopic;
-import pivm.gitops.plan.ScheduledPlans;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
 public final class ApproveCommand implements Command {

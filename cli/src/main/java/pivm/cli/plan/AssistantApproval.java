@@ -11,18 +11,18 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.order.ApprovedRun;
+import pivm.engine.manager.order.AssistantPlanDecline;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanNotes;
+import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
-import pivm.gitops.plan.ApprovalNeed;
-import pivm.gitops.plan.ApprovedRun;
-import pivm.gitops.plan.AssistantPlanDecline;
-import pivm.gitops.plan.LaterStart;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.PlanNotes;
-import pivm.gitops.plan.PlanTopic;
-import pivm.gitops.plan.RunObserver;
-import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 
 /**

@@ -15,7 +15,7 @@ import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.report.notice.PlanNotices;
 import pivm.engine.report.progress.RunSummary;
 import pivm.engine.run.progress.RunResult;
-import pivm.gitops.cluster.PageAddress;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -32,7 +32,7 @@ final class TimerNotices {
     NoticeSender notices = ClusterName.notices(call.workspace());
     RunResult run = outcome.run();
     Instant now = TimeSource.system().now();
-    String pages = PageAddress.of(call.workspace());
+    String pages = ManagedClusters.pages(call.workspace());
     notices.again(now);
     if (run != null && summary != null) {
       boolean failed = run.count(StepStatus.FAILED) + run.count(StepStatus.UNSETTLED) > 0;
@@ -48,7 +48,10 @@ final class TimerNotices {
   static void backups(CommandCall call, ClusterManager manager, Inventory seen)
       throws InterruptedException {
     BackupCoverage.notify(
-        manager, seen, ClusterName.notices(call.workspace()), PageAddress.of(call.workspace()));
+        manager,
+        seen,
+        ClusterName.notices(call.workspace()),
+        ManagedClusters.pages(call.workspace()));
   }
 
   /** Reports manual changes. */
@@ -57,7 +60,7 @@ final class TimerNotices {
     ClusterName.notices(call.workspace())
         .sendOnce(
             new Notice(Notice.Event.DRIFT, answer, fields, "pivm drift")
-                .on(PageAddress.of(call.workspace())),
+                .on(ManagedClusters.pages(call.workspace())),
             TimeSource.system().now());
   }
 

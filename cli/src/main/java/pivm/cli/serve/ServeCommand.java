@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.gitops.cluster.PageAddress;
+import pivm.engine.workspace.PageAddress;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.AssistantApi;
 import pivm.server.manager.ClusterApi;

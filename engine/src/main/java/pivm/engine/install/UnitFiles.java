@@ -126,7 +126,7 @@ public final class UnitFiles {
         + layout.install()
         + "\nWants=network-online.target"
         + "\nAfter=network-online.target pve-cluster.service pveproxy.service"
-+ (job.changes() ? " pivm-cluster-start.service\n" : "\n");
+        + (job.changes() ? " pivm-cluster-start.service\n" : "\n");
   }
 
   /**
@@ -137,9 +137,7 @@ public final class UnitFiles {
    */
   private String run(ScheduledJob job) {
     String command = InstallLayout.PROGRAM + " " + String.join(" ", job.command());
-    return job.changes()
-        ? "/usr/bin/flock --no-fork " + lock + " " + command
-        : command;
+    return job.changes() ? "/usr/bin/flock --no-fork " + lock + " " + command : command;
   }
 
   private String service(ScheduledJob job, String run) {

@@ -18,19 +18,23 @@ public interface ApplyClient {
   PlanDecision decide(PreparedPlan prepared) throws InterruptedException;
 
   /**
- * True if {@link #decide} may wait for a person. Other runs go ahead in the meantime. If one of them
- * changes the plan, {@link #planChanged} and {@link #decide} are called again.
- */
-default boolean asksPerson() { return false; }
+   * True if {@link #decide} may wait for a person. Other runs go ahead in the meantime. If one of
+   * them changes the plan, {@link #planChanged} and {@link #decide} are called again.
+   */
+  default boolean asksPerson() {
+    return false;
+  }
 
-/** Reports that another run has changed the plan since it was decided on. */
-default void planChanged() {}
+  /** Reports that another run has changed the plan since it was decided on. */
+  default void planChanged() {}
 
-/** False to give up if another run is in progress, instead of waiting for it. */
-default boolean waits() { return true; }
+  /** False to give up if another run is in progress, instead of waiting for it. */
+  default boolean waits() {
+    return true;
+  }
 
-/**
- * True if guests are backed up before they are destroyed, even if the user gives approval by
+  /**
+   * True if guests are backed up before they are destroyed, even if the user gives approval by
    * passing a confirmation id.
    */
   default boolean backsUpFirst() {

@@ -1,16 +1,16 @@
 package pivm.engine.manager;
 
-import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.Step;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.review.ReviewedPlan;
 
 /** The user's decision about a plan. */
 public sealed interface PlanDecision {
@@ -34,34 +34,38 @@ public sealed interface PlanDecision {
     }
 
     /**
- * Carries the decision over to a later plan of the same request, however long the run has waited.
- *
- * @return null if the later plan would do or ask anything else
- */
-@Nullable Run renewed(PlanningResult shown, PlanningResult later) {
-  if (!shown.plan().id().equals(later.plan().id())
-      || !outline(shown.reviewed()).equals(outline(later.reviewed()))) {
-    return null;
-  }
-  List<Answer> renewed = new ArrayList<>();
-  for (Answer old : answers) {
-    Question asked =
-        later.reviewed().choices().stream().filter(old::answers).findFirst().orElse(old.question());
-    if (!old.whyInvalid(asked, old.question().issued()).isEmpty()) {
-      return null;
+     * Carries the decision over to a later plan of the same request, however long the run has
+     * waited.
+     *
+     * @return null if the later plan would do or ask anything else
+     */
+    @Nullable Run renewed(PlanningResult shown, PlanningResult later) {
+      if (!shown.plan().id().equals(later.plan().id())
+          || !outline(shown.reviewed()).equals(outline(later.reviewed()))) {
+        return null;
+      }
+      List<Answer> renewed = new ArrayList<>();
+      for (Answer old : answers) {
+        Question asked =
+            later.reviewed().choices().stream()
+                .filter(old::answers)
+                .findFirst()
+                .orElse(old.question());
+        if (!old.whyInvalid(asked, old.question().issued()).isEmpty()) {
+          return null;
+        }
+        renewed.add(new Answer(asked, old.when(), old.by(), asked.issued(), old.backup()));
+      }
+      return new Run(renewed, leftOut);
     }
-    renewed.add(new Answer(asked, old.when(), old.by(), asked.issued(), old.backup()));
-  }
-  return new Run(renewed, leftOut);
-}
 
-private static List<List<String>> outline(ReviewedPlan reviewed) {
-  return List.of(
-      reviewed.runnable().stream().map(Step::id).toList(),
-      reviewed.openConfirmations().stream().map(Question::key).toList());
-}
+    private static List<List<String>> outline(ReviewedPlan reviewed) {
+      return List.of(
+          reviewed.runnable().stream().map(Step::id).toList(),
+          reviewed.openConfirmations().stream().map(Question::key).toList());
+    }
 
-/** Returns the answers for this run. */
+    /** Returns the answers for this run. */
     public List<Answer> given() {
       return answers.stream().filter(one -> !one.inWindow() && !one.isDecline()).toList();
     }

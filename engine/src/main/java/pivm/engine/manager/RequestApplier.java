@@ -1,7 +1,5 @@
 package pivm.engine.manager;
 
-import pivm.engine.store.Store;
-import pivm.engine.run.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,14 +13,15 @@ import pivm.engine.kinds.guest.restore.DeviceNodes;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.DriftLog;
+import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -50,12 +49,12 @@ record RequestApplier(
     var answers =
         new PlanApprovals(parts.context(), workspace, answerStore, ids, client.backsUpFirst());
     try (Turn turn = turn(request, client)) {
-Decided decided = decided(request, client, turn, answers);
-PreparedPlan prepared = decided.plan();
-if (!(decided.decision() instanceof PlanDecision.Run decision)) {
-  return new ApplyOutcome(prepared, null, null);
-}
-PreparedPlan approved = answered(prepared, decision, answers);
+      Decided decided = decided(request, client, turn, answers);
+      PreparedPlan prepared = decided.plan();
+      if (!(decided.decision() instanceof PlanDecision.Run decision)) {
+        return new ApplyOutcome(prepared, null, null);
+      }
+      PreparedPlan approved = answered(prepared, decision, answers);
       var edits = new ManifestEdits(workspace, parts.context().store());
       if (approved.planned().plan().steps().isEmpty()) {
         if (request.isRepeatable()) {
@@ -123,7 +122,8 @@ PreparedPlan approved = answered(prepared, decision, answers);
         turn.close();
       }
       PlanDecision decision = client.decide(prepared);
-      if (!(decision instanceof PlanDecision.Run run) || prepared.planned().plan().steps().isEmpty()) {
+      if (!(decision instanceof PlanDecision.Run run)
+          || prepared.planned().plan().steps().isEmpty()) {
         return new Decided(prepared, decision);
       }
       turn.take();
@@ -156,8 +156,8 @@ PreparedPlan approved = answered(prepared, decision, answers);
         : prepared;
   }
 
-/**
- * Errors in manifests say that nothing was changed, because they are usually found before a run.
+  /**
+   * Errors in manifests say that nothing was changed, because they are usually found before a run.
    */
   private static PivmException afterChanges(PivmException failure, RunResult result) {
     if (result.count(StepStatus.DONE) == 0) {
@@ -183,7 +183,9 @@ PreparedPlan approved = answered(prepared, decision, answers);
    */
   private ApplyOutcome urgently(Request request, ApplyClient client) throws InterruptedException {
     var answers = new PlanApprovals(parts.context(request), workspace);
-    try (Turn turn = turn(request, client)) { turn.take(); PreparedPlan prepared = planning.plan(request, () -> answers);
+    try (Turn turn = turn(request, client)) {
+      turn.take();
+      PreparedPlan prepared = planning.plan(request, () -> answers);
       boolean runs = client.decide(prepared) instanceof PlanDecision.Run;
       return new ApplyOutcome(prepared, runs ? run(turn, prepared, answers) : null, null);
     }
@@ -224,10 +226,13 @@ PreparedPlan approved = answered(prepared, decision, answers);
    * run.
    */
   void settle(ApplyClient client) throws InterruptedException {
-    try (Turn turn = turn(Request.Reconcile.of(ResourceKinds.GUESTS), client)) { settled(turn, client); } }
+    try (Turn turn = turn(Request.Reconcile.of(ResourceKinds.GUESTS), client)) {
+      settled(turn, client);
+    }
+  }
 
-private void settled(Turn turn, ApplyClient client) throws InterruptedException {
-client.settled(turn.settle());
+  private void settled(Turn turn, ApplyClient client) throws InterruptedException {
+    client.settled(turn.settle());
     rollback().after(back -> run(turn, back, unanswered()));
   }
 
@@ -247,26 +252,30 @@ client.settled(turn.settle());
    * Plans again to find out what remains to be done, and records the current state of the manifest
    * entries.
    */
-  private @Nullable PlanningResult left(
-      PreparedPlan applied, PlanApprovals answers)
+  private @Nullable PlanningResult left(PreparedPlan applied, PlanApprovals answers)
       throws InterruptedException {
     if (!applied.request().isRepeatable()) {
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();
-    remember(applied.planned(), now); return now; }
+    remember(applied.planned(), now);
+    return now;
+  }
 
-private void remember(PlanningResult applied, PlanningResult now) {
-PlanApplier.remember(parts.context().store(), applied, now);
-}
+  private void remember(PlanningResult applied, PlanningResult now) {
+    PlanApplier.remember(parts.context().store(), applied, now);
+  }
 
-private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers) throws InterruptedException {
-boolean declared = approved.request() instanceof Request.Reconcile;
-return turn.run(approved, answers, declared ? GitSource.commitOf(workspace) : null);
-}
+  private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers)
+      throws InterruptedException {
+    boolean declared = approved.request() instanceof Request.Reconcile;
+    return turn.run(approved, answers, declared ? GitSource.commitOf(workspace) : null);
+  }
 
   private Turn turn(Request request, ApplyClient client) {
-return new Turn(parts.context(request).withLimits(parts.limits(request, declared)), client, request); }
+    return new Turn(
+        parts.context(request).withLimits(parts.limits(request, declared)), client, request);
+  }
 
   private PlanApprovals unanswered() {
     return new PlanApprovals(parts.context(), workspace);

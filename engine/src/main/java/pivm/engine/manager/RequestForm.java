@@ -91,17 +91,18 @@ final class RequestForm {
   }
 
   /** Names the kind of a request without its objects: {@code update containers}. */
-static String words(Request request) {
-  String word = switch (request) {
-    case Request.Reconcile _ -> "apply";
-    case Request.Act act -> ACTIONS.write(act.action()).text("do", "");
-    default -> write(request).text("request", "");
-  };
-  return word.replace('-', ' ');
-}
+  static String words(Request request) {
+    String word =
+        switch (request) {
+          case Request.Reconcile _ -> "apply";
+          case Request.Act act -> ACTIONS.write(act.action()).text("do", "");
+          default -> write(request).text("request", "");
+        };
+    return word.replace('-', ' ');
+  }
 
-/**
- * Parses a request.
+  /**
+   * Parses a request.
    *
    * @throws IllegalArgumentException if it was written by a later version
    */

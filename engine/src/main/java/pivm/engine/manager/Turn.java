@@ -1,19 +1,20 @@
 package pivm.engine.manager;
 
-import java.util.List;
 import java.time.Duration;
-import pivm.engine.manager.pipeline.PlanApplier;
-import pivm.engine.store.Store;
-import pivm.engine.run.RunResumer;
-import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunEvent;
-import pivm.engine.PivmException;
-import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.run.lock.ClusterLock;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanApplier;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.lock.ClusterLock;
+import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.Store;
+
 /**
  * The right to change a cluster. Runs on this machine get it in the order in which they asked, and
  * then wait for managers on other machines. The client is told what a run is waiting for, and can

@@ -106,9 +106,13 @@ public record FileStore(Path folder) implements Store {
     }
   }
 
-  @Override public Place enqueue(boolean first) { return new RunQueue(folder, first); }
+  @Override
+  public Place enqueue(boolean first) {
+    return new RunQueue(folder, first);
+  }
 
-@Override public @Nullable String holder() {
+  @Override
+  public @Nullable String holder() {
     return RunLock.holder(folder);
   }
 

@@ -213,9 +213,13 @@ public final class NodeStore implements Store {
     return local.lock(purpose);
   }
 
-  @Override public Place enqueue(boolean first) { return local.enqueue(first); }
+  @Override
+  public Place enqueue(boolean first) {
+    return local.enqueue(first);
+  }
 
-@Override public @Nullable String holder() {
+  @Override
+  public @Nullable String holder() {
     return local.holder();
   }
 

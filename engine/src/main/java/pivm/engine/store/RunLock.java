@@ -1,14 +1,12 @@
 package pivm.engine.store;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,10 +61,13 @@ final class RunLock implements Store.Held {
       Pattern.compile("/system\\.slice/(?:[^/\n]+/)*(pivm[^/\n]*)\\.service");
 
   /** Implements {@link Store#holder}. */
-  static synchronized @Nullable String holder(Path state) { try {
-Path path = state.toRealPath().resolve(FILE);
-if (HELD.containsKey(path)) { return HELD.get(path); }
-String holder = Files.readString(path).strip();
+  static synchronized @Nullable String holder(Path state) {
+    try {
+      Path path = state.toRealPath().resolve(FILE);
+      if (HELD.containsKey(path)) {
+        return HELD.get(path);
+      }
+      String holder = Files.readString(path).strip();
       Matcher process = PROCESS.matcher(holder);
       return process.find()
               && ProcessHandle.of(Long.parseLong(process.group(1)))
@@ -78,8 +79,6 @@ String holder = Files.readString(path).strip();
       return null;
     }
   }
-
-  
 
   private static String busy(Path state, String holder) {
     return "another run ("
@@ -112,6 +111,13 @@ String holder = Files.readString(path).strip();
 
   @Override
   public void close() {
-    synchronized (RunLock.class) { HELD.remove(path); try (file) { file.truncate(0); } catch (IOException cannotClose) { throw new UncheckedIOException(cannotClose); } }
+    synchronized (RunLock.class) {
+      HELD.remove(path);
+      try (file) {
+        file.truncate(0);
+      } catch (IOException cannotClose) {
+        throw new UncheckedIOException(cannotClose);
+      }
+    }
   }
 }

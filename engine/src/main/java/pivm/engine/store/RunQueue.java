@@ -1,19 +1,19 @@
 package pivm.engine.store;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 
-import java.time.Duration;
-import java.nio.file.DirectoryStream;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.attribute.FileTime;
-import java.time.temporal.ChronoUnit;
-import java.io.IOException;
-import java.time.Instant;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
 /**
  * A place among the runs on this machine that wait for the {@link RunLock}. Each place is a file,
  * whose name gives the order. A waiting run keeps touching its file, so one that was killed or
@@ -33,8 +33,6 @@ final class RunQueue implements Store.Place {
     this.own = folder.resolve((first ? "a" : "b") + micros + "-" + UUID.randomUUID());
   }
 
-  
-
   @Override
   public int ahead() {
     try {
@@ -44,7 +42,8 @@ final class RunQueue implements Store.Place {
     } catch (NoSuchFileException takenForAbandoned) {
       return ahead();
     } catch (IOException unusable) {
-      throw new UncheckedIOException("cannot use " + folder + ": " + unusable.getMessage(), unusable);
+      throw new UncheckedIOException(
+          "cannot use " + folder + ": " + unusable.getMessage(), unusable);
     }
   }
 

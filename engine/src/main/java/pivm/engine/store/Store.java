@@ -69,8 +69,8 @@ public interface Store {
     default void close() {}
   }
 
-/**
- * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This
+  /**
+   * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This
    * method doesn't acquire the lock, so it never delays a run.
    */
   @Nullable String holder();

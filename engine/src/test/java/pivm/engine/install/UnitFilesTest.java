@@ -109,8 +109,7 @@ class UnitFilesTest {
   void jobsThatChangeSomethingWaitForEachOther() {
     assertThat(units().service(job(Confinement.GUESTS)))
         .contains(
-            "ExecStart=/usr/bin/flock --no-fork /run/pivm/timers.lock"
-                + " /usr/bin/pivm",
+            "ExecStart=/usr/bin/flock --no-fork /run/pivm/timers.lock" + " /usr/bin/pivm",
             "KillMode=mixed");
     assertThat(units().service(job(Confinement.READER))).contains("ExecStart=/usr/bin/pivm drift");
   }

@@ -17,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.VariablesFile;
+import pivm.engine.workspace.PageAddress;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
@@ -267,5 +268,14 @@ public final class ManagedClusters {
     var options = new HashMap<>(workspace.options());
     options.put("--variables", file.toString());
     return workspace.with(workspace.directory(), clusters.environment(file), options);
+  }
+
+  /** Returns the address of a cluster's pages; empty if no web server is running. */
+  public static String pages(Workspace workspace) {
+    String server = PageAddress.of(workspace);
+    String cluster = workspace.option(Workspace.CLUSTER);
+    boolean several =
+        !server.isEmpty() && cluster != null && new ManagedClusters(workspace).all().size() > 1;
+    return several ? server + "/clusters/" + cluster : server;
   }
 }

@@ -1,7 +1,5 @@
 package pivm.proxmox.https;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -9,7 +7,9 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -46,12 +46,14 @@ public final class TlsConnector {
   private static final String[] QUICK_GROUPS = {"x25519"};
 
   /**
- * Connectors with the same pins share their TLS sessions, so that a process which runs many commands
- * can skip most of each handshake.
- */
-private static final Map<Set<CertificateFingerprint>, SSLSocketFactory> PINNED = new ConcurrentHashMap<>();
+   * Connectors with the same pins share their TLS sessions, so that a process which runs many
+   * commands can skip most of each handshake.
+   */
+  private static final Map<Set<CertificateFingerprint>, SSLSocketFactory> PINNED =
+      new ConcurrentHashMap<>();
 
-private final Set<CertificateFingerprint> pinned; private final ReentrantLock lock = new ReentrantLock();
+  private final Set<CertificateFingerprint> pinned;
+  private final ReentrantLock lock = new ReentrantLock();
   private @Nullable SSLSocketFactory cachedFactory;
 
   /**
@@ -94,7 +96,10 @@ private final Set<CertificateFingerprint> pinned; private final ReentrantLock lo
     try {
       SSLSocketFactory factory = cachedFactory;
       if (factory == null) {
-        factory = pinned.isEmpty() ? context(pinned).getSocketFactory() : PINNED.computeIfAbsent(pinned, pins -> context(pins).getSocketFactory());
+        factory =
+            pinned.isEmpty()
+                ? context(pinned).getSocketFactory()
+                : PINNED.computeIfAbsent(pinned, pins -> context(pins).getSocketFactory());
         cachedFactory = factory;
       }
       return factory;

@@ -13,6 +13,8 @@ import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Verdict;
@@ -20,8 +22,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
-import pivm.gitops.plan.RunObserver;
-import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ServiceUnavailable;
@@ -100,7 +100,8 @@ final class MaintenanceTimer implements AutoCloseable {
               ScheduledPlans.isForPage(
                   cache.lasting("site", ClusterManager::workspace), due, time.now()))
           .findFirst()
-          .ifPresent(due -> starter.start(due.id(), due.approver(), manager -> run(plans, due, manager)));
+          .ifPresent(
+              due -> starter.start(due.id(), due.approver(), manager -> run(plans, due, manager)));
       if (!plans.running().isEmpty()) {
         cache.read(manager -> plans.settle(manager, time.now()));
       }

@@ -1,14 +1,13 @@
 package pivm.server.manager;
 
-import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -33,12 +32,13 @@ final class RunStarter {
   private final ClusterCache cache;
   private final RunTracker board;
   private final ProposalApi proposals;
-  private final ExecutorService runs = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
+  private final ExecutorService runs =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
 
-/** What the running job and the waiting ones do, so that a second click adds nothing. */
-private final Set<Object> accepted = ConcurrentHashMap.newKeySet();
+  /** What the running job and the waiting ones do, so that a second click adds nothing. */
+  private final Set<Object> accepted = ConcurrentHashMap.newKeySet();
 
-private volatile boolean closed;
+  private volatile boolean closed;
 
   /**
    * The user who started the run in progress; empty if the run wasn't started from the web page.
@@ -70,48 +70,50 @@ private volatile boolean closed;
    * @param chosen the selected part of the plan
    */
   RequestResult start(RunOrder runOrder, PlanReport chosen, DateText dates) {
-  Object key = List.of(runOrder.request(), runOrder.choice());
-  boolean waits;
-  synchronized (this) {
-    waits = isBusy() || board.isRunning();
-    if (!accepted.add(key)) {
-      return new RequestResult(true, "This is already being done.");
-    }
-    if (!waits) {
-      by = runOrder.visitor().user();
-      board.announce(chosen, dates);
-    }
-  }
-  queue(key, runOrder.visitor().user(), manager -> run(runOrder, manager));
-  return new RequestResult(
-      true, waits ? "It starts when the run in progress has finished." : "The run has started.");
-}
-
-/** The work of a run. */
-interface Job {
-  void run(ClusterManager manager) throws InterruptedException;
-}
-
-/** Queues a job on behalf of a user, unless one with the same key is waiting or running. */
-void start(Object key, String user, Job job) {
-  if (accepted.add(key)) {
-    queue(key, user, job);
-  }
-}
-
-private void queue(Object key, String user, Job job) {
-  runs.execute(() -> {
-    try {
-      if (!closed) {
-        run(user, job);
+    Object key = List.of(runOrder.request(), runOrder.choice());
+    boolean waits;
+    synchronized (this) {
+      waits = isBusy() || board.isRunning();
+      if (!accepted.add(key)) {
+        return new RequestResult(true, "This is already being done.");
       }
-    } finally {
-      accepted.remove(key);
+      if (!waits) {
+        by = runOrder.visitor().user();
+        board.announce(chosen, dates);
+      }
     }
-  });
-}
+    queue(key, runOrder.visitor().user(), manager -> run(runOrder, manager));
+    return new RequestResult(
+        true, waits ? "It starts when the run in progress has finished." : "The run has started.");
+  }
 
-boolean isBusy() { return !accepted.isEmpty(); }
+  /** The work of a run. */
+  interface Job {
+    void run(ClusterManager manager) throws InterruptedException;
+  }
+
+  /** Queues a job on behalf of a user, unless one with the same key is waiting or running. */
+  void start(Object key, String user, Job job) {
+    if (accepted.add(key)) {
+      queue(key, user, job);
+    }
+  }
+
+  private void queue(Object key, String user, Job job) {
+    runs.execute(() -> {
+      try {
+        if (!closed) {
+          run(user, job);
+        }
+      } finally {
+        accepted.remove(key);
+      }
+    });
+  }
+
+  boolean isBusy() {
+    return !accepted.isEmpty();
+  }
 
   boolean began(LoggedInUser visitor) {
     return by.equals(visitor.user());
@@ -128,7 +130,8 @@ boolean isBusy() { return !accepted.isEmpty(); }
     }
   }
 
-  private void run(String user, Job job) { by = user;
+  private void run(String user, Job job) {
+    by = user;
     try (ClusterManager manager = managers.open(new Actor.Human(user))) {
       job.run(manager);
     } catch (PivmException | ProxmoxException failed) {
@@ -139,7 +142,6 @@ boolean isBusy() { return !accepted.isEmpty(); }
       board.over();
       by = "";
       cache.forget(board.guests());
-      
     }
   }
 
@@ -175,8 +177,12 @@ boolean isBusy() { return !accepted.isEmpty(); }
   }
 
   /**
- * Stops a run in progress: running steps are finished, and no new ones start. Waiting runs are
- * dropped.
- */
-void close() { closed = true; board.stop(); runs.close(); }
+   * Stops a run in progress: running steps are finished, and no new ones start. Waiting runs are
+   * dropped.
+   */
+  void close() {
+    closed = true;
+    board.stop();
+    runs.close();
+  }
 }

@@ -82,9 +82,11 @@ public record PipelineContext(
   }
 
   public PipelineContext withLock(ClusterLock other) {
-return new PipelineContext(connection, settings, services, time, store, preflights, other, shell); }
+    return new PipelineContext(
+        connection, settings, services, time, store, preflights, other, shell);
+  }
 
-public PipelineContext withShell(NodeShell other) {
+  public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
         connection, settings, services, time, store, preflights, clusterLock, other);
   }

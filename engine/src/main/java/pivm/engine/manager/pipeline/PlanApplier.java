@@ -171,7 +171,8 @@ public final class PlanApplier implements AutoCloseable {
    * @param applied the applied plan
    * @param now a plan of the same entries after the run
    */
-  public static void remember(Store store, PlanningResult applied, PlanningResult now) { new DeclaredStore(store)
+  public static void remember(Store store, PlanningResult applied, PlanningResult now) {
+    new DeclaredStore(store)
         .change(before ->
             AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
   }

@@ -1,7 +1,7 @@
 package pivm.engine.text.calendar;
 
-import java.util.BitSet;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 final class CalendarComponent {
 
   /** Every {@code step}-th number from {@code first} to {@code last}. */
-record Range(int first, int last, int step) {}
+  record Range(int first, int last, int step) {}
 
   private final BitSet numbers = new BitSet();
 
-/** True if the numbers count backwards from the end of the month ({@code ~1} is the last day). */
-private final boolean fromEnd;
+  /** True if the numbers count backwards from the end of the month ({@code ~1} is the last day). */
+  private final boolean fromEnd;
 
   /** True if it was written in a way that systemd refuses. */
   private final boolean foreign;
@@ -24,12 +24,12 @@ private final boolean fromEnd;
   }
 
   private CalendarComponent(List<Range> ranges, boolean fromEnd, boolean foreign) {
-for (Range range : ranges) {
-for (long number = range.first(); number <= range.last(); number += range.step()) {
-numbers.set((int) number);
-}
-}
-this.fromEnd = fromEnd;
+    for (Range range : ranges) {
+      for (long number = range.first(); number <= range.last(); number += range.step()) {
+        numbers.set((int) number);
+      }
+    }
+    this.fromEnd = fromEnd;
     this.foreign = foreign;
   }
 
@@ -97,10 +97,13 @@ this.fromEnd = fromEnd;
   }
 
   boolean matches(int value) {
-    return numbers.get(value); }
+    return numbers.get(value);
+  }
 
-/** Returns the first matching number from the given one on; -1 if there is none. */
-int from(int value) { return numbers.nextSetBit(value); }
+  /** Returns the first matching number from the given one on; -1 if there is none. */
+  int from(int value) {
+    return numbers.nextSetBit(value);
+  }
 
   boolean isForeign() {
     return foreign;

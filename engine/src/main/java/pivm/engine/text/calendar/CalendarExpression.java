@@ -326,15 +326,18 @@ public final class CalendarExpression {
   /** Returns the first matching time of day at or after the given time. */
   private @Nullable LocalTime first(LocalTime from) {
     for (int hour = hours.from(from.getHour()); hour >= 0; hour = hours.from(hour + 1)) {
-boolean sameHour = hour == from.getHour();
-for (int minute = minutes.from(sameHour ? from.getMinute() : 0); minute >= 0; minute = minutes.from(minute + 1)) {
-int second = seconds.from(sameHour && minute == from.getMinute() ? from.getSecond() : 0);
-if (second >= 0) {
-return LocalTime.of(hour, minute, second);
-}
-}
-}
-return null; }
+      boolean sameHour = hour == from.getHour();
+      for (int minute = minutes.from(sameHour ? from.getMinute() : 0);
+          minute >= 0;
+          minute = minutes.from(minute + 1)) {
+        int second = seconds.from(sameHour && minute == from.getMinute() ? from.getSecond() : 0);
+        if (second >= 0) {
+          return LocalTime.of(hour, minute, second);
+        }
+      }
+    }
+    return null;
+  }
 
   @Override
   public String toString() {

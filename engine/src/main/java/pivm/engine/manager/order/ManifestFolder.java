@@ -1,0 +1,171 @@
+package pivm.engine.manager.order;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.store.OwnerOnly;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.ManifestSize;
+import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Workspace;
+
+/** A workspace's manifest folder, and the copies of it that are used to plan changes. */
+record ManifestFolder(Workspace workspace, Path root) {
+  private static final String SETTINGS = "variables.json";
+  private static final long LARGEST = 4 << 20;
+
+  /** A plan's copy of the folder is kept until the plan's run has ended. */
+  private static final Duration LONGEST_RUN = Duration.ofDays(7);
+
+  /**
+   * @throws PivmException if the workspace points to a single manifest file instead of a folder
+   */
+  static ManifestFolder of(Workspace workspace) {
+    Path root = root(workspace);
+    if (workspace.borrowsSources()) {
+      // PIVM's own source folder only counts as a manifest folder if it declares guests; the same
+      // rule applies to human users.
+      GuestManifests.of(workspace).main();
+    }
+    if (!Files.isDirectory(root)) {
+      throw new PivmException(
+          ExitCode.BAD_MANIFEST,
+          List.of(
+              "An assistant needs a manifest folder, but " + root + " isn't one.",
+              "A person can create one with: pivm init"),
+          null);
+    }
+    return new ManifestFolder(at(workspace, root), root);
+  }
+
+  static Path root(Workspace workspace) {
+    String named = workspace.settings().text(SettingKeys.MANIFEST);
+    return named == null ? workspace.manifests() : workspace.directory().resolve(named);
+  }
+
+  private static Workspace at(Workspace workspace, Path folder) {
+    var named = new HashMap<>(Map.of("--manifest", folder.toString()));
+    String variables = workspace.option("--variables");
+    if (variables != null) {
+      named.put("--variables", workspace.directory().resolve(variables).toString());
+    }
+    return workspace.at(folder, named);
+  }
+
+  /** Copies the folder. Only this user can read the copy. */
+  ManifestFolder copy() throws IOException {
+    // Refuses a manifest that is too large.
+    ManifestFile.all(workspace);
+    Path folder = StateFolder.of(workspace).resolve("assistant");
+    OwnerOnly.makeFolder(folder);
+    clear(folder);
+    Path copy = Files.createTempDirectory(folder, "plan-");
+    var parts = new ArrayList<>(ResourceKinds.folders());
+    parts.add(SETTINGS);
+    for (String part : parts) {
+      Path from = root.resolve(part);
+      if (Files.exists(from, LinkOption.NOFOLLOW_LINKS)) {
+        try (Stream<Path> files = Files.walk(from)) {
+          for (Path file : files.toList()) {
+            copy(file, copy);
+          }
+        }
+      }
+    }
+    Files.createDirectories(copy.resolve(GuestManifests.FOLDER));
+    var copied = new ManifestFolder(at(workspace, copy), copy);
+    copied.scripts(root);
+    return copied;
+  }
+
+  /** Deletes copies that were left by killed processes. */
+  private void clear(Path folder) throws IOException {
+    Instant abandoned = Instant.now().minus(LONGEST_RUN);
+    try (Stream<Path> copies = Files.list(folder)) {
+      for (Path one : copies.toList()) {
+        if (Files.getLastModifiedTime(one).toInstant().isBefore(abandoned)) {
+          new ManifestFolder(workspace, one).delete();
+        }
+      }
+    } catch (NoSuchFileException another) {
+      // Another process is deleting it.
+    }
+  }
+
+  private void copy(Path file, Path into) throws IOException {
+    // A manifest is never skipped, or its objects would appear to be no longer declared.
+    long largest = file.toString().endsWith(".json") ? ManifestSize.LARGEST : LARGEST;
+    if (Files.isRegularFile(file) && Files.size(file) <= largest) {
+      Path to = into.resolve(root.relativize(file).toString());
+      if (!Files.exists(to)) {
+        Files.createDirectories(to.resolveSibling(""));
+        Files.copy(file, to);
+      }
+    }
+  }
+
+  /** Setup scripts can be anywhere in the folder. */
+  private void scripts(Path from) throws IOException {
+    for (DesiredGuest guest :
+        GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value().guests()) {
+      GuestSetup setup = guest.setup();
+      String script = setup == null ? null : setup.script();
+      Path file = script == null ? null : inside(from, script);
+      if (file != null) {
+        new ManifestFolder(workspace, from).copy(file, root);
+      }
+    }
+  }
+
+  /** Resolves a path; returns null if it leads out of the folder. */
+  private static @Nullable Path inside(Path folder, String path) throws IOException {
+    Path file = folder.resolve(path).normalize();
+    return Files.isRegularFile(file) && file.toRealPath().startsWith(folder.toRealPath())
+        ? file
+        : null;
+  }
+
+  /** Returns the manifests, keyed by path. */
+  SortedMap<String, String> texts() throws IOException {
+    var texts = new TreeMap<String, String>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.toList()) {
+        if (file.toString().endsWith(".json")
+            && Files.isRegularFile(file)
+            && Files.size(file) <= ManifestSize.LARGEST) {
+          texts.put(root.relativize(file).toString(), Files.readString(file));
+        }
+      }
+    }
+    return texts;
+  }
+
+  /** Deletes a copy. */
+  void delete() throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.sorted((one, other) -> other.compareTo(one)).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package pivm.engine.manager.order;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.move.MovedData;
+import pivm.engine.report.PrintableText;
+import pivm.engine.workspace.Workspace;
+
+/** Describes consequences of an assistant's plan that aren't apparent from the list of changes. */
+public final class PlanNotes {
+  private static final int MOST_WARNINGS = 10;
+
+  /** Returns the notes, which are the same for the assistant and for the person who approves. */
+  public static List<String> of(PlanDraft draft) {
+    return of(draft, PrintableText::line);
+  }
+
+  /**
+   * @param clean applied to the notes that contain guests' names or values
+   */
+  public static List<String> of(PlanDraft draft, UnaryOperator<String> clean) {
+    List<String> lines = new ArrayList<>(draft.schedules().of(draft));
+    Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.prepared()))
+        .limit(MOST_WARNINGS)
+        .forEach(one -> lines.add("warning: " + clean.apply(one)));
+    PreparedPlan prepared = draft.prepared();
+    if (prepared != null) {
+      lines.addAll(reboots(prepared.planned().plan().steps()));
+      if (prepared.request() instanceof Request.Maintenance emptied
+          && draft.resolved().text("task", "").equals("empty_node")) {
+        lines.add(emptied.node() + " itself keeps running.");
+      }
+    }
+    LaterStart later = LaterStart.of(draft.resolved());
+    if (later != null) {
+      lines.addAll(ScheduledPlans.notes(draft, later));
+    }
+    return lines;
+  }
+
+  /** Explains how the plan is started once it has been approved. */
+  public static String onceApproved(Workspace workspace, PlanRecord plan) {
+    return LaterStart.of(plan.resolved()) == null
+        ? "The assistant can apply the plan once within the next 7 days."
+        : ScheduledPlans.outlook(workspace, plan);
+  }
+
+  /**
+   * Lists which of the upgraded nodes will reboot; returns an empty list if the plan upgrades no
+   * nodes.
+   */
+  private static List<String> reboots(List<Step> steps) {
+    var notRebooted = new TreeSet<String>();
+    var rebooted = new TreeSet<String>();
+    boolean always = false;
+    for (Step step : steps) {
+      if (step.operation() instanceof HostOperation.Upgrade) {
+        notRebooted.add(step.node());
+      } else if (step.operation() instanceof HostOperation.Reboot reboot) {
+        rebooted.add(step.node());
+        always |= reboot.always();
+      }
+    }
+    notRebooted.removeAll(rebooted);
+    List<String> lines = new ArrayList<>();
+    if (!rebooted.isEmpty()) {
+      lines.add(
+          "Nodes reboot one at a time"
+              + (always ? ": " : ", if their upgrade requires it: ")
+              + String.join(", ", rebooted)
+              + ".");
+    }
+    if (!notRebooted.isEmpty()) {
+      lines.add(
+          (rebooted.isEmpty()
+                  ? "No node reboots"
+                  : "No reboot of " + String.join(", ", notRebooted))
+              + ", so a new kernel won't take effect until the next reboot.");
+    }
+    return lines;
+  }
+
+  /** Proxmox accepts such a guest for HA, but fails to start it on another node. */
+  private static Stream<String> localDisksUnderHa(@Nullable PreparedPlan prepared) {
+    if (prepared == null) {
+      return Stream.empty();
+    }
+    Inventory seen = prepared.planned().inventory();
+    return prepared.planned().plan().changes().stream()
+        .filter(change ->
+            change.fields().stream()
+                .anyMatch(field -> field.path().equals("ha.state") && field.from() == null))
+        .map(Change::vmid)
+        .filter(Objects::nonNull)
+        .map(seen::guest)
+        .filter(Objects::nonNull)
+        .filter(guest -> !new MovedData(guest, guest.node(), seen).copied().isEmpty())
+        .map(guest ->
+            guest.subject()
+                + " has disks on the local storage "
+                + String.join(", ", new MovedData(guest, guest.node(), seen).copied().keySet())
+                + ", so HA can only start it on another node if they are replicated there");
+  }
+
+  private PlanNotes() {}
+}

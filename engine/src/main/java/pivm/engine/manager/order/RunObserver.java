@@ -1,0 +1,16 @@
+package pivm.engine.manager.order;
+
+import java.util.function.Consumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+
+/** Connects the run of a plan to the program that started it, which can follow and stop the run. */
+public record RunObserver(StopSignal stop, Consumer<RunEvent> events) {
+  public RunObserver(StopSignal stop) {
+    this(stop, _ -> {});
+  }
+
+  public static RunObserver none() {
+    return new RunObserver(new StopSignal());
+  }
+}

@@ -1,0 +1,184 @@
+package pivm.engine.manager.order;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.PlanRecord.State;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FileSystemGrowth;
+import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.report.PlanReport;
+import pivm.engine.report.PrintableText;
+import pivm.engine.report.RehearsalText;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.progress.StepResult;
+import pivm.engine.store.Store;
+
+/**
+ * The result of a run. Task output is left out because it is untrusted text.
+ *
+ * @param run the run's name in the history; empty if there is none
+ * @param untouched true if nothing was done
+ */
+record RunWords(State state, String run, String told, boolean untouched) {
+  private static final int MOST_STEPS = 12;
+
+  static RunWords of(ApplyOutcome outcome, WatchedRun watchedRun) {
+    if (!watchedRun.left().isEmpty()) {
+      return new RunWords(State.STALE, "", "Nothing was done. " + watchedRun.left(), true);
+    }
+    RunResult result = outcome.run();
+    if (result == null) {
+      return new RunWords(State.DONE, "", "Already in the desired state.", false);
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(steps("done", result, StepStatus.DONE));
+    for (StepStatus status : StepStatus.values()) {
+      if (status != StepStatus.DONE) {
+        lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status));
+      }
+    }
+    lines.addAll(working(outcome, result, watchedRun));
+    if (result.interrupted()) {
+      lines.add("A person stopped the run.");
+    }
+    PlanningResult left = outcome.left();
+    if (left != null) {
+      lines.add(left(left));
+    }
+    lines.removeIf(String::isEmpty);
+    return new RunWords(
+        result.succeeded() ? State.DONE : State.FAILED,
+        result.run(),
+        String.join("\n", lines),
+        !watchedRun.touched());
+  }
+
+  /** Describes a run that ended with an error instead of a result. */
+  static RunWords failed(String why, WatchedRun watchedRun) {
+    return new RunWords(
+        State.FAILED,
+        watchedRun.run(),
+        (watchedRun.touched() ? "It may be partly done: " : "Not done: ") + why,
+        !watchedRun.touched());
+  }
+
+  /**
+   * Adds the results of a rehearsal. The reason for a failure may contain output from the guest, so
+   * it is omitted.
+   */
+  RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {
+    String results =
+        new RehearsalRecords(store)
+            .last().values().stream()
+                .filter(one -> request.vmids().contains(one.vmid()) && !one.at().isBefore(since))
+                .map(one ->
+                    "\n"
+                        + one.vmid()
+                        + " "
+                        + (one.failed()
+                            ? "didn't come back; the user can see why with: pivm rehearse"
+                                + " --last"
+                            : PrintableText.line(RehearsalText.result(one)))
+                        + ".")
+                .collect(Collectors.joining());
+    return new RunWords(state, run, told + results, untouched);
+  }
+
+  /** Adds lines to the text. */
+  RunWords with(List<String> lines) {
+    String more = lines.stream().map(line -> "\n" + line).collect(Collectors.joining());
+    return new RunWords(state, run, told + more, untouched);
+  }
+
+  /**
+   * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port
+   * 80 answers}.
+   */
+  private static List<String> working(
+      ApplyOutcome outcome, RunResult result, WatchedRun watchedRun) {
+    List<String> working = new ArrayList<>();
+    for (Step step : outcome.proposal().planned().plan().steps()) {
+      boolean done =
+          result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
+      if (done
+          && step.operation() instanceof Operation.Backup backup
+          && BackupPurpose.of(backup).precedesLoss()) {
+        working.add(
+            backup.vmid()
+                + " was backed up to the storage "
+                + PrintableText.line(backup.storage())
+                + " first. To get that state back: plan_task restore "
+                + backup.vmid()
+                + choice(backup, watchedRun.backup(step.id())));
+      }
+      if (done && step.operation() instanceof FileSystemGrowth grown) {
+        working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
+      }
+      if (done && step.operation() instanceof HealthOperation healthCheck) {
+        working.add(healthCheck.vmid() + " works: " + healthCheck.health().words() + ".");
+      }
+    }
+    return working;
+  }
+
+  /** A backup that was made before a restore is never the default, so it has to be named. */
+  private static String choice(Operation.Backup backup, @Nullable String volume) {
+    if (BackupPurpose.of(backup) != BackupPurpose.BEFORE_RESTORE) {
+      return "";
+    }
+    return volume == null
+        ? ", to the time of that backup (see show_guest)"
+        : ", to " + PrintableText.line(volume);
+  }
+
+  private static String steps(String word, RunResult result, StepStatus status) {
+    long count = result.count(status);
+    if (status == StepStatus.DONE && count > MOST_STEPS) {
+      return word + ": " + count + " of " + result.steps().size() + " steps";
+    }
+    List<String> steps =
+        result.steps().stream()
+            .filter(step -> step.status() == status)
+            .map(step -> step.step() + " (" + step.took().toSeconds() + " s)" + why(step))
+            .toList();
+    return steps.isEmpty() ? "" : word + ": " + String.join(", ", steps);
+  }
+
+  /**
+   * Returns the failure reason only for steps on nodes and images, where PIVM writes that text
+   * itself.
+   */
+  private static String why(StepResult step) {
+    boolean guest = step.step().matches("\\d+/.*");
+    return step.done() || guest || step.message().isEmpty()
+        ? ""
+        : ": " + PrintableText.line(step.message());
+  }
+
+  private static String left(PlanningResult left) {
+    PlanReport report =
+        PlanReport.of(left.reviewed(), left.inventory(), left.preflights(), left.took());
+    if (report.inSync()) {
+      return "A new plan finds no differences.";
+    }
+    int waiting = report.waiting().size();
+    int open = report.changes().size() - waiting;
+    return (open == 0 ? "" : "Still open: " + CountedNouns.of(open, "change") + ". ")
+        + (waiting == 0
+            ? ""
+            : CountedNouns.of(waiting, "change waits", "changes wait")
+                + " for a restart to take effect.");
+  }
+}

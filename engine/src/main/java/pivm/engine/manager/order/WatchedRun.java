@@ -1,0 +1,178 @@
+package pivm.engine.manager.order;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.report.PrintableText;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.CreatedBackup;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
+
+/**
+ * Restricts a run to its plan, and ends the run if a person triggers the emergency stop for
+ * assistants.
+ */
+final class WatchedRun implements ApplyClient {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final @Nullable String approvedPlanId;
+  private final boolean partly;
+  private final Store store;
+  private final TimeSource time;
+  private final RunObserver observer;
+  private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
+  private volatile String run = "";
+  private final AtomicInteger done = new AtomicInteger();
+  private final Map<String, String> backups = new ConcurrentHashMap<>();
+  private volatile List<Step> steps = List.of();
+  private volatile int total;
+  private volatile boolean touched;
+  private volatile String left = "";
+
+  /**
+   * @param approvedPlanId the id of the plan that may be run; null if only manifests change
+   * @param partly true to leave out the steps that need a new approval, and run the others
+   */
+  WatchedRun(
+      @Nullable String approvedPlanId,
+      boolean partly,
+      Store store,
+      TimeSource time,
+      RunObserver observer) {
+    this.observer = observer;
+    this.partly = partly;
+    this.approvedPlanId = approvedPlanId;
+    this.store = store;
+    this.time = time;
+  }
+
+  /**
+   * Returns the number of steps. This is 0 until the plan has been recomputed at the start of the
+   * run.
+   */
+  int total() {
+    return total;
+  }
+
+  int done() {
+    return done.get();
+  }
+
+  /** Returns true if something was done, or may have been done because a response was lost. */
+  boolean touched() {
+    return touched || !inProgress.isEmpty();
+  }
+
+  /** Returns the name of the run in the history; empty if it hasn't started. */
+  String run() {
+    return run;
+  }
+
+  /** Returns the reason why the run didn't start; empty if it did start. */
+  String left() {
+    return left;
+  }
+
+  /** Returns the volume that a backup step wrote; null if its log didn't name one. */
+  @Nullable String backup(String step) {
+    return backups.get(step);
+  }
+
+  private void logged(RunEvent.StepLog log) {
+    for (Step step : steps) {
+      String volume =
+          step.id().equals(log.step()) ? CreatedBackup.volume(step.operation(), log.line()) : null;
+      if (volume != null) {
+        backups.put(step.id(), volume);
+      }
+    }
+  }
+
+  @Override
+  public void settled(List<RunResumer.Report> reports) {
+    // Nothing to report: the outcome is recorded in the history of the interrupted run.
+  }
+
+  @Override
+  public PlanDecision decide(PreparedPlan prepared) {
+    ReviewedPlan reviewed = prepared.planned().reviewed();
+    steps = prepared.planned().plan().steps();
+    total = reviewed.runnable().size();
+    boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
+    if (!prepared.planned().plan().id().equals(approvedPlanId)) {
+      left = "The plan has changed: plan again.";
+    } else if (!partly && !reviewed.openConfirmations().isEmpty()) {
+      left = "The plan would now destroy more than was approved.";
+    } else if (AssistantPolicy.of(store).stopped()) {
+      left = "A person has stopped all assistants.";
+    } else if (observer.stop().stopping()) {
+      left = "PIVM was stopped before the first step.";
+    } else if (nothing && !prepared.planned().plan().steps().isEmpty()) {
+      left =
+          "The whole plan is blocked now"
+              + reviewed.verdicts().stream()
+                  .filter(one -> one.isBlocked() || one.result() == Verdict.Result.CONFIRM)
+                  .findFirst()
+                  .map(one -> ": " + PrintableText.line(one.message()))
+                  .orElse("")
+              + ".";
+    }
+    return left.isEmpty() ? new PlanDecision.Run() : new PlanDecision.Cancel();
+  }
+
+  @Override
+  public ProgressListener follow(StopSignal stop) {
+    observer.stop().forwardTo(stop);
+    Thread watch =
+        Thread.ofVirtual()
+            .start(() -> {
+              try {
+                while (!AssistantPolicy.of(store).stopped()) {
+                  time.sleep(POLL_INTERVAL);
+                }
+                stop.ask();
+              } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
+              }
+            });
+    return new ProgressListener() {
+      @Override
+      public void on(RunEvent event) {
+        if (event instanceof RunEvent.RunStarted start) {
+          run = start.run();
+        } else if (event instanceof RunEvent.StepStarted step) {
+          inProgress.add(step.step());
+        } else if (event instanceof RunEvent.StepLog log) {
+          logged(log);
+        } else if (event instanceof RunEvent.StepEnded end) {
+          touched |= end.result().done() || end.result().status() == StepStatus.UNSETTLED;
+          inProgress.remove(end.result().step());
+          if (end.result().done()) {
+            done.incrementAndGet();
+          }
+        }
+        observer.events().accept(event);
+      }
+
+      @Override
+      public void close() {
+        watch.interrupt();
+      }
+    };
+  }
+}

@@ -1,0 +1,62 @@
+package pivm.engine.manager.order;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Who approves a change of manifests sees all of it. */
+class LineDiffTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "abc, abc, ''",
+    "'', ab, +a+b",
+    "ab, '', -a-b",
+    "xaybz, xaybxz, +x",
+    "axb, bxa, +b+x-x-b",
+    "abcd, aBcd, -b+B",
+  })
+  void eachLineThatGoesOrComesIsSaidInOrder(String old, String fresh, String said) {
+    assertThat(String.join("", LineDiff.of(lines(old), lines(fresh))).replace(" ", ""))
+        .isEqualTo(said);
+  }
+
+  private static List<String> lines(String letters) {
+    return letters.chars().mapToObj(Character::toString).toList();
+  }
+
+  @Test
+  void whatIsSaidMakesOneTextFromTheOther() {
+    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    var chance = new Random(seed);
+    for (int i = 0; i < 500; i++) {
+      List<String> old = lines(any(chance));
+      List<String> fresh = lines(any(chance));
+      List<String> said = LineDiff.of(old, fresh);
+      var lost = new ArrayList<>(fresh);
+      said.forEach(one -> {
+        if (one.startsWith("+ ")) {
+          lost.remove(one.substring(2));
+        } else {
+          lost.add(one.substring(2));
+        }
+      });
+      assertThat(lost)
+          .as("-Dpivm.seed=%d: %s to %s by %s", seed, old, fresh, said)
+          .containsExactlyInAnyOrderElementsOf(old);
+    }
+  }
+
+  private static String any(Random chance) {
+    var letters = new StringBuilder();
+    for (int i = chance.nextInt(8); i > 0; i--) {
+      letters.append((char) ('a' + chance.nextInt(3)));
+    }
+    return letters.toString();
+  }
+}

@@ -1,0 +1,116 @@
+package pivm.gitops.proposal;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.AssistantChanges;
+import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.SyncStatus;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/**
+ * Turns assistants' requests into proposals when the cluster follows a git repository. People then
+ * merge the proposals in git.
+ *
+ * @param settings the git agent's settings
+ */
+public record GitPlanRecords(
+    Workspace settings, PlanRecords records, ManagerCaller caller, TimeSource time) {
+  private static final int DIGITS = 6;
+
+  /**
+   * A request that was proposed.
+   *
+   * @param lines the removed and added lines of manifests: {@code -…}, {@code +…}
+   * @param planned the plan after a merge; null if only manifests change
+   */
+  public record Proposed(
+      PlanRecord planRecord, List<String> lines, @Nullable PlanningResult planned) {}
+
+  /**
+   * Proposes a request.
+   *
+   * @param asked the request as the assistant sent it
+   * @param resolved the complete request
+   * @throws pivm.engine.PivmException if the request can't be expressed in manifests, if the
+   *     manifests already declare it, or if PIVM has no login for sending proposals
+   */
+  public Proposed propose(Json.Obj asked, Json.Obj resolved) throws InterruptedException {
+    GitProposals proposals = proposals();
+    Proposals.Draft draft =
+        proposals.draft(AssistantChanges.of(resolved), PlanTopic.title(resolved), caller.actor());
+    String outside =
+        ApprovalNeed.outside(AssistantPolicy.of(records.store()), resolved, draft.planned());
+    if (outside != null) {
+      throw new PivmException(ExitCode.NOT_PERMITTED, List.of(outside), null);
+    }
+    Instant now = time.now();
+    if (!records.proposes(now)) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          List.of(
+              "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals."),
+          null);
+    }
+    Proposals.SentProposal sentProposal = proposals.send(draft);
+    String id = TextDigest.of(JsonText.write(resolved) + "\n" + draft.commit().id(), DIGITS);
+    PlanRecord planRecord =
+        PlanTopic.keep(
+            records,
+            new PlanRecord(
+                id,
+                asked,
+                resolved,
+                caller.actor().label(),
+                "",
+                now,
+                settings.directory(),
+                Map.of(),
+                PlanRecord.State.PROPOSED,
+                "",
+                draft.commit().id(),
+                Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging()),
+                PlanRecord.Needs.PERSON),
+            now);
+    return new Proposed(planRecord, draft.lines(), draft.planned());
+  }
+
+  /** Returns the newest manifests of the watched branch. */
+  public Workspace newest() throws InterruptedException {
+    return proposals().newest();
+  }
+
+  private GitProposals proposals() {
+    return new GitProposals(settings, caller.version(), time);
+  }
+
+  /** Returns the sync state of a merged proposal; null if the proposal isn't merged. */
+  public SyncStatus.@Nullable State merged(PlanRecord proposal) throws InterruptedException {
+    if (!proposals().merged(proposal.run())) {
+      return null;
+    }
+    try (ClusterManager manager = ClusterManager.open(settings, caller)) {
+      AgentState state = AgentState.of(manager.context().store());
+      // Until the agent has seen this commit, the agent's state still describes an earlier commit.
+      return state.seen() != null && proposals().merged(proposal.run(), state.seen())
+          ? state.status().state()
+          : SyncStatus.State.WAITS;
+    }
+  }
+}
