@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
 
 /**
@@ -19,35 +21,42 @@ import pivm.simulator.config.Kind;
  * See {@code README.md} next to the stored files.
  *
  * @param folder contains the state folder {@code state} and the manifests in {@code infra}
+ * @param origin the content of the release's {@code release.json}
+ * @param shift the time that is added to all stored times
  */
-record EarlierRelease(Path folder, Simulation simulation) implements AutoCloseable {
+record EarlierRelease(Path folder, Simulation simulation, Json.Obj origin, Duration shift)
+    implements AutoCloseable {
   private static final Path STORED = Path.of("src/test/resources/pivm/released");
 
   private static final String REPOSITORY = "infra.bundle";
 
-  /** The time of the last stored change. */
-  private static final Instant WRITTEN = Instant.parse("2026-12-24T13:35:00Z");
+  private static final String ORIGIN = "release.json";
 
   private static final Pattern MOMENT =
-      Pattern.compile("2026-12-(?:24|31)T\\d\\d:\\d\\d:\\d\\d(?:[.]\\d+)?Z|\\b17981\\d{5}\\b");
-
-  /** The identity of each release's cluster. */
-  private static final List<String> CLUSTERS =
-      List.of(
-          "8A:6A:6C:BF:76:EA:DA:FD:B0:9F:A0:1E:1F:9A:35:A2:AB:38:8C:7E:6F:BD:D5:A5:AE:EF:2F:A5:2A:F6:07:4C",
-          "98:DB:D8:0E:57:C7:2E:D2:F2:43:F3:05:72:34:CF:BA:B1:A2:57:60:FC:F3:64:CF:4F:33:97:7B:96:9B:C4:E6");
-
-  private static final Set<Integer> RUNNING = Set.of(100, 101, 103, 104, 106, 107, 210);
+      Pattern.compile("202[67]-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:[.]\\d+)?Z|\\b1798\\d{6}\\b");
 
   /**
    * Opens the data of a release, with all times adjusted so that the last run was just now.
    *
-   * @param name for example {@code format-1}
+   * @param name for example {@code def09b44}
    */
   static EarlierRelease open(String name, Path folder) throws IOException, InterruptedException {
-    var simulation = Simulation.start(Simulation.Options.standard().withGuests(0).withSpeed(50));
-    var release = new EarlierRelease(folder, simulation);
+    return open(name, folder, Duration.ZERO);
+  }
+
+  /**
+   * @param age the time that has passed since the last run
+   */
+  static EarlierRelease open(String name, Path folder, Duration age)
+      throws IOException, InterruptedException {
     Path stored = STORED.resolve(name);
+    Json.Obj origin = JsonText.read(Files.readString(stored.resolve(ORIGIN))).asObject();
+    Duration shift =
+        Duration.between(Instant.parse(origin.text("written", "")), Instant.now()).minus(age);
+    var simulation = Simulation.start(Simulation.Options.standard().withGuests(0).withSpeed(200));
+    var release =
+        new EarlierRelease(folder, simulation, origin, Duration.ofSeconds(shift.toSeconds()));
+    release.addPools();
     try (Stream<Path> files = Files.walk(stored)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         release.take(stored.relativize(file), file);
@@ -75,7 +84,12 @@ record EarlierRelease(Path folder, Simulation simulation) implements AutoCloseab
       String config = now(Files.readString(file));
       simulation
           .cluster()
-          .addGuest(kind, vmid, name.getName(1).toString(), config, RUNNING.contains(vmid));
+          .addGuest(
+              kind,
+              vmid,
+              name.getName(1).toString(),
+              config,
+              origin.list("running").contains(Json.of(vmid)));
       return;
     }
     Path copy = folder.resolve(here(name.toString()));
@@ -87,26 +101,45 @@ record EarlierRelease(Path folder, Simulation simulation) implements AutoCloseab
     }
   }
 
-  /** Adjusts the times so that their distance from now is the same as originally. */
-  private static String now(String text) {
-    Duration since = Duration.between(WRITTEN, Instant.now());
+  private void addPools() {
+    origin
+        .get("pools")
+        .asObject()
+        .members()
+        .forEach((pool, comment) ->
+            simulation
+                .cluster()
+                .handle(
+                    SimRequest.of("POST", "/pools")
+                        .with("poolid", pool)
+                        .with("comment", now(String.valueOf(comment.asText())))
+                        .root()));
+  }
+
+  private String now(String text) {
     return MOMENT
         .matcher(text)
         .replaceAll(found ->
             found.group().endsWith("Z")
-                ? Instant.parse(found.group()).plus(since).toString()
-                : String.valueOf(Long.parseLong(found.group()) + since.toSeconds()));
+                ? Instant.parse(found.group()).plus(shift).toString()
+                : String.valueOf(Long.parseLong(found.group()) + shift.toSeconds()));
   }
 
-  private String here(String text) {
-    String identity = simulation.cluster().with(cluster -> cluster.authority().fingerprint());
-    // The node's certificate comes first, because the cluster's new identity may also start with
-    // ED.
-    String said = text.replaceAll("ED(:[0-9A-F]{2}){31}", simulation.fingerprint());
-    for (String cluster : CLUSTERS) {
-      said = said.replace(cluster, identity).replace(digits(cluster), digits(identity));
+  /** Replaces the paths, addresses and ids that differ from those of the release's user. */
+  String here(String stored) {
+    String text = stored;
+    // The id of a scheduled plan is a hash that includes its start time.
+    for (var plan : origin.get("scheduled").asObject().members().entrySet()) {
+      text =
+          text.replace(
+              plan.getKey(), TextDigest.of(now(String.valueOf(plan.getValue().asText())), 6));
     }
-    return said.replace("/home/mara/infra", folder.resolve("infra").toString())
+    String identity = simulation.cluster().with(cluster -> cluster.authority().fingerprint());
+    String cluster = origin.text("cluster", "");
+    return text.replace(origin.text("certificate", ""), simulation.fingerprint())
+        .replace(cluster, identity)
+        .replace(digits(cluster), digits(identity))
+        .replace("/home/mara/infra", folder.resolve("infra").toString())
         .replace("/var/lib/pivm", folder.resolve("state").toString())
         .replaceAll("https://127[.]0[.]0[.]1:\\d+", simulation.endpoint());
   }

@@ -50,7 +50,7 @@ class EarlierReleasesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format-1, 12, 14", "format-2, 13, 13"})
+  @CsvSource({"a4ee483, 12, 14", "0c6aeb82, 13, 13"})
   void historyRecordsAndManifestsAreRead(String name, int runs, int guests) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       Json history = JsonText.read(run(release, ExitCode.DONE, "history", "--json").out());
@@ -77,8 +77,8 @@ class EarlierReleasesTest {
 
   /** The killed run had created 216 but not started with 215. Only a user can release a hold. */
   @Test
-  void theFirstFormatsKilledRunIsFinishedAndItsHoldsStand() throws Exception {
-    try (var release = EarlierRelease.open("format-1", folder)) {
+  void aKilledRunOfTheFirstFormatIsFinishedAndItsHoldsStand() throws Exception {
+    try (var release = EarlierRelease.open("a4ee483", folder)) {
       byHand(release, 103, "memory", "3072");
       var resumed = run(release, ExitCode.PARTLY_DONE, "resume", "--yes");
       assertThat(resumed.err())
@@ -103,7 +103,7 @@ class EarlierReleasesTest {
   /** The git agent finds a user's approval to destroy a single guest. */
   @Test
   void theSecondFormatsApprovalCountsAndTheAgentGoesOn() throws Exception {
-    try (var release = EarlierRelease.open("format-2", folder)) {
+    try (var release = EarlierRelease.open("0c6aeb82", folder)) {
       byHand(release, 103, "memory", "3072");
       byHand(release, 107, "memory", "3072");
       assertThat(run(release, ExitCode.DONE, "approve").out())
@@ -133,7 +133,7 @@ class EarlierReleasesTest {
 
   @Test
   void theSecondFormatsApprovalDoesNotCountOnceMoreWouldBeLost() throws Exception {
-    try (var release = EarlierRelease.open("format-2", folder)) {
+    try (var release = EarlierRelease.open("0c6aeb82", folder)) {
       byHand(release, 105, "scsi1", "local-lvm:vm-105-disk-1,size=64G");
       var looked = run(release, ExitCode.UNCONFIRMED, "gitops", "run", "--once");
       assertThat(looked.out()).contains("needs approval", "vm 105 vm105");
@@ -143,7 +143,7 @@ class EarlierReleasesTest {
 
   @Test
   void anAssistantsPlanOfTheSecondFormatWaitsForAPerson() throws Exception {
-    try (var release = EarlierRelease.open("format-2", folder)) {
+    try (var release = EarlierRelease.open("0c6aeb82", folder)) {
       var pivm = release.pivm().on(new Terminal(true, true, true, 120, false));
       var person = new InProcess(pivm.directory(), pivm.environment(), pivm.terminal(), "no\n");
       assertThat(check(person, ExitCode.UNCONFIRMED, "approve", "74b4f4d9fe2c").out())
@@ -158,7 +158,7 @@ class EarlierReleasesTest {
    */
   @Test
   void historyNeedsNoCluster() throws Exception {
-    try (var release = EarlierRelease.open("format-1", folder)) {
+    try (var release = EarlierRelease.open("a4ee483", folder)) {
       var offline =
           release.pivm().with(Map.of("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
       assertThat(check(offline, ExitCode.DONE, "history").out())

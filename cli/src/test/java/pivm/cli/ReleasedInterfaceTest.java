@@ -15,12 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
  * Everything that scripts, manifests and assistants use from earlier releases still exists:
- * options, exit codes, manifest fields and values, and tools with their arguments. {@link
+ * options, settings, exit codes, manifest fields and values, and tools with their arguments. {@link
  * ReleasedJsonTest} checks the JSON output.
  */
 class ReleasedInterfaceTest {
@@ -54,6 +55,14 @@ class ReleasedInterfaceTest {
       CommandOptions.of(catalogue.entry(name).command().get(), spec);
       assertThat(spec.optionsMap().keySet()).as(name).containsAll(options).containsAll(everywhere);
     });
+  }
+
+  @Test
+  void settingsKeepTheirNamesAndVariables() throws IOException {
+    var variables = new TreeMap<String, List<String>>();
+    SettingKeys.ALL.forEach(key -> variables.put(key.path(), key.variables()));
+    released("setting")
+        .forEach((path, names) -> assertThat(variables.get(path)).as(path).containsAll(names));
   }
 
   @Test
@@ -96,25 +105,21 @@ class ReleasedInterfaceTest {
 
   @Test
   void assistantsHaveTheirTools() throws Exception {
-    try (var release = EarlierRelease.open("format-1", folder)) {
-      InProcess pivm = release.pivm();
-      String list = "{\"jsonrpc\": \"2.0\", \"id\": 1, \"method\": \"tools/list\"}\n";
-      String said =
-          new InProcess(pivm.directory(), pivm.environment(), pivm.terminal(), list)
-              .run("mcp")
-              .out();
-      var tools = new TreeMap<String, Set<String>>();
-      for (Json.Obj tool :
-          JsonText.read(said).asObject().get("result").asObject().get("tools").objects()) {
-        var found = new TreeSet<String>();
-        words(tool.get("inputSchema"), found);
-        tools.put(tool.text("name", ""), found);
-      }
-      released("tool")
-          .forEach((name, words) ->
-              assertThat(tools.getOrDefault(name, Set.of())).as(name).containsAll(words));
-      assertThat(tools.keySet()).containsAll(released("tool").keySet());
+    InProcess pivm = InProcess.in(folder);
+    String list = "{\"jsonrpc\": \"2.0\", \"id\": 1, \"method\": \"tools/list\"}\n";
+    String said =
+        new InProcess(pivm.directory(), pivm.environment(), pivm.terminal(), list).run("mcp").out();
+    var tools = new TreeMap<String, Set<String>>();
+    for (Json.Obj tool :
+        JsonText.read(said).asObject().get("result").asObject().get("tools").objects()) {
+      var found = new TreeSet<String>();
+      words(tool.get("inputSchema"), found);
+      tools.put(tool.text("name", ""), found);
     }
+    released("tool")
+        .forEach((name, words) ->
+            assertThat(tools.getOrDefault(name, Set.of())).as(name).containsAll(words));
+    assertThat(tools.keySet()).containsAll(released("tool").keySet());
   }
 
   /** The names of properties and the allowed values. */

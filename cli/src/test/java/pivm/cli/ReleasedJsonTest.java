@@ -27,8 +27,8 @@ import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 
 /**
- * The JSON output of commands still has the keys and types of the last release. See {@code
- * README.md} next to {@code interface.txt}.
+ * Commands still have the exit codes, JSON keys and types, and metrics of the last release. See
+ * {@code README.md} next to {@code interface.txt}.
  */
 class ReleasedJsonTest {
   private static final Path RELEASED = Path.of("src/test/resources/pivm/released/interface.txt");
@@ -39,10 +39,12 @@ class ReleasedJsonTest {
   /** Whether these events occur depends on timing. */
   private static final Set<String> TIMED = Set.of("waiting", "step-progress");
 
+  private static final Pattern METRIC = Pattern.compile("# TYPE (\\w+) (\\w+)");
+
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"format-1", "format-2"})
+  @ValueSource(strings = {"a4ee483", "0c6aeb82", "def09b44", "def09b44-maintenance"})
   void commandsKeepTheirKeysAndTypes(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       check(name, release.pivm("PASSWORD", "simulated"));
@@ -85,11 +87,11 @@ class ReleasedJsonTest {
       if (LAUNCHER.isEmpty()) {
         List<String> released = List.of(line.substring(colon + 2).split(" "));
         Set<String> keys = released.stream().map(ReleasedJsonTest::key).collect(Collectors.toSet());
-        assertThat(typedKeys(result.out()).stream().filter(one -> keys.contains(key(one))).toList())
+        assertThat(typedKeys(result).stream().filter(one -> keys.contains(key(one))).toList())
             .as("%s: %s", command, result.err())
             .containsExactlyInAnyOrderElementsOf(released);
       } else {
-        String keys = String.join(" ", typedKeys(result.out()));
+        String keys = String.join(" ", typedKeys(result));
         replace(line, prefix + command + ": " + keys);
       }
     }
@@ -108,9 +110,16 @@ class ReleasedJsonTest {
   }
 
   /** The path of a progress event's key starts with the name of the event. */
-  private static Set<String> typedKeys(String output) {
-    var found = new TreeSet<String>();
-    for (String line : output.lines().toList()) {
+  private static Set<String> typedKeys(InProcess.Result result) {
+    var found = new TreeSet<>(List.of("exit=" + result.exit().code()));
+    if (result.out().startsWith("# HELP")) {
+      METRIC
+          .matcher(result.out())
+          .results()
+          .forEach(one -> found.add(one.group(1) + "=" + one.group(2)));
+      return found;
+    }
+    for (String line : result.out().lines().toList()) {
       Json value = JsonText.read(line);
       String root = value instanceof Json.Obj object ? object.text("event", "$") : "$";
       if (!TIMED.contains(root)) {
@@ -156,6 +165,7 @@ class ReleasedJsonTest {
     builder.environment().clear();
     builder.environment().putAll(pivm.environment());
     builder.environment().put("HOME", folder.toString());
+    builder.environment().put("PIVM_STANDBY", "off");
     builder.environment().merge("PATH", System.getenv("PATH"), (own, system) -> own + ":" + system);
     Process process = builder.start();
     process.getOutputStream().close();

@@ -292,7 +292,7 @@ public final class StatusCommand implements Command {
         .put("declared", planned.desired().guests().size())
         .put("foreign", report.foreign().size())
         .put("differences", report.changes().size())
-        .put("blocked", report.summary().blocked())
+        .put("blocked", report.blockedOrHeld())
         .put("unknown", report.unknown().size())
         .put("waiting", report.waiting().size())
         .put("complete", report.coverage().complete())

@@ -71,7 +71,7 @@ public final class MetricsText {
         "Declared resources that could not be compared",
         plan.coverage().unseen().size());
     gauge("pivm_approvals_open", "Changes that need a person's approval", plan.summary().confirm());
-    gauge("pivm_blocked", "Changes that a safety rail blocks", plan.summary().blocked());
+    gauge("pivm_blocked", "Changes that a safety rail or a hold blocks", plan.blockedOrHeld());
     gauge(
         "pivm_drift_age_seconds",
         "Age of the oldest difference from the manifests",

@@ -16,7 +16,7 @@ public final class PlanJson {
     return Json.object()
         .put("format", PlanReport.FORMAT)
         .put("id", report.id())
-        .put("summary", summary(report.summary()))
+        .put("summary", summary(report))
         .put("changes", Json.array(report.changes().stream().map(PlanJson::change).toList()))
         .put("steps", Json.array(report.steps().stream().map(PlanJson::step).toList()))
         .put("verdicts", Json.array(report.verdicts().stream().map(PlanJson::verdict).toList()))
@@ -34,14 +34,15 @@ public final class PlanJson {
         .build();
   }
 
-  private static Json.Obj summary(PlanReport.Summary summary) {
+  private static Json.Obj summary(PlanReport report) {
+    PlanReport.Summary summary = report.summary();
     return Json.object()
         .put("create", summary.create())
         .put("change", summary.change())
         .put("destroy", summary.destroy())
         .put("start", summary.start())
         .put("stop", summary.stop())
-        .put("blocked", summary.blocked())
+        .put("blocked", report.blockedOrHeld())
         .put("confirm", summary.confirm())
         .put("unknown", summary.unknown())
         .build();

@@ -57,7 +57,8 @@ public record PlanReport(
   public static final int FORMAT = 1;
 
   /**
-   * The number of changes by type; {@code change} includes restarts, migrations and conversions.
+   * The number of changes by type; {@code change} includes restarts, migrations and conversions,
+   * and {@code blocked} leaves out the changes that wait for a hold.
    */
   public record Summary(
       int create,
@@ -209,6 +210,14 @@ public record PlanReport(
   /** Changes that are complete in Proxmox but take effect only after the guest's next restart. */
   public List<Change> waiting() {
     return changes.stream().filter(Change::waits).toList();
+  }
+
+  /**
+   * The number of blocked changes for programs. It includes the changes that wait for a hold, which
+   * people see in a group of their own.
+   */
+  public long blockedOrHeld() {
+    return summary.blocked() + verdicts.stream().filter(Hold::isBlocking).count();
   }
 
   /** The number of guests that a user has put on hold. */
