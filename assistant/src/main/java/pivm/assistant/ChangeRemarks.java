@@ -198,7 +198,7 @@ record ChangeRemarks(PlanningResult planned) {
 
   private boolean offersBackup(int vmid) {
     return planned.reviewed().openConfirmations().stream()
-        .filter(question -> question.steps().stream().anyMatch(step -> step.startsWith(vmid + "/")))
+        .filter(question -> question.guests().contains(vmid))
         .map(question -> BackupFirst.offer(question, planned.request()))
         .anyMatch(offer -> offer != null && offer.possible());
   }

@@ -13,6 +13,7 @@ import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
@@ -24,7 +25,6 @@ import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
-import pivm.engine.report.PastChanges;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -215,8 +215,9 @@ record GuestTools(ToolContext context) {
       JournalRecord.RunEnded end = run.ended();
       if (start != null && lines.size() < MOST_RUNS) {
         Collection<String> guestChanges =
-            start.changes().stream()
-                .filter(change -> PastChanges.concerns(change, String.valueOf(vmid)))
+            start.summaries().stream()
+                .filter(change -> change.vmid() == vmid)
+                .map(ChangeSummary::sentence)
                 .toList();
         lines.add(
             context.dates().moment(start.at())

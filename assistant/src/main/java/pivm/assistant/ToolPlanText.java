@@ -354,7 +354,7 @@ final class ToolPlanText {
     return action(change)
         + " "
         + UntrustedText.sentence(change.subject(), seen)
-        + (node == null || change.subject().endsWith(node) ? "" : " on " + node)
+        + (node == null || change.about().name().equals(node) ? "" : " on " + node)
         + (fields.isEmpty() ? "" : ": " + fields(fields));
   }
 

@@ -64,8 +64,13 @@ final class NetworkApplyCommand implements Command {
   /** Returns true if the lack of a root shell is the only reason why the plan is blocked. */
   private static boolean onlyShellMissing(PlanningResult planned) {
     var blocked = planned.reviewed().verdicts().stream().filter(one -> one.isBlocked()).toList();
+    List<String> applying =
+        planned.plan().steps().stream()
+            .filter(step -> step.operation() instanceof NetworkOperation.Apply)
+            .map(Step::id)
+            .toList();
     return !blocked.isEmpty()
-        && blocked.stream().allMatch(one -> one.step() != null && one.step().endsWith("/apply"))
+        && blocked.stream().allMatch(one -> one.step() != null && applying.contains(one.step()))
         && planned.reviewed().notPermitted();
   }
 

@@ -11,6 +11,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
 import pivm.engine.report.PrintableText;
@@ -103,11 +104,11 @@ public final class HistoryCommand implements Command {
   }
 
   /** Describes all changes that a run made, or only its changes to one guest. */
-  private static List<String> changes(Run run, @Nullable String guest) {
+  private static List<ChangeSummary> changes(Run run, @Nullable String guest) {
     JournalRecord.RunStarted start = run.started();
     return start == null
         ? List.of()
-        : start.changes().stream()
+        : start.summaries().stream()
             .filter(change -> guest == null || PastChanges.concerns(change, guest))
             .toList();
   }
@@ -118,7 +119,7 @@ public final class HistoryCommand implements Command {
         TextTable.of("Run", "When", "By", "Result").noWrap("Run", "When").spare("By");
     for (Run run : runs) {
       JournalRecord.RunStarted start = run.started();
-      List<String> changes = changes(run, guest);
+      List<ChangeSummary> changes = changes(run, guest);
       String description = CompletedWork.of(run, changes);
       table.row(
           shortId(run, all),
@@ -188,7 +189,7 @@ public final class HistoryCommand implements Command {
     return table.build();
   }
 
-  private static String outcome(Run run, List<String> changes) {
+  private static String outcome(Run run, List<ChangeSummary> changes) {
     return CompletedWork.isDoneExceptUnapproved(run, changes) ? "done" : result(run);
   }
 

@@ -230,7 +230,9 @@ final class HealthRollback {
     }
     List<HealthWatch.Guest> later =
         unhealthy.stream()
-            .filter(guest -> open.stream().anyMatch(step -> step.startsWith(guest.vmid() + "/")))
+            .filter(guest ->
+                approved.planned().plan().steps().stream()
+                    .anyMatch(step -> step.vmid() == guest.vmid() && open.contains(step.id())))
             .toList();
     hold(unhealthy.stream().filter(guest -> !later.contains(guest)).toList(), run);
     return later;

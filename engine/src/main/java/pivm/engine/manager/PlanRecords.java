@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord.State;
+import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.history.JournalRecord;
@@ -221,9 +222,10 @@ public record PlanRecords(Store store) {
       people.add(approver);
     }
     JournalRecord.RunStarted start = run.started();
+    StepIds ids = run.stepIds();
     for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
       boolean relevant =
-          vmid == 0 || verdict.step() == null || verdict.step().startsWith(vmid + "/");
+          vmid == 0 || verdict.step() == null || ids.of(verdict.step()).vmid() == vmid;
       if (relevant && verdict.approver() != null) {
         people.add(verdict.approver());
       }

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
@@ -146,7 +147,7 @@ final class ApiObserver implements Observer {
         long count = guests.values().stream().filter(g -> g.node().equals(node.name())).count();
         unknown.add(
             UnreadPart.offline(
-                "node " + node.name(),
+                Subject.node(node.name()),
                 "offline; " + CountedNouns.of(count, "guest") + " can't be seen"));
       }
     }

@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.ApiCall;
@@ -167,7 +168,8 @@ public final class BackupReader {
                   .anyMatch(one ->
                       BackupStatus.holdsBackups(one) && !one.shared() && one.onNode(node.name()));
           if (!node.online() && local) {
-            unread.add(UnreadPart.offline("backups on " + node.name(), "it is offline"));
+            unread.add(
+                UnreadPart.offline(Subject.plain("backups on " + node.name()), "it is offline"));
           }
         });
     List<List<Backup>> found =

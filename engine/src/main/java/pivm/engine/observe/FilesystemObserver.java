@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -68,7 +68,7 @@ final class FilesystemObserver implements Observer {
       if (!node.online()) {
         unknown.add(
             UnreadPart.offline(
-                "node " + node.name(), "offline; the state of its guests is unknown"));
+                Subject.node(node.name()), "offline; the state of its guests is unknown"));
       }
     }
     if (status.isEmpty()) {
@@ -179,8 +179,8 @@ final class FilesystemObserver implements Observer {
     needs
         .volumes()
         .forEach((node, storages) ->
-            storages.forEach(
-                id -> unknown.add(new UnreadPart("storage " + id + " on " + node, NOT_IN_FILES))));
+            storages.forEach(id ->
+                unknown.add(new UnreadPart(Subject.of("storage", id).on(node), NOT_IN_FILES))));
     needs.nodes().forEach(node -> unknown.add(new UnreadPart("bridges of " + node, NOT_IN_FILES)));
     return new Inventory(
         inventory.cluster(),
@@ -201,8 +201,7 @@ final class FilesystemObserver implements Observer {
       GuestConfigFile config = guest.config();
       GuestLocation place = location(guest.file());
       String name = config.config().name();
-      String subject =
-          new GuestSubject(place.type(), place.vmid(), name == null ? "" : name).text();
+      String subject = Subject.guest(place.type(), place.vmid(), name == null ? "" : name).text();
       var sections = new TreeMap<>(config.snapshots());
       sections.put("", config.current());
       sections.forEach((section, values) ->

@@ -82,13 +82,13 @@ final class GuestConfigReader {
           case Outcome.Moved(ObservedGuest guest) -> moved.add(guest);
           case Outcome.Hidden(ObservedGuest guest, String reason) -> {
             guests.put(guest.vmid(), guest);
-            unknown.add(new UnreadPart(guest.subject(), reason, isOffline(guest.node())));
+            unknown.add(new UnreadPart(guest.asSubject(), reason, isOffline(guest.node())));
           }
         }
       }
       if (attempt == MAX_ATTEMPTS) {
         moved.forEach(
-            guest -> unknown.add(new UnreadPart(guest.subject(), "it is being migrated")));
+            guest -> unknown.add(new UnreadPart(guest.asSubject(), "it is being migrated")));
         return;
       }
       todo = moved.isEmpty() ? List.of() : relocate(moved, guests);

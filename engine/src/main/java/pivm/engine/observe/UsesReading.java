@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.proxmox.ApiCall;
@@ -88,7 +89,9 @@ final class UsesReading {
       if (vmid.matches("[1-9]\\d{2,8}")
           && inventory.guest(Integer.parseInt(vmid)) == null
           && !rights.has(path, "VM.Audit")) {
-        hidden.add(new UnreadPart("guest " + vmid, "VM.Audit on " + path + " is missing"));
+        hidden.add(
+            new UnreadPart(
+                Subject.guest(Integer.parseInt(vmid)), "VM.Audit on " + path + " is missing"));
       }
     }
     return hidden;
@@ -101,14 +104,14 @@ final class UsesReading {
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       String obstacle = obstacle(place.node());
       if (obstacle != null) {
-        return unread(subject, obstacle);
+        return unread(listed, obstacle);
       }
       try {
         return new Result(uses(subject, place), null);
       } catch (ProxmoxException.NodeUnreachable down) {
         reason = place.node() + " is not responding: " + ClusterAnswers.reason(down);
         silent.put(place.node(), reason);
-        return unread(subject, reason);
+        return unread(listed, reason);
       } catch (ProxmoxException refused) {
         if (refused.concernsAllCalls()) {
           throw refused;
@@ -120,11 +123,11 @@ final class UsesReading {
         return new Result(List.of(), null);
       }
     }
-    return unread(subject, reason);
+    return unread(listed, reason);
   }
 
-  private static Result unread(String subject, String reason) {
-    return new Result(List.of(), new UnreadPart(subject, reason));
+  private static Result unread(ObservedGuest guest, String reason) {
+    return new Result(List.of(), new UnreadPart(guest.asSubject(), reason));
   }
 
   private @Nullable String obstacle(String node) {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.Step;
@@ -209,7 +209,7 @@ public record Preflight(
   }
 
   public String subject() {
-    return new GuestSubject(type, vmid, name).text();
+    return Subject.guest(type, vmid, name).text();
   }
 
   /**

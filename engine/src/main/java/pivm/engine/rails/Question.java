@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.EarlierFingerprints;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Step;
@@ -39,15 +42,9 @@ public record Question(
     String content,
     Instant issued,
     Loss loss,
-    String earlier) {
+    String earlier,
+    Target target) {
   private static final int KEY_DIGITS = 8;
-  private static final String BEFORE_GUESTS = ": ";
-
-  /**
-   * The subject of a question about a whole plan is this prefix followed by the plan's id. Stored
-   * answers contain it, so it must not change.
-   */
-  public static final String WHOLE_PLAN = "plan ";
 
   /** How long an id is valid. */
   public static final Duration VALID = Duration.ofMinutes(15);
@@ -72,10 +69,33 @@ public record Question(
     SERVICE
   }
 
-  public Question {
-    steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
+  /**
+   * What a question is about.
+   *
+   * @param action the question without the guests that it names at its end
+   * @param guests the VMIDs of its steps
+   */
+  public record Target(Subject about, String action, SortedSet<Integer> guests) {
+    public Target {
+      guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
+    }
+
+    private static Target earlier(String subject, String question, SortedSet<String> steps) {
+      Subject about = EarlierNames.subject(subject);
+      var guests = new TreeSet<Integer>();
+      steps.forEach(step -> guests.add(EarlierNames.step(step).vmid()));
+      guests.remove(0);
+      return new Target(about, EarlierNames.action(question, about), guests);
+    }
   }
 
+  @SuppressWarnings("NullAway") // A component that is missing from the stored JSON is read as null.
+  public Question {
+    steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
+    target = target == null ? Target.earlier(subject, question, steps) : target;
+  }
+
+  /** Creates a question from the members that earlier releases stored. */
   public Question(
       String id,
       String subject,
@@ -85,14 +105,33 @@ public record Question(
       String content,
       Instant issued,
       Loss loss) {
-    this(id, subject, question, steps, binding, content, issued, loss, "");
+    this(
+        id,
+        subject,
+        question,
+        steps,
+        binding,
+        content,
+        issued,
+        loss,
+        "",
+        Target.earlier(subject, question, steps));
   }
 
   /** Returns a copy with an id that is only valid for the given plan and this moment. */
   public Question withIdFor(String planId) {
     String text = String.join("\n", planId, "" + steps, "" + binding, content, "" + issued);
     return new Question(
-        TextDigest.of(text, 4), subject, question, steps, binding, content, issued, loss, earlier);
+        TextDigest.of(text, 4),
+        subject,
+        question,
+        steps,
+        binding,
+        content,
+        issued,
+        loss,
+        earlier,
+        target);
   }
 
   /**
@@ -104,22 +143,31 @@ public record Question(
    * @param entry hash of the whole entry; if that changes, a new approval is needed
    */
   public static Question standing(String subject, String words, String entry) {
-    return new Question(
-        "", subject, words, new TreeSet<>(), null, entry, Instant.EPOCH, Loss.SERVICE);
+    return standing(subject, words, entry, "");
   }
 
   /** Variant for a permission that covers one step, because there is no entry for a guest. */
   public static Question standing(String subject, String words, Step step) {
+    return standing(
+        subject,
+        words,
+        Fingerprint.of(step).text(),
+        EarlierFingerprints.ofStanding(step.operation()));
+  }
+
+  private static Question standing(String subject, String words, String content, String earlier) {
+    var target = new Target(Subject.plain(subject), words, new TreeSet<>());
     return new Question(
         "",
         subject,
         words,
         new TreeSet<>(),
         null,
-        Fingerprint.of(step).text(),
+        content,
         Instant.EPOCH,
         Loss.SERVICE,
-        EarlierFingerprints.ofStanding(step.operation()));
+        earlier,
+        target);
   }
 
   /**
@@ -137,14 +185,21 @@ public record Question(
 
   /** Builds a question's sentence from an action and the guests that it affects. */
   public static String sentence(String action, String guests) {
-    return action + BEFORE_GUESTS + guests;
+    return action + ": " + guests;
   }
 
   /** Returns the question without the guests that {@link #sentence} has appended. */
   public String action() {
-    boolean listsGuests = isAboutWholePlan() || question.endsWith(BEFORE_GUESTS + subject);
-    int end = listsGuests ? question.lastIndexOf(BEFORE_GUESTS) : -1;
-    return end < 0 ? question : question.substring(0, end);
+    return target.action();
+  }
+
+  public Subject about() {
+    return target.about();
+  }
+
+  /** Returns the guests that the question's steps act on. */
+  public SortedSet<Integer> guests() {
+    return target.guests();
   }
 
   /** True if the question is only about a restart. */
@@ -168,9 +223,9 @@ public record Question(
     return takesName() ? name() : YES;
   }
 
-  /** Returns the guest's name, or its VMID if it has none. This is the last word of the subject. */
+  /** Returns the guest's name, or its VMID if it has none. */
   public String name() {
-    return subject.substring(subject.lastIndexOf(' ') + 1);
+    return about().shortName();
   }
 
   /**
@@ -183,7 +238,7 @@ public record Question(
 
   /** True if the question is about the number of changes made at once, not about one object. */
   public boolean isAboutWholePlan() {
-    return subject.startsWith(WHOLE_PLAN);
+    return about().address().kind().equals(Address.PLANS);
   }
 
   /** True if both questions are about the same steps or permission, however they are worded. */

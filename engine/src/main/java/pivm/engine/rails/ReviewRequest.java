@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Operation;
@@ -218,12 +218,11 @@ public record ReviewRequest(
 
   /** Returns the name that messages use for a guest, even if the guest doesn't exist yet. */
   public String subject(int vmid) {
-    ObservedGuest observed = inventory.guest(vmid);
-    if (observed != null) {
-      return observed.subject();
-    }
-    DesiredGuest entry = entry(vmid);
-    return entry == null ? "guest " + vmid : entry.subject();
+    return asSubject(vmid).text();
+  }
+
+  public Subject asSubject(int vmid) {
+    return inventory.subject(vmid, entry(vmid));
   }
 
   private ReviewRequest with(Consumer<Draft> change) {

@@ -39,7 +39,7 @@ public record ConsequenceLine(Consequence.Direction direction, List<String> name
     int pruned = alike.stream().mapToInt(Consequence::pruned).sum();
     return new ConsequenceLine(
         alike.getFirst().direction(),
-        alike.stream().map(one -> PlanSubject.of(one.subject(), null).name()).toList(),
+        alike.stream().map(one -> one.about().name()).toList(),
         alike.getFirst().finding()
             + (pruned == 0 ? "" : ", which deletes " + CountedNouns.of(pruned, "existing backup")));
   }

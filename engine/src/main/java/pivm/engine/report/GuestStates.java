@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 
 /** Determines the state of each guest from a plan. */
 public final class GuestStates {
@@ -26,8 +27,8 @@ public final class GuestStates {
         }
       }
     }
-    for (String foreign : report.foreign()) {
-      states.putIfAbsent(PlanSubject.of(foreign, null).vmid(), GuestState.FOREIGN);
+    for (Subject foreign : report.foreign()) {
+      states.putIfAbsent(foreign.address().vmid(), GuestState.FOREIGN);
     }
     return Collections.unmodifiableSortedMap(states);
   }
@@ -53,9 +54,7 @@ public final class GuestStates {
       }
     }
     if (!report.foreign().isEmpty()) {
-      names.put(
-          GuestState.FOREIGN,
-          report.foreign().stream().map(foreign -> PlanSubject.of(foreign, null).name()).toList());
+      names.put(GuestState.FOREIGN, report.foreign().stream().map(Subject::name).toList());
     }
     return names;
   }

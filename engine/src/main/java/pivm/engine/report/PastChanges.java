@@ -4,60 +4,47 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeSummary;
 
 /** Summarizes the changes of a past run: {@code db-01 restarted, web-01 to web-34: cores 2 → 4}. */
 public final class PastChanges {
   private static final int MOST_NAMES = 4;
-
-  /**
-   * The format of {@code Change.sentence}. Earlier versions of PIVM didn't include the values in
-   * the sentence.
-   */
-  private static final Pattern SENTENCE = Pattern.compile("([a-z]+) (.+?)(?:: (.*))?");
 
   private record Effect(ChangeAction action, String values) {}
 
   /**
    * Returns the summary.
    *
-   * @param sentences one for each changed object
+   * @param changes one for each changed object
    */
-  public static String of(List<String> sentences) {
+  public static String of(List<ChangeSummary> changes) {
     SequencedMap<Effect, List<String>> alike = new LinkedHashMap<>();
-    for (String sentence : sentences) {
-      Matcher parts = SENTENCE.matcher(sentence);
-      if (parts.matches()) {
-        String values = parts.group(3) == null ? "" : parts.group(3);
-        ChangeAction action = ChangeAction.of(parts.group(1));
-        boolean createsOrDestroys = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
-        alike
-            .computeIfAbsent(
-                new Effect(action, createsOrDestroys ? "" : values), _ -> new ArrayList<>())
-            .add(PlanSubject.of(parts.group(2), null).name());
-      }
-    }
+    changes.forEach(change ->
+        alike.computeIfAbsent(effect(change), _ -> new ArrayList<>()).add(change.about().name()));
     List<String> words = new ArrayList<>();
     alike.forEach((effect, names) -> words.add(words(effect, NameList.some(names, MOST_NAMES))));
     return String.join("; ", words).replace(LineWrapper.TIE, ' ');
   }
 
-  /** Returns the VMID that a change refers to; 0 if the change isn't about a guest. */
-  public static int vmid(String sentence) {
-    Matcher parts = SENTENCE.matcher(sentence);
-    return parts.matches() ? PlanSubject.of(parts.group(2), null).vmid() : 0;
+  /** Describes a change without the name of its object: {@code cores 2 → 4}, {@code restarted}. */
+  public static String unnamed(ChangeSummary change) {
+    Effect effect = effect(change);
+    return effect.action() == ChangeAction.CHANGE && !effect.values().isEmpty()
+        ? effect.values()
+        : words(effect, "").strip();
   }
 
-  /** True if the change is about the given guest. */
-  public static boolean concerns(String sentence, String guest) {
-    Matcher parts = SENTENCE.matcher(sentence);
-    if (!parts.matches()) {
-      return false;
-    }
-    PlanSubject subject = PlanSubject.of(parts.group(2), null);
-    return subject.isGuest() && (subject.name().equals(guest) || guest.equals("" + subject.vmid()));
+  /** True if the change is about the guest with the given name or VMID. */
+  public static boolean concerns(ChangeSummary change, String guest) {
+    return change.vmid() != 0
+        && (change.about().name().equals(guest) || guest.equals("" + change.vmid()));
+  }
+
+  private static Effect effect(ChangeSummary change) {
+    ChangeAction action = change.action();
+    boolean createsOrDestroys = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
+    return new Effect(action, createsOrDestroys ? "" : change.values());
   }
 
   private static String words(Effect effect, String names) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
@@ -66,7 +67,8 @@ public final class PlanHtml {
         "Unknown",
         "warning",
         report.unknown().stream().map(one -> one.subject() + ": " + one.reason()).toList());
-    folded("Not in any manifest, left alone", report.foreign());
+    folded(
+        "Not in any manifest, left alone", report.foreign().stream().map(Subject::text).toList());
     commands();
     html.append("</main>\n</body>\n</html>\n");
   }

@@ -43,7 +43,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
     SequencedMap<Integer, String> names = new LinkedHashMap<>();
     report.changes().stream()
         .filter(change -> change.vmid() != null)
-        .forEach(change -> names.put(change.vmid(), PlanSubject.of(change.subject(), null).name()));
+        .forEach(change -> names.put(change.vmid(), change.about().name()));
     List<PlanItem> items = new ArrayList<>();
     steps.forEach((subject, lines) ->
         items.add(
@@ -66,7 +66,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
       return new PlanSubject("guest", step.vmid(), Integer.toString(step.vmid()), "");
     }
     return switch (step.operation()) {
-      case Work work when !work.kind().ofNode() -> PlanSubject.of(work.subject(), null);
+      case Work work when !work.kind().ofNode() -> PlanSubject.of(work.asSubject(), null);
       default -> new PlanSubject("node", 0, step.node(), "");
     };
   }
@@ -94,7 +94,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
     for (Change change : report.changes()) {
       Verdict verdict = first.get(change.vmid());
       if (verdict != null && verdict.rail() == Rail.WINDOW) {
-        String name = PlanSubject.of(change.subject(), change.node()).name();
+        String name = change.about().name();
         String reason =
             verdict.subject().equals(change.subject()) ? verdict.predicate() : verdict.message();
         waiting.add(new BlockedChange(PrintableText.line(name), dates.moments(reason)));

@@ -1,6 +1,7 @@
 package pivm.engine.report;
 
 import java.util.List;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
@@ -29,7 +30,7 @@ public final class PlanJson {
         .put("declared", report.coverage().declared())
         .put("complete", report.coverage().complete())
         .put("waiting", report.waiting().size())
-        .put("foreign", texts(report.foreign()))
+        .put("foreign", texts(report.foreign().stream().map(Subject::text).toList()))
         .put("unknown", Json.array(report.unknown().stream().map(PlanJson::unknown).toList()))
         .build();
   }

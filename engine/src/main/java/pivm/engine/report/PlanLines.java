@@ -132,7 +132,7 @@ final class PlanLines {
                     : change.action() == ChangeAction.GONE
                         ? BlockCause.GONE
                         : BlockCause.DEPENDENCY,
-            List.of(PlanSubject.of(change.subject(), change.node())),
+            List.of(PlanSubject.of(change.about(), change.node())),
             (category == Category.BLOCKED && happening == ChangeImpact.CREATED ? "new, " : "")
                 + ValueText.of(change, report.preflights().get(vmid(change))),
             notes,
@@ -267,7 +267,7 @@ final class PlanLines {
   private String name(StepLine line) {
     return report.changes().stream()
         .filter(change -> change.vmid() != null && change.vmid() == line.step().vmid())
-        .map(change -> PlanSubject.of(change.subject(), null).name())
+        .map(change -> change.about().name())
         .findFirst()
         .orElse(line.id());
   }

@@ -2,6 +2,7 @@ package pivm.engine.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Verdict;
@@ -53,7 +54,7 @@ public final class PlanMarkdown {
     list(
         text,
         "Not in any manifest",
-        report.foreign().stream().map(PrintableText::markdown).toList());
+        report.foreign().stream().map(Subject::text).map(PrintableText::markdown).toList());
     return text.toString();
   }
 

@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
@@ -44,7 +47,7 @@ public record PlanReport(
     List<Verdict> verdicts,
     List<Question> confirmations,
     SortedMap<Integer, Preflight> preflights,
-    List<String> foreign,
+    List<Subject> foreign,
     List<UnreadPart> unknown,
     Coverage coverage,
     Observed seen,
@@ -222,9 +225,14 @@ public record PlanReport(
 
   /** The number of guests that a user has put on hold. */
   public long held() {
-    return verdicts.stream()
-        .filter(Hold::isBlocking)
-        .map(one -> String.valueOf(one.step()).replaceFirst("/.*", ""))
+    Set<String> held =
+        verdicts.stream()
+            .filter(Hold::isBlocking)
+            .map(one -> String.valueOf(one.step()))
+            .collect(Collectors.toSet());
+    return steps.stream()
+        .filter(line -> held.contains(line.id()))
+        .map(line -> line.step().vmid())
         .distinct()
         .count();
   }

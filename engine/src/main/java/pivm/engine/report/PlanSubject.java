@@ -1,12 +1,8 @@
 package pivm.engine.report;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.model.inventory.GuestSubject;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * The object that a line of a plan is about: a guest, an image or a node's network interface.
@@ -17,34 +13,18 @@ import pivm.engine.model.inventory.GuestSubject;
  * @param node empty if it isn't on a single node
  */
 record PlanSubject(String type, int vmid, String name, String node) {
-  private static final Pattern OTHER =
-      Pattern.compile(
-          ResourceKinds.planned().stream()
-              .map(kind -> kind.object().noun())
-              .collect(
-                  Collectors.joining(
-                      "|", "(cluster|interface|node|storage|rehearsal|leftover|", ") (.+)")));
 
   /** The subject of messages about the whole plan. */
   static final PlanSubject ALL = new PlanSubject("", 0, "all changes", "");
 
-  static PlanSubject of(String subject, @Nullable String node) {
-    String place = node == null ? "" : node;
-    int on = subject.lastIndexOf(" on ");
-    boolean placed = on >= 0 && subject.indexOf(' ', on + 4) < 0;
-    GuestSubject guest = GuestSubject.parse(placed ? subject.substring(0, on) : subject);
-    if (guest != null) {
-      return new PlanSubject(
-          guest.type().manifestName(),
-          guest.vmid(),
-          guest.shortName(),
-          placed ? subject.substring(on + 4) : place);
-    }
-    Matcher other = OTHER.matcher(subject);
-    return other.matches()
-        ? new PlanSubject(
-            other.group(1), 0, other.group(2), other.group(2).equals(place) ? "" : place)
-        : new PlanSubject("", 0, subject, place);
+  static PlanSubject of(Subject subject, @Nullable String node) {
+    boolean typed = !subject.type().isEmpty();
+    boolean isNode = typed && !subject.address().isGuest() && subject.name().equals(node);
+    return new PlanSubject(
+        subject.type(),
+        typed ? subject.address().vmid() : 0,
+        subject.name(),
+        node == null || isNode ? "" : node);
   }
 
   boolean isGuest() {

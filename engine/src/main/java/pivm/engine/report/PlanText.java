@@ -292,7 +292,7 @@ public final class PlanText {
           : line.category().title().toLowerCase(java.util.Locale.ROOT);
     }
     for (Question one : open ? report.confirmations() : List.<Question>of()) {
-      PlanSubject asked = PlanSubject.of(one.subject(), null);
+      PlanSubject asked = PlanSubject.of(one.about(), null);
       PlanSubject own = line.subjects().getFirst();
       if (asked.name().equals(own.name())
           && (asked.type().equals(own.type())

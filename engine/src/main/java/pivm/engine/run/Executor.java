@@ -17,6 +17,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
@@ -104,6 +105,7 @@ public final class Executor {
     }
 
     private void begin(@Nullable String commit) {
+      List<StepId> ids = plan.plan().steps().stream().map(Step::stepId).toList();
       recorder.write(
           new JournalRecord.RunStarted(
               recorder.now(),
@@ -115,11 +117,13 @@ public final class Executor {
               context.connection().cluster(),
               plan.plan().changes().stream().map(Change::sentence).toList(),
               plan.verdicts(),
-              commit));
+              commit,
+              plan.plan().changes().stream().map(Change::summary).toList(),
+              ids));
       recordPreflights();
       recorder.publish(
           new RunEvent.RunStarted(
-              recorder.now(), context.run(), plan.plan().id(), plan.plan().steps().size()));
+              recorder.now(), context.run(), plan.plan().id(), ids.size(), ids));
       Set<String> runnable = new HashSet<>();
       plan.runnable().forEach(step -> runnable.add(step.id()));
       for (Step step : plan.plan().steps()) {

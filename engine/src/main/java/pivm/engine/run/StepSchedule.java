@@ -116,7 +116,7 @@ final class StepSchedule {
 
   private static Set<String> lanes(Step step) {
     var lanes = new HashSet<>(step.lanes());
-    lanes.removeIf(Step::isStage);
+
     if (step.onGuest()) {
       lanes.add("guest/" + step.vmid());
     }

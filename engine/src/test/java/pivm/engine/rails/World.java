@@ -19,6 +19,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -54,7 +55,7 @@ public final class World {
   public final List<Obstacle> obstacles = new ArrayList<>();
   public final List<Change> changes = new ArrayList<>();
   public Coverage coverage = Coverage.ASKED;
-  final List<String> foreign = new ArrayList<>();
+  final List<Subject> foreign = new ArrayList<>();
   public final List<Answer> given = new ArrayList<>();
   public final List<Answer> approvals = new ArrayList<>();
   public RailPolicy policy = RailPolicy.defaults();
@@ -183,7 +184,7 @@ public final class World {
   /** Adds an undeclared guest whose config was not read. */
   public World stranger(int vmid, String name, String node, boolean running, long memoryMib) {
     guests.put(vmid, SampleGuests.unread(vmid, name, node, running, memoryMib));
-    foreign.add("vm " + vmid + " on " + node);
+    foreign.add(Subject.guest(GuestType.QEMU, vmid, "").on(node));
     return this;
   }
 

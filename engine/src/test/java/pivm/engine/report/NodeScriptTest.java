@@ -3,7 +3,9 @@ package pivm.engine.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.report.PlanReport.StepState;
 import pivm.proxmox.GuestType;
@@ -36,15 +38,25 @@ class NodeScriptTest {
   void aRunIsToldByWhatItChanged() {
     assertThat(
             PastChanges.of(
-                List.of(
-                    "destroy vm 147 jenkins-old: scsi0 local-lvm:x → none",
-                    "change lxc 301 web-01: cores 2 → 4",
-                    "change lxc 302 web-02: cores 2 → 4",
-                    "change lxc 303 web-03: cores 2 → 4",
-                    "restart vm 203 db-01")))
+                Stream.of(
+                        "destroy vm 147 jenkins-old: scsi0 local-lvm:x → none",
+                        "change lxc 301 web-01: cores 2 → 4",
+                        "change lxc 302 web-02: cores 2 → 4",
+                        "change lxc 303 web-03: cores 2 → 4",
+                        "restart vm 203 db-01")
+                    .map(EarlierNames::change)
+                    .toList()))
         .isEqualTo("jenkins-old destroyed; web-01 to web-03: cores 2 → 4; db-01 restarted");
-    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "web-01")).isTrue();
-    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "301")).isTrue();
-    assertThat(PastChanges.concerns("change lxc 301 web-01: cores 2 → 4", "web-0")).isFalse();
+    assertThat(
+            PastChanges.concerns(
+                EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "web-01"))
+        .isTrue();
+    assertThat(
+            PastChanges.concerns(EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "301"))
+        .isTrue();
+    assertThat(
+            PastChanges.concerns(
+                EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "web-0"))
+        .isFalse();
   }
 }

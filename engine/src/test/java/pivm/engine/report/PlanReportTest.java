@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Operation;
@@ -28,8 +30,7 @@ class PlanReportTest {
   private static final Change PROXY =
       new Change(
           ObjectKind.GUESTS,
-          "lxc 210 proxy-01",
-          210,
+          EarlierNames.subject("lxc 210 proxy-01"),
           "pve-02",
           ChangeAction.CREATE,
           "declared",
@@ -41,8 +42,7 @@ class PlanReportTest {
   private static final Change WORKER =
       new Change(
           ObjectKind.GUESTS,
-          "vm 310 worker-01",
-          310,
+          EarlierNames.subject("vm 310 worker-01"),
           "pve-01",
           ChangeAction.CHANGE,
           "drift",
@@ -93,8 +93,8 @@ class PlanReportTest {
                   Instant.EPOCH,
                   Question.Loss.SERVICE)),
           new TreeMap<>(),
-          List.of("lxc 105 dns on pve-01"),
-          List.of(UnreadPart.offline("node pve-03", "offline")),
+          List.of(Subject.guest(GuestType.LXC, 105, "dns").on("pve-01")),
+          List.of(UnreadPart.offline(EarlierNames.subject("node pve-03"), "offline")),
           Coverage.of(2, List.of()),
           new PlanReport.Observed(3, 41, Duration.ofMillis(212)),
           "",
@@ -132,8 +132,7 @@ class PlanReportTest {
                 List.of(
                     new Change(
                         ObjectKind.GUESTS,
-                        "vm 1",
-                        1,
+                        EarlierNames.subject("vm 1"),
                         null,
                         ChangeAction.CHANGE,
                         "drift",
@@ -180,8 +179,7 @@ class PlanReportTest {
                 List.of(
                     new Change(
                         ObjectKind.GUESTS,
-                        evil,
-                        1,
+                        EarlierNames.subject(evil),
                         evil,
                         ChangeAction.CHANGE,
                         evil,
@@ -192,7 +190,7 @@ class PlanReportTest {
                 List.of(new Verdict(Rail.RAM, null, Verdict.Result.BLOCKED, evil)),
                 List.of(),
                 new TreeMap<>(),
-                List.of(evil),
+                List.of(Subject.plain(evil)),
                 List.of(new UnreadPart(evil, evil)),
                 Coverage.of(1, List.of(new UnreadPart(evil, evil))),
                 REPORT.seen(),

@@ -15,6 +15,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.ObjectKind;
@@ -171,12 +172,11 @@ final class Plans {
   }
 
   Plans change(String subject, String node, ChangeAction action, FieldChange... fields) {
-    int vmid = PlanSubject.of(subject, node).vmid();
+
     changes.add(
         new Change(
             ObjectKind.GUESTS,
-            subject,
-            vmid,
+            EarlierNames.subject(subject),
             node,
             action,
             "declared",
@@ -188,7 +188,7 @@ final class Plans {
   /** A live change, protected by a snapshot. */
   Plans live(String subject, String node, FieldChange... fields) {
     change(subject, node, ChangeAction.CHANGE, fields);
-    PlanSubject guest = PlanSubject.of(subject, node);
+    PlanSubject guest = PlanSubject.of(EarlierNames.subject(subject), node);
     GuestType type = guest.type().equals("lxc") ? GuestType.LXC : GuestType.QEMU;
     var snapshot = new Operation.TakeSnapshot(type, guest.vmid(), "pre_automation_backup", "PIVM");
     step(subject, node, StepState.RUNS, snapshot);
@@ -209,8 +209,7 @@ final class Plans {
     changes.add(
         new Change(
             ImageOperation.KIND,
-            delete.subject(),
-            null,
+            delete.asSubject(),
             node,
             ChangeAction.DESTROY,
             "obsolete",
@@ -220,7 +219,7 @@ final class Plans {
   }
 
   Plans offline(String subject, String reason) {
-    unseen.add(UnreadPart.offline(subject, reason));
+    unseen.add(UnreadPart.offline(EarlierNames.subject(subject), reason));
     return this;
   }
 

@@ -12,10 +12,10 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
@@ -59,7 +59,7 @@ record CommitResult(
         guests.add(obstacle.vmid());
       } else {
         ClusterCollections.ALL.stream()
-            .filter(row -> row.isSubject(obstacle.subject()))
+            .filter(row -> row.contains(obstacle.about().address()))
             .forEach(row -> resources.add(row.word()));
       }
     }
@@ -75,9 +75,8 @@ record CommitResult(
     // All other guests matched their entries, so any later change to them counts as drift, not as
     // part of the commit.
     for (UnreadPart unseen : now.plan().coverage().unseen()) {
-      GuestSubject guest = GuestSubject.parse(unseen.subject());
-      if (guest != null) {
-        guests.add(guest.vmid());
+      if (unseen.about().address().isGuest()) {
+        guests.add(unseen.about().address().vmid());
       } else {
         wanted.resources().stream()
             .filter(resource -> !resource.equals(ResourceKinds.GUESTS))
@@ -185,11 +184,11 @@ record CommitResult(
 
   private String done() {
     RunResult run = outcome.run();
-    List<String> changes =
+    List<ChangeSummary> changes =
         outcome.proposal().planned().plan().changes().stream()
             .filter(change ->
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
-            .map(Change::sentence)
+            .map(Change::summary)
             .toList();
     return run == null || changes.isEmpty() ? "no changes were needed" : PastChanges.of(changes);
   }

@@ -221,12 +221,7 @@ record CommitRun(
       throws InterruptedException {
     var approved = new TreeSet<Integer>();
     for (Answer approval : manager.answers().approvals()) {
-      for (String step : approval.question().steps()) {
-        String vmid = step.replaceFirst("/.*", "");
-        if (vmid.matches("\\d{1,9}")) {
-          approved.add(Integer.valueOf(vmid));
-        }
-      }
+      approved.addAll(approval.question().guests());
     }
     approved.retainAll(delta.guests());
     if (!approved.isEmpty() && !approved.equals(delta.guests())) {

@@ -18,13 +18,13 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NetworkParts;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
@@ -138,7 +138,7 @@ final class NetworkApi implements ManagedKinds.Source {
         .map(NetworkApi::words)
         .forEach(lines::add);
     report.obstacles().stream()
-        .filter(one -> isOf(one.subject(), node))
+        .filter(one -> isOf(one.about(), node))
         .map(Obstacle::sentence)
         .forEach(lines::add);
     unseen(node, report).forEach(one -> lines.add("not checked: " + one.reason()));
@@ -171,15 +171,15 @@ final class NetworkApi implements ManagedKinds.Source {
     for (FieldChange field : change.fields()) {
       words.add(field.from() == null ? field.path() + " " + field.to() : field.sentence());
     }
-    return NetworkOperation.interfaceName(change.subject()) + ": " + String.join(", ", words);
+    return change.about().name() + ": " + String.join(", ", words);
   }
 
   private static List<UnreadPart> unseen(String node, PlanReport report) {
-    return report.unknown().stream().filter(one -> isOf(one.subject(), node)).toList();
+    return report.unknown().stream().filter(one -> isOf(one.about(), node)).toList();
   }
 
-  private static boolean isOf(String subject, String node) {
-    return List.of(subject.split(" ")).contains(node);
+  private static boolean isOf(Subject subject, String node) {
+    return subject.address().node().equals(node);
   }
 
   /**
@@ -190,7 +190,7 @@ final class NetworkApi implements ManagedKinds.Source {
     if (!unseen(node, report).isEmpty()) {
       return GuestState.UNKNOWN;
     }
-    if (report.obstacles().stream().anyMatch(one -> isOf(one.subject(), node))) {
+    if (report.obstacles().stream().anyMatch(one -> isOf(one.about(), node))) {
       return GuestState.BLOCKED;
     }
     GuestState state = differences(node, report).isEmpty() ? GuestState.SYNC : GuestState.DIFFERS;

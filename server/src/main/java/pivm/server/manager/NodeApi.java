@@ -43,9 +43,7 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
     DateText dates = all.view().dates();
     // Tasks name their guests.
     List<RunningTask> tasks =
-        load.tasks().stream()
-            .filter(task -> GuestOverview.sees(rights, RunTracker.vmid(task.id())))
-            .toList();
+        load.tasks().stream().filter(task -> GuestOverview.sees(rights, task.vmid())).toList();
     return new NodeDetails(
         node,
         guests,

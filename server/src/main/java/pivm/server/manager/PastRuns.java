@@ -9,6 +9,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
@@ -89,11 +92,11 @@ final class PastRuns {
       if (!one.intents().isEmpty()) {
         steps.add(step(one, start, last, names));
       } else if (outcome != null) {
-        steps.add(unsent(outcome, start, names));
+        steps.add(unsent(one.id(), outcome, start, names));
       }
     }
     RunLine.Result result = RunIndex.result(end);
-    String summary = RunIndex.summary(run, start.changes());
+    String summary = RunIndex.summary(run, start.summaries());
     // For a partly completed run, the summary counts the remaining changes.
     String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
@@ -102,8 +105,9 @@ final class PastRuns {
   /** Returns the notes that a run recorded about its guests. */
   static List<Note> notes(Run run, IntFunction<String> names) {
     List<Note> notes = new ArrayList<>();
+    StepIds ids = run.stepIds();
     for (JournalRecord.Remark remark : run.remarks()) {
-      int vmid = remark.step() == null ? 0 : RunTracker.vmid(remark.step());
+      int vmid = remark.step() == null ? 0 : ids.of(remark.step()).vmid();
       if (vmid != 0) {
         notes.add(new Note(vmid, names.apply(vmid), remark.text()));
       }
@@ -121,13 +125,13 @@ final class PastRuns {
     JournalRecord.Outcome outcome = step.outcome();
     Instant end = outcome == null ? last : outcome.at();
     boolean done = outcome != null && outcome.result().equals(StepStatus.DONE.word());
-    int vmid = RunTracker.vmid(step.step());
+    int vmid = step.vmid();
     String took = String.format(Locale.ROOT, "%.1f s", since(first.at(), end) / 1000.0);
     return new StepView(
         vmid,
-        vmid == 0 ? step.step().replaceFirst("/.*", "") : names.apply(vmid),
+        vmid == 0 ? step.id().object() : names.apply(vmid),
         CurrentAction.of(first.operation()),
-        vmid == 0 ? "" : aim(start.changes(), vmid),
+        vmid == 0 ? "" : aim(start.summaries(), vmid),
         first.node(),
         done ? StepStatus.DONE : StepStatus.FAILED,
         StepOmission.NONE,
@@ -139,8 +143,11 @@ final class PastRuns {
 
   /** Returns the view of a step that was never sent to Proxmox or that needed no request. */
   private static StepView unsent(
-      JournalRecord.Outcome outcome, JournalRecord.RunStarted start, IntFunction<String> names) {
-    int vmid = RunTracker.vmid(outcome.step());
+      StepId id,
+      JournalRecord.Outcome outcome,
+      JournalRecord.RunStarted start,
+      IntFunction<String> names) {
+    int vmid = id.vmid();
     StepStatus status =
         Stream.of(StepStatus.values())
             .filter(one -> one.word().equals(outcome.result()))
@@ -149,9 +156,9 @@ final class PastRuns {
     long at = since(start.at(), outcome.at());
     return new StepView(
         vmid,
-        vmid == 0 ? outcome.step().replaceFirst("/.*", "") : names.apply(vmid),
-        outcome.step().substring(outcome.step().indexOf('/') + 1),
-        vmid == 0 ? "" : aim(start.changes(), vmid),
+        vmid == 0 ? id.object() : names.apply(vmid),
+        id.action(),
+        vmid == 0 ? "" : aim(start.summaries(), vmid),
         "",
         status,
         status == StepStatus.SKIPPED
@@ -178,11 +185,11 @@ final class PastRuns {
   }
 
   /** Describes a change to a guest, omitting the guest's name at the start. */
-  private static String aim(List<String> changes, int vmid) {
+  private static String aim(List<ChangeSummary> changes, int vmid) {
     return changes.stream()
-        .filter(one -> PastChanges.vmid(one) == vmid)
+        .filter(one -> one.vmid() == vmid)
         .findFirst()
-        .map(one -> PastChanges.of(List.of(one)).replaceFirst("^\\S+:? ", ""))
+        .map(PastChanges::unnamed)
         .orElse("");
   }
 

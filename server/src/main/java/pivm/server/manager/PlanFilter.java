@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.ReviewRequest;
@@ -88,9 +89,11 @@ final class PlanFilter {
   /**
    * True if the object is a storage, pool or other datacenter object and the user may not see it.
    */
-  private boolean hides(String subject) {
+  private boolean hides(Address address) {
     return ClusterCollections.ALL.stream()
-        .anyMatch(row -> row.isSubject(subject) && !row.toSee(row.id(subject)).holds(rights));
+        .anyMatch(row ->
+            row.contains(address)
+                && !(address.id().isEmpty() ? row.toSee() : row.toSee(address.id())).holds(rights));
   }
 
   /** Filters the groups of a plan, including all of their text. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
@@ -77,13 +78,13 @@ record RunIndex(List<Entry> entries) {
     if (start == null) {
       return null;
     }
-    List<String> changes =
-        start.changes().stream().filter(one -> vmid == 0 || PastChanges.vmid(one) == vmid).toList();
+    List<ChangeSummary> changes =
+        start.summaries().stream().filter(one -> vmid == 0 || one.vmid() == vmid).toList();
     if (vmid != 0 && changes.isEmpty()) {
       return null;
     }
     var vmids = new HashSet<Integer>();
-    changes.forEach(one -> vmids.add(PastChanges.vmid(one)));
+    changes.forEach(one -> vmids.add(one.vmid()));
     var tasks = new HashSet<String>();
     run.steps().forEach(step -> tasks.addAll(step.upids()));
     return new Entry(run(run, start, changes, vmids), vmids, tasks, run.ended() != null);
@@ -95,7 +96,7 @@ record RunIndex(List<Entry> entries) {
   }
 
   private static RunLine run(
-      Run run, JournalRecord.RunStarted start, List<String> changes, Set<Integer> vmids) {
+      Run run, JournalRecord.RunStarted start, List<ChangeSummary> changes, Set<Integer> vmids) {
     return new RunLine(
         run.id(),
         start.at(),
@@ -108,7 +109,7 @@ record RunIndex(List<Entry> entries) {
   /**
    * Summarizes a run. If the run hasn't ended, the summary lists all changes that aren't skipped.
    */
-  static String summary(Run run, List<String> changes) {
+  static String summary(Run run, List<ChangeSummary> changes) {
     if (run.ended() != null) {
       return CompletedWork.of(run, changes);
     }
@@ -117,8 +118,7 @@ record RunIndex(List<Entry> entries) {
             .filter(step -> step.vmid() != 0 && step.intents().isEmpty() && step.outcome() != null)
             .map(Run.StepRecord::vmid)
             .collect(Collectors.toSet());
-    return PastChanges.of(
-        changes.stream().filter(one -> !leftOut.contains(PastChanges.vmid(one))).toList());
+    return PastChanges.of(changes.stream().filter(one -> !leftOut.contains(one.vmid())).toList());
   }
 
   /**

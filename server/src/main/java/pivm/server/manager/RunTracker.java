@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.DateText;
@@ -49,6 +50,7 @@ final class RunTracker implements RunEventListener {
   private final Map<String, Operation> recorded = new HashMap<>();
   private final Map<Integer, String> aims = new HashMap<>();
   private final List<RunView.Note> remarks = new ArrayList<>();
+  private StepIds ids = StepIds.NONE;
   private String run = "";
   private @Nullable String commit;
   private String title = "Nothing has run yet";
@@ -234,6 +236,7 @@ final class RunTracker implements RunEventListener {
     recorded.clear();
     commit = null;
     run = start.run();
+    ids = new StepIds(start.ids());
     began = start.at();
     running = true;
   }
@@ -267,14 +270,11 @@ final class RunTracker implements RunEventListener {
   synchronized RunView view(IntFunction<String> names) {
     List<StepView> all = new ArrayList<>();
     steps.forEach((id, step) -> {
-      int vmid =
-          operations.get(id) instanceof RehearsalOperation.Rehearse rehearsal
-              ? rehearsal.members().getLast().vmid()
-              : vmid(id);
+      int vmid = ids.of(id).address().owner();
       all.add(
           new StepView(
               vmid,
-              vmid == 0 ? id.replaceFirst("/.*", "") : names.apply(vmid),
+              vmid == 0 ? ids.of(id).object() : names.apply(vmid),
               doing(id),
               aims.getOrDefault(vmid, ""),
               step.node,
@@ -299,7 +299,7 @@ final class RunTracker implements RunEventListener {
 
   /** Returns the guests that the run has changed or tried to change. */
   synchronized List<Integer> guests() {
-    return steps.keySet().stream().map(RunTracker::vmid).filter(vmid -> vmid != 0).toList();
+    return steps.keySet().stream().map(this::vmid).filter(vmid -> vmid != 0).toList();
   }
 
   /** Returns the guests for which the run has sent something to Proxmox. */
@@ -331,15 +331,14 @@ final class RunTracker implements RunEventListener {
 
   private String doing(String step) {
     Operation operation = operations.getOrDefault(step, recorded.get(step));
-    return operation == null ? step.substring(step.indexOf('/') + 1) : CurrentAction.of(operation);
+    return operation == null ? ids.of(step).action() : CurrentAction.of(operation);
   }
 
   private long since(Instant moment) {
     return Math.max(0, Duration.between(began, moment).toMillis());
   }
 
-  static int vmid(String step) {
-    String first = step.replaceFirst("/.*", "");
-    return first.matches("\\d{3,9}") ? Integer.parseInt(first) : 0;
+  private int vmid(String step) {
+    return ids.of(step).vmid();
   }
 }

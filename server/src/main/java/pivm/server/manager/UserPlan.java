@@ -23,7 +23,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.Question;
-import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.backup.BackupFirst;
@@ -333,10 +332,7 @@ final class UserPlan {
   }
 
   static int vmid(Question question) {
-    QuestionBinding binding = question.binding();
-    return binding != null
-        ? binding.vmid()
-        : question.steps().isEmpty() ? 0 : RunTracker.vmid(question.steps().first());
+    return question.guests().isEmpty() ? 0 : question.guests().first();
   }
 
   /** Returns the number of changes that the user can approve or decline. */

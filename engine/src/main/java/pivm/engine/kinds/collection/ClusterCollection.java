@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.proxmox.ApiCall;
@@ -227,20 +229,21 @@ public final class ClusterCollection {
   }
 
   public String subject(String id) {
-    return kind.noun() + " " + id;
+    return asSubject(id).text();
   }
 
-  /**
-   * True if a plan's subject refers to one of this collection's objects, or to the whole
-   * collection.
-   */
-  public boolean isSubject(String subject) {
-    return subject.startsWith(kind.noun() + " ") || subject.equals(kind.noun() + "s");
+  public Subject asSubject(String id) {
+    return Subject.of(kind.noun(), id);
   }
 
-  /** Returns the ID in a {@linkplain #subject subject}, or the plural for the whole collection. */
-  public String id(String subject) {
-    return subject.substring(subject.lastIndexOf(' ') + 1);
+  /** Names all objects of the collection. */
+  public Subject asSubject() {
+    return Subject.worded(Address.of(kind.word(), ""), kind.noun() + "s");
+  }
+
+  /** True for the address of one of its objects, or of the whole collection. */
+  public boolean contains(Address address) {
+    return address.kind().equals(kind.word());
   }
 
   public CollectionRules rules() {

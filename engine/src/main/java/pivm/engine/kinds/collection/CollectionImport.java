@@ -48,7 +48,7 @@ public final class CollectionImport {
     List<Json.Obj> entries = new ArrayList<>();
     seen.forEach((id, object) -> {
       if (!id.matches(row.ids())) {
-        leftOut.accept(new UnreadPart(row.subject(id), "a manifest can't use this id"));
+        leftOut.accept(new UnreadPart(row.asSubject(id), "a manifest can't use this id"));
       } else if (!row.rules().isOwn(id)) {
         entries.add(
             entry(
@@ -56,7 +56,7 @@ public final class CollectionImport {
                 id,
                 object,
                 guests,
-                reason -> leftOut.accept(new UnreadPart(row.subject(id), reason))));
+                reason -> leftOut.accept(new UnreadPart(row.asSubject(id), reason))));
       }
     });
     return entries;

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -116,12 +117,12 @@ public record CollectionPlanner(
       if (fields.of(kind(), object.id()).isEmpty() || isHidden(object.id())) {
         continue;
       }
-      String subject = row.subject(object.id());
+      Subject subject = row.asSubject(object.id());
       ObjectDifference planned = difference(object, facts);
       ManualChanges manual =
           requested().manualChanges(object, facts.objects().get(object.id()), planned);
-      changes.replaceAll(one -> one.subject().equals(subject) ? manual.noteIn(one) : one);
-      Change report = planned == null ? manual.report(kind(), subject, null, null) : null;
+      changes.replaceAll(one -> one.about().equals(subject) ? manual.noteIn(one) : one);
+      Change report = planned == null ? manual.report(kind(), subject, null) : null;
       if (report != null) {
         changes.add(report);
       }
@@ -198,7 +199,7 @@ public record CollectionPlanner(
       keepIds(difference, then, review);
       if (!review.obstacles().isEmpty()) {
         obstacles.add(
-            new Obstacle(null, row.subject(difference.id()), describeObstacle(difference, review)));
+            new Obstacle(row.asSubject(difference.id()), describeObstacle(difference, review)));
         continue;
       }
       if (!review.equals(ObjectReview.of(row, difference, now))) {
@@ -214,7 +215,7 @@ public record CollectionPlanner(
     }
     row.rules()
         .unmet(requestedGuests(), then)
-        .forEach(message -> obstacles.add(new Obstacle(null, kind().noun() + "s", message)));
+        .forEach(message -> obstacles.add(new Obstacle(row.asSubject(), message)));
     if (declared.others() == DesiredGuest.Others.REPORT) {
       undeclared(now)
           .keySet()
@@ -222,8 +223,7 @@ public record CollectionPlanner(
               changes.add(
                   new Change(
                       kind(),
-                      row.subject(id),
-                      null,
+                      row.asSubject(id),
                       null,
                       ChangeAction.REPORT,
                       "undeclared",
@@ -275,15 +275,15 @@ public record CollectionPlanner(
     List<UnreadPart> unknown = new ArrayList<>();
     wanted(facts).keySet().stream()
         .filter(this::isHidden)
-        .forEach(id -> unknown.add(unseen(row.subject(id), row.toSee(id))));
+        .forEach(id -> unknown.add(unseen(row.asSubject(id), row.toSee(id))));
     if (declared.others() != DesiredGuest.Others.IGNORE
         && !row.toSee().holds(seen.inventory().rights())) {
-      unknown.add(unseen("undeclared " + kind().noun() + "s", row.toSee()));
+      unknown.add(unseen(Subject.plain("undeclared " + kind().noun() + "s"), row.toSee()));
     }
     return unknown;
   }
 
-  private static UnreadPart unseen(String subject, RequiredPrivileges missing) {
+  private static UnreadPart unseen(Subject subject, RequiredPrivileges missing) {
     return new UnreadPart(
         subject,
         "can't be read without "
@@ -350,8 +350,7 @@ public record CollectionPlanner(
             : entry != null ? "absent" : "undeclared";
     return new Change(
         kind(),
-        row.subject(difference.id()),
-        null,
+        row.asSubject(difference.id()),
         null,
         difference.action(),
         reason,

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
@@ -203,7 +204,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns the requested fields that the changes of a plan have yet to set. */
   public RequestedFields open(Plan plan) {
-    if (plan.obstacles().stream().anyMatch(one -> one.vmid() == null && isOurs(one.subject()))) {
+    if (plan.obstacles().stream().anyMatch(one -> one.vmid() == null && isOurs(one.about()))) {
       return fields.ofKind(row.kind());
     }
     var open = new TreeMap<String, FieldSelection>();
@@ -222,7 +223,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
     return RequestedFields.of(row.kind(), open);
   }
 
-  private boolean isOurs(String subject) {
-    return row.isSubject(subject) || subject.equals(row.kind().noun() + "s");
+  private boolean isOurs(Subject subject) {
+    return row.contains(subject.address());
   }
 }

@@ -90,7 +90,7 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
       return;
     }
     if (config == null) {
-      unseen.add(new UnreadPart(guest.subject(), "its configuration can't be read"));
+      unseen.add(new UnreadPart(guest.asSubject(), "its configuration can't be read"));
     } else {
       errors.addAll(UnknownValueGuard.unmet(guest, warnings, config, inventory));
     }
@@ -99,7 +99,7 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
   private void checkNewGuest(
       DesiredGuest guest, SortedMap<String, Finding> warnings, Inventory inventory) {
     if (!warnings.isEmpty() && !inventory.wouldShow(guest.vmid())) {
-      unseen.add(new UnreadPart(guest.subject(), "PIVM can't tell whether it exists"));
+      unseen.add(new UnreadPart(guest.asSubject(), "PIVM can't tell whether it exists"));
       return;
     }
     errors.addAll(warnings.values());

@@ -169,14 +169,7 @@ public sealed interface GuestActionPlanner {
     }
     var change =
         new Change(
-                ObjectKind.GUESTS,
-                guest.subject(),
-                guest.vmid(),
-                guest.node(),
-                action,
-                "asked",
-                fields,
-                notes)
+                ObjectKind.GUESTS, guest.asSubject(), guest.node(), action, "asked", fields, notes)
             .withMomentary(
                 this instanceof Destroy ? GuestRemoval.replicas(guest, inventory) : null);
     var basis = new TreeMap<Integer, PlanBasis>();

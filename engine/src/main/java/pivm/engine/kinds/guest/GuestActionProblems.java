@@ -25,7 +25,7 @@ final class GuestActionProblems {
         action instanceof GuestActionPlanner.Reboot
             || (action instanceof GuestActionPlanner.SetUp && !guest.running());
     Advice advice = needsStart ? Advice.guest(": ", "start", guest.vmid()) : Advice.NONE;
-    return problem == null ? null : new Obstacle(guest.vmid(), guest.subject(), problem, advice);
+    return problem == null ? null : new Obstacle(guest.asSubject(), problem, advice);
   }
 
   private static @Nullable String problem(

@@ -23,6 +23,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -102,7 +103,7 @@ public final class GuestPlanner implements KindPlanner {
       DesiredGuest guest, GuestPlan plan, @Nullable ObservedGuest keeper) {
     return keeper == null || !plan.steps().isEmpty() || !plan.obstacles().isEmpty()
         ? plan
-        : GuestPlan.unknown(guest.subject(), DiskKeeper.unfinished(guest.vmid(), keeper));
+        : GuestPlan.unknown(guest.asSubject(), DiskKeeper.unfinished(guest.vmid(), keeper));
   }
 
   private static GuestDraft draft(DesiredGuest declared, Inventory inventory, PlanOptions options) {
@@ -110,13 +111,13 @@ public final class GuestPlanner implements KindPlanner {
     DesiredGuest guest = observed == null ? declared : declared.compared();
     Obstacle contradiction = HaContradiction.of(guest, observed).orElse(null);
     if (contradiction != null) {
-      return done(GuestPlan.obstacle(guest.vmid(), guest.subject(), contradiction.message()));
+      return done(GuestPlan.obstacle(guest.asSubject(), contradiction.message()));
     }
     if (observed == null && !inventory.wouldShow(guest.vmid())) {
       // Proxmox hides guests that the user may not see, so a missing guest may still exist.
       return done(
           GuestPlan.unknown(
-              guest.subject(),
+              guest.asSubject(),
               "PIVM can't tell whether it exists without VM.Audit on /vms/" + guest.vmid()));
     }
     FieldSelection requested = options.fields().ofGuest(guest.vmid());
@@ -133,8 +134,7 @@ public final class GuestPlanner implements KindPlanner {
     if (observed.type() != guest.type()) {
       return done(
           GuestPlan.obstacle(
-              guest.vmid(),
-              guest.subject(),
+              guest.asSubject(),
               "VMID "
                   + guest.vmid()
                   + " belongs to "
@@ -146,26 +146,26 @@ public final class GuestPlanner implements KindPlanner {
     }
     if (!inventory.online(observed.node())) {
       return done(
-          GuestPlan.offline(guest.subject(), "its node " + observed.node() + " is offline"));
+          GuestPlan.offline(guest.asSubject(), "its node " + observed.node() + " is offline"));
     }
     if (guest.ha() != null && !inventory.cluster().haSeen()) {
-      return done(GuestPlan.unknown(guest.subject(), "its HA state could not be read"));
+      return done(GuestPlan.unknown(guest.asSubject(), "its HA state could not be read"));
     }
     if (observed.config() == null) {
       return done(
           GuestPlan.unknown(
-              guest.subject(), "its configuration on " + observed.node() + " could not be read"));
+              guest.asSubject(), "its configuration on " + observed.node() + " could not be read"));
     }
     if (observed.power() == PowerState.UNKNOWN && guest.power() == DesiredGuest.Power.ABSENT) {
       return done(
           GuestPlan.unknown(
-              guest.subject(), "PIVM can't tell whether it is running on " + observed.node()));
+              guest.asSubject(), "PIVM can't tell whether it is running on " + observed.node()));
     }
     if (guest.power() == DesiredGuest.Power.ABSENT) {
       return done(GuestRemoval.plan(guest, observed, inventory, options));
     }
     if (observed.unfinished() && !adoptedWithoutRootDisk(guest, observed)) {
-      return done(GuestPlan.unknown(guest.subject(), unfinished(observed)));
+      return done(GuestPlan.unknown(guest.asSubject(), unfinished(observed)));
     }
     RequestedEntry part =
         whole ? null : new RequestedEntry(guest, observed, observed.config(), inventory, options);
@@ -173,7 +173,7 @@ public final class GuestPlanner implements KindPlanner {
     GuestPlan plan =
         new GuestChangePlanner(entry, observed, observed.config(), inventory, options).plan();
     if (observed.unfinished() && !plan.steps().isEmpty()) {
-      return done(GuestPlan.unknown(guest.subject(), unfinished(observed)));
+      return done(GuestPlan.unknown(guest.asSubject(), unfinished(observed)));
     }
     return creation -> {
       if (plan.obstacles().isEmpty()) {
@@ -190,8 +190,7 @@ public final class GuestPlanner implements KindPlanner {
     if (observed != null) {
       var kept =
           new ManualChanges(List.of(ManualChanges.kept("state", "present", "absent")), List.of());
-      Change report =
-          kept.report(ObjectKind.GUESTS, observed.subject(), guest.vmid(), observed.node());
+      Change report = kept.report(ObjectKind.GUESTS, observed.asSubject(), observed.node());
       return done(new GuestPlan(report, List.of(), List.of(), null));
     }
     if (requested.isEmpty()) {
@@ -202,8 +201,7 @@ public final class GuestPlanner implements KindPlanner {
     }
     return done(
         GuestPlan.obstacle(
-            guest.vmid(),
-            guest.subject(),
+            guest.asSubject(),
             "it no longer exists, so you have to decide what to do: restore it (pivm guest restore %d), re-create it empty (pivm guest recreate %<d), or remove it from the manifest (pivm guest remove %<d)"
                 .formatted(guest.vmid())));
   }
@@ -217,7 +215,7 @@ public final class GuestPlanner implements KindPlanner {
     ManualChanges manual = part.manualChanges(change == null ? List.of() : change.fields());
     return new GuestPlan(
         change == null
-            ? manual.report(ObjectKind.GUESTS, observed.subject(), observed.vmid(), observed.node())
+            ? manual.report(ObjectKind.GUESTS, observed.asSubject(), observed.node())
             : manual.noteIn(change),
         plan.steps(),
         plan.obstacles(),
@@ -232,8 +230,7 @@ public final class GuestPlanner implements KindPlanner {
   private static GuestPlan unverified(DesiredGuest guest) {
     List<Obstacle> obstacles =
         guest.doubts().values().stream()
-            .map(warning ->
-                new Obstacle(guest.vmid(), guest.subject(), UnknownValueGuard.sentence(warning)))
+            .map(warning -> new Obstacle(guest.asSubject(), UnknownValueGuard.sentence(warning)))
             .toList();
     return new GuestPlan(null, List.of(), obstacles, null);
   }
@@ -293,11 +290,11 @@ public final class GuestPlanner implements KindPlanner {
     order.add(guest);
   }
 
-  private static List<String> undeclaredGuests(Set<Integer> declared, Inventory inventory) {
+  private static List<Subject> undeclaredGuests(Set<Integer> declared, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> !declared.contains(guest.vmid()))
         .filter(guest -> !declared.contains(DiskKeeper.ownerVmid(guest)) && !guest.rehearsalCopy())
-        .map(guest -> guest.subject() + " on " + guest.node())
+        .map(guest -> guest.asSubject().on(guest.node()))
         .toList();
   }
 
@@ -424,7 +421,7 @@ public final class GuestPlanner implements KindPlanner {
           + guest.restart();
     }
 
-    Fragment fragment(List<String> foreign) {
+    Fragment fragment(List<Subject> foreign) {
       return new Fragment(changes, steps, obstacles, foreign, unknown, basis, declared);
     }
   }

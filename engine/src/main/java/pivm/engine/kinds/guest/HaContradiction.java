@@ -52,7 +52,7 @@ final class HaContradiction {
         };
     return problem == null
         ? Optional.empty()
-        : Optional.of(new Obstacle(desired.vmid(), desired.subject(), problem));
+        : Optional.of(new Obstacle(desired.asSubject(), problem));
   }
 
   private static String contradiction(

@@ -79,8 +79,7 @@ final class RollbackSteps {
     return listed != null
         ? listed
         : new Obstacle(
-            guest.vmid(),
-            guest.subject(),
+            guest.asSubject(),
             "it can't be rolled back to "
                 + name
                 + ": ZFS can only roll back to the latest snapshot, and another tool took "
@@ -102,8 +101,7 @@ final class RollbackSteps {
                 "pivm snapshot " + guest.vmid() + " " + inTheWay.name() + " --delete");
     String others = RollbackNotes.otherWays(guest, name, inventory);
     return new Obstacle(
-        guest.vmid(),
-        guest.subject(),
+        guest.asSubject(),
         "it can't be rolled back to "
             + name
             + ": "

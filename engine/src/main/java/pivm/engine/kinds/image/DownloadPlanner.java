@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.ImageSource;
@@ -171,7 +172,13 @@ final class DownloadPlanner {
     List<String> notes = new ArrayList<>();
     notes.add(describeMethod());
     return new Change(
-        ImageOperation.KIND, "image " + volume(), null, shown(), action, "declared", fields, notes);
+        ImageOperation.KIND,
+        Subject.of("image", volume()),
+        shown(),
+        action,
+        "declared",
+        fields,
+        notes);
   }
 
   private @Nullable String shown() {

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.DesiredImages;
@@ -117,7 +118,7 @@ final class ImageDraft {
 
   private void impossible(
       DesiredImage image, String volume, @Nullable ImagePlace place, String problem) {
-    obstacles.add(new Obstacle(null, image.subject(), problem));
+    obstacles.add(new Obstacle(image.asSubject(), problem));
     states.add(
         new ImageState(
             image.os(),
@@ -162,7 +163,7 @@ final class ImageDraft {
     String volume = pinnedVolume(image, place);
     Storage.Volume existing = held == null || volume == null ? null : held.find(volume);
     if (existing == null) {
-      unknown.add(new UnreadPart(image.subject(), reason));
+      unknown.add(new UnreadPart(image.asSubject(), reason));
     }
     if (held != null) {
       uses.origins(place.storage()).stream()
@@ -374,8 +375,7 @@ final class ImageDraft {
     changes.add(
         new Change(
             ImageOperation.KIND,
-            "image " + obsoleteFile.volume(),
-            null,
+            Subject.of("image", obsoleteFile.volume()),
             place.shared() ? null : place.node(),
             ChangeAction.DESTROY,
             "obsolete",
@@ -387,8 +387,7 @@ final class ImageDraft {
   private static Change pendingRemoval(ImagePlace place, String volume, String note) {
     return new Change(
         ImageOperation.KIND,
-        "image " + volume,
-        null,
+        Subject.of("image", volume),
         place.shared() ? null : place.node(),
         ChangeAction.PENDING,
         "obsolete",

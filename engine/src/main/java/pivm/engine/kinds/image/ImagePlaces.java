@@ -79,7 +79,7 @@ public record ImagePlaces(
     }
     var offline =
         new UnreadPart(
-            image.subject() + " on storage " + storage.id(), "no node with this storage is online");
+            image.asSubject().on("storage " + storage.id()), "no node with this storage is online");
     return new ImagePlaces(List.of(), List.of(), List.of(offline));
   }
 
@@ -115,12 +115,11 @@ public record ImagePlaces(
                 + node
                 + "; choose another node or storage");
       } else if (!inventory.online(node)) {
-        unknown.add(UnreadPart.offline(image.subject() + " on " + node, "it is offline"));
+        unknown.add(UnreadPart.offline(image.asSubject().on(node), "it is offline"));
       } else if (!reachable(storage, node, inventory)) {
         unknown.add(
             new UnreadPart(
-                image.subject() + " on storage " + storage.id() + " on " + node,
-                "it is not active"));
+                image.asSubject().on("storage " + storage.id()).on(node), "it is not active"));
       } else {
         places.add(new ImagePlace(storage.id(), node, false));
       }

@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -133,8 +135,7 @@ public final class NetworkPlanner implements KindPlanner {
     changes.add(
         new Change(
                 KIND,
-                "network",
-                null,
+                Subject.worded(Address.network(node, ""), "network"),
                 node,
                 ChangeAction.CHANGE,
                 "asked",
@@ -195,8 +196,7 @@ public final class NetworkPlanner implements KindPlanner {
         String near = NearestName.find(node, known);
         builder.obstacles.add(
             new Obstacle(
-                null,
-                "network of " + node,
+                NetworkOperation.networkOf(node),
                 "there is no node "
                     + node
                     + (near == null ? "" : "; did you mean " + near + "?")
@@ -207,8 +207,7 @@ public final class NetworkPlanner implements KindPlanner {
     if (desired.single() != null && known.size() != 1) {
       builder.obstacles.add(
           new Obstacle(
-              null,
-              "network",
+              Subject.worded(Address.of(Address.NETWORK, ""), "network"),
               "the manifest is a list, which only works for a single node, but the cluster has "
                   + known.size()
                   + " nodes; write {\"nodes\": {\"NODE\": […]}}"));
@@ -238,9 +237,10 @@ public final class NetworkPlanner implements KindPlanner {
       switch (observations.getOrDefault(
           node, new NodeObservation.Unreadable("it was not checked"))) {
         case NodeObservation.Offline() ->
-            unknown.add(UnreadPart.offline("network of " + node, "the node is offline"));
+            unknown.add(
+                UnreadPart.offline(NetworkOperation.networkOf(node), "the node is offline"));
         case NodeObservation.Unreadable(String reason) ->
-            unknown.add(new UnreadPart("network of " + node, reason));
+            unknown.add(new UnreadPart(NetworkOperation.networkOf(node), reason));
         case NodeObservation.Observed(ObservedNetwork network) -> seen(node, of, network);
       }
     }
@@ -260,7 +260,7 @@ public final class NetworkPlanner implements KindPlanner {
       if (network.foreign() != null && plan.interfaces().isEmpty() && plan.obstacles().isEmpty()) {
         unknown.add(
             new UnreadPart(
-                "network of " + node,
+                NetworkOperation.networkOf(node),
                 "the active configuration can't be read while someone else's changes are pending; apply or revert them on the node's Network page"));
       }
       if (!plan.interfaces().isEmpty()) {
@@ -298,8 +298,7 @@ public final class NetworkPlanner implements KindPlanner {
       notes.addAll(network.preflightLines());
       return new Change(
               change.kind(),
-              change.subject(),
-              null,
+              change.about(),
               change.node(),
               change.action(),
               change.reason(),
@@ -330,8 +329,7 @@ public final class NetworkPlanner implements KindPlanner {
       changes.add(
           new Change(
               KIND,
-              "pending network",
-              null,
+              Subject.worded(Address.network(node, ""), "pending network"),
               node,
               ChangeAction.CHANGE,
               "pending",

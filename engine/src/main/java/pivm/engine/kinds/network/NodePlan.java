@@ -10,6 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Place;
@@ -138,7 +140,8 @@ record NodePlan(
     }
 
     private Obstacle obstacle(String name, String message) {
-      return new Obstacle(null, name + " on " + node, message);
+      return new Obstacle(
+          Subject.worded(Address.network(node, name), name + " on " + node), message);
     }
 
     private List<ApiCall> interfaces() {
@@ -192,14 +195,20 @@ record NodePlan(
         List<FieldChange> fields,
         List<String> notes) {
       return new Change(
-          NetworkOperation.KIND, subject(name), null, node, action, reason, fields, notes);
+          NetworkOperation.KIND,
+          subject(name).at(Address.network(node, name)),
+          node,
+          action,
+          reason,
+          fields,
+          notes);
     }
 
-    private static String subject(String name) {
+    private static Subject subject(String name) {
       return switch (name) {
-        case "dns" -> "name servers";
-        case "hosts" -> "hosts file";
-        default -> NetworkOperation.interfaceSubject(name);
+        case "dns" -> Subject.plain("name servers");
+        case "hosts" -> Subject.plain("hosts file");
+        default -> Subject.of("interface", name);
       };
     }
 

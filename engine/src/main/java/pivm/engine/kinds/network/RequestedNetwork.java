@@ -142,9 +142,10 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
               .filter(field -> own == null || !own.fields().contains(field))
               .map(field -> ManualChanges.kept(field.path(), field.from(), field.to()))
               .toList();
-      var manual = new ManualChanges(kept, overwritten(all.subject(), full, seen.network()));
+      var manual =
+          new ManualChanges(kept, overwritten(all.about().address().id(), full, seen.network()));
       Change noted =
-          own == null ? manual.report(all.kind(), all.subject(), null, node) : manual.noteIn(own);
+          own == null ? manual.report(all.kind(), all.about(), node) : manual.noteIn(own);
       if (own != null) {
         changes.set(changes.indexOf(own), noted);
       } else if (noted != null) {
@@ -154,10 +155,10 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
     return changes;
   }
 
-  private List<String> overwritten(String subject, OfNode full, NodeNetwork seen) {
+  private List<String> overwritten(String name, OfNode full, NodeNetwork seen) {
     for (DesiredInterface one : full.interfaces()) {
       NetworkInterface present = present(one, seen);
-      if (present != null && NetworkOperation.interfaceSubject(present.name()).equals(subject)) {
+      if (present != null && present.name().equals(name)) {
         return of(one.name()).manual(declared(one), present.settings());
       }
     }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
@@ -42,11 +43,16 @@ record RunWords(State state, String run, String told, boolean untouched) {
     if (result == null) {
       return new RunWords(State.DONE, "", "Already in the desired state.", false);
     }
+    Set<String> onNodes =
+        outcome.proposal().planned().plan().steps().stream()
+            .filter(step -> !step.onGuest())
+            .map(Step::id)
+            .collect(Collectors.toSet());
     List<String> lines = new ArrayList<>();
-    lines.add(steps("done", result, StepStatus.DONE));
+    lines.add(steps("done", result, StepStatus.DONE, onNodes));
     for (StepStatus status : StepStatus.values()) {
       if (status != StepStatus.DONE) {
-        lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status));
+        lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status, onNodes));
       }
     }
     lines.addAll(working(outcome, result, watchedRun));
@@ -143,7 +149,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
         : ", to " + PrintableText.line(volume);
   }
 
-  private static String steps(String word, RunResult result, StepStatus status) {
+  private static String steps(
+      String word, RunResult result, StepStatus status, Set<String> onNodes) {
     long count = result.count(status);
     if (status == StepStatus.DONE && count > MOST_STEPS) {
       return word + ": " + count + " of " + result.steps().size() + " steps";
@@ -151,7 +158,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
     List<String> steps =
         result.steps().stream()
             .filter(step -> step.status() == status)
-            .map(step -> step.step() + " (" + step.took().toSeconds() + " s)" + why(step))
+            .map(step -> step.step() + " (" + step.took().toSeconds() + " s)" + why(step, onNodes))
             .toList();
     return steps.isEmpty() ? "" : word + ": " + String.join(", ", steps);
   }
@@ -160,9 +167,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
    * Returns the failure reason only for steps on nodes and images, where PIVM writes that text
    * itself.
    */
-  private static String why(StepResult step) {
-    boolean guest = step.step().matches("\\d+/.*");
-    return step.done() || guest || step.message().isEmpty()
+  private static String why(StepResult step, Set<String> onNodes) {
+    return step.done() || !onNodes.contains(step.step()) || step.message().isEmpty()
         ? ""
         : ": " + PrintableText.line(step.message());
   }

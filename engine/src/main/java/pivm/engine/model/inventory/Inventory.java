@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
 
 /**
  * The observed state of a cluster.
@@ -106,5 +107,17 @@ public record Inventory(
   public boolean online(String name) {
     Node node = nodes.get(name);
     return node != null && node.online();
+  }
+
+  /**
+   * Names a guest, even if it doesn't exist yet.
+   *
+   * @param entry its manifest entry; null if there is none
+   */
+  public Subject subject(int vmid, @Nullable DesiredGuest entry) {
+    ObservedGuest guest = guest(vmid);
+    return guest != null
+        ? guest.asSubject()
+        : entry != null ? entry.asSubject() : Subject.guest(vmid);
   }
 }

@@ -22,7 +22,12 @@ public record NodeConditions(
     List<ReplicationJob> replication,
     List<UnreadPart> unknown) {
 
-  public record RunningTask(String node, String type, String id, String user, Instant since) {}
+  public record RunningTask(String node, String type, String id, String user, Instant since) {
+    /** Returns the VMID of the guest that the task works on; 0 if Proxmox names none. */
+    public int vmid() {
+      return id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;
+    }
+  }
 
   public NodeConditions {
     failedServices = Collections.unmodifiableSortedMap(new TreeMap<>(failedServices));

@@ -135,7 +135,11 @@ public record ObservedGuest(
 
   /** The guest's description in messages: {@code lxc 210 proxy-01}. */
   public String subject() {
-    return new GuestSubject(type, vmid, name).text();
+    return asSubject().text();
+  }
+
+  public Subject asSubject() {
+    return Subject.guest(type, vmid, name);
   }
 
   public ObservedGuest withConfig(@Nullable GuestConfig read) {

@@ -3,17 +3,26 @@ package pivm.engine.model.inventory;
 /**
  * Information that could not be read.
  *
- * @param subject {@code node pve-03}, {@code storage nfs on pve-02}, {@code lxc 210}
+ * @param about {@code node pve-03}, {@code storage nfs on pve-02}, {@code lxc 210}
  * @param reason the cause, in Proxmox's words if available
  * @param offline true if the cause is a node that is offline
  */
-public record UnreadPart(String subject, String reason, boolean offline) {
-  public UnreadPart(String subject, String reason) {
-    this(subject, reason, false);
+public record UnreadPart(Subject about, String reason, boolean offline) {
+  public UnreadPart(Subject about, String reason) {
+    this(about, reason, false);
+  }
+
+  /** Variant for information that isn't about one object. */
+  public UnreadPart(String what, String reason) {
+    this(Subject.plain(what), reason);
   }
 
   /** Creates an entry for information that is unavailable because a node is offline. */
-  public static UnreadPart offline(String subject, String reason) {
-    return new UnreadPart(subject, reason, true);
+  public static UnreadPart offline(Subject about, String reason) {
+    return new UnreadPart(about, reason, true);
+  }
+
+  public String subject() {
+    return about.text();
   }
 }

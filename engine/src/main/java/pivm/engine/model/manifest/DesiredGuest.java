@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.GuestSubject;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -292,6 +292,10 @@ public record DesiredGuest(
 
   /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */
   public String subject() {
-    return new GuestSubject(type, vmid, hostname == null ? "" : hostname).text();
+    return asSubject().text();
+  }
+
+  public Subject asSubject() {
+    return Subject.guest(type, vmid, hostname == null ? "" : hostname);
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.model.manifest;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * A declared image.
@@ -51,6 +52,10 @@ public record DesiredImage(
 
   /** The name in messages. */
   public String subject() {
-    return "image " + os + (version == null ? "" : " " + version);
+    return asSubject().text();
+  }
+
+  public Subject asSubject() {
+    return Subject.of("image", os + (version == null ? "" : " " + version));
   }
 }

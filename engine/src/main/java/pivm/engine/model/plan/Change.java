@@ -3,14 +3,13 @@ package pivm.engine.model.plan;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * The differences found for one object.
  *
- * @param subject the object's name for users: {@code lxc 210 proxy-01}. For objects that aren't
- *     guests or parts of a node, it equals {@link Work#subject}, which is used to find the change's
- *     steps
- * @param vmid null if it isn't a guest
+ * @param about the object. Unless it is a guest or a part of a node, it equals {@link
+ *     Work#asSubject}, which is used to find the change's steps
  * @param node the object's current or future node; null if unknown, or for the whole cluster
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
@@ -21,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Change(
     ObjectKind kind,
-    String subject,
-    @Nullable Integer vmid,
+    Subject about,
     @Nullable String node,
     ChangeAction action,
     String reason,
@@ -41,36 +39,43 @@ public record Change(
   /** Variant without facts. */
   public Change(
       ObjectKind kind,
-      String subject,
-      @Nullable Integer vmid,
+      Subject about,
       @Nullable String node,
       ChangeAction action,
       String reason,
       List<FieldChange> fields,
       List<String> notes,
       List<MarkedNote> marked) {
-    this(kind, subject, vmid, node, action, reason, fields, notes, marked, List.of());
+    this(kind, about, node, action, reason, fields, notes, marked, List.of());
   }
 
   /** Variant without marked notes. */
   public Change(
       ObjectKind kind,
-      String subject,
-      @Nullable Integer vmid,
+      Subject about,
       @Nullable String node,
       ChangeAction action,
       String reason,
       List<FieldChange> fields,
       List<String> notes) {
-    this(kind, subject, vmid, node, action, reason, fields, notes, List.of());
+    this(kind, about, node, action, reason, fields, notes, List.of());
+  }
+
+  /** Returns the object's name for users: {@code lxc 210 proxy-01}. */
+  public String subject() {
+    return about.text();
+  }
+
+  /** Returns null if the object isn't a guest. */
+  public @Nullable Integer vmid() {
+    return about.address().isGuest() ? about.address().vmid() : null;
   }
 
   /** Returns a copy with further facts. */
   public Change withFacts(List<String> more) {
     return new Change(
         kind,
-        subject,
-        vmid,
+        about,
         node,
         action,
         reason,
@@ -97,8 +102,7 @@ public record Change(
         ? this
         : new Change(
             kind,
-            subject,
-            vmid,
+            about,
             node,
             action,
             reason,
@@ -115,23 +119,22 @@ public record Change(
   /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return new Change(kind, subject, vmid, node, action, reason, all, notes, marked, facts);
+    return new Change(kind, about, node, action, reason, all, notes, marked, facts);
   }
 
-  /**
-   * Describes the change in a sentence for the run's record, omitting long values: {@code change vm
-   * 203 db-01: cores 2 → 4}.
-   */
-  public String sentence() {
+  /** Returns what the run's journal keeps of the change. */
+  public ChangeSummary summary() {
     List<String> values =
         fields.stream()
             .filter(field -> field.effect() != ChangeEffect.REPORTED)
             .map(FieldChange::sentence)
             .toList();
-    return action.word()
-        + " "
-        + subject
-        + (values.isEmpty() ? "" : ": " + String.join(", ", values));
+    return new ChangeSummary(about, action, String.join(", ", values));
+  }
+
+  /** {@code change vm 203 db-01: cores 2 → 4}. */
+  public String sentence() {
+    return summary().sentence();
   }
 
   /**

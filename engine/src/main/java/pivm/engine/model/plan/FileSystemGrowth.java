@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -48,8 +50,8 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
   }
 
   @Override
-  public String subject() {
-    return "the file system on " + disk + " of vm " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(Address.guest(vmid), "the file system on " + disk + " of vm " + vmid);
   }
 
   @Override

@@ -45,7 +45,7 @@ public record Fingerprint(String text) {
   /** Identifies a step. The node of a guest doesn't count, because steps follow their guest. */
   public static Fingerprint of(Step step) {
     var hash = new TextDigest().add(step.id()).add(step.onGuest() ? "" : step.node());
-    add(hash.add(Operation.journalWord(step.operation())), step.operation());
+    add(hash.add(JournalNames.of(step.operation())), step.operation());
     return of(hash);
   }
 
@@ -67,7 +67,7 @@ public record Fingerprint(String text) {
       Collection<Step> steps, List<Change> changes, List<DestructiveAction> losses) {
     var hash = new TextDigest().add(of(steps).text);
     for (Change change : changes) {
-      hash.add(change.kind().word()).add(change.action().name());
+      add(hash.add(change.action().name()), change.about().address());
       add(hash, change.fields());
       add(hash, change.facts());
     }
@@ -136,7 +136,7 @@ public record Fingerprint(String text) {
         members.putAll(members(part));
       } else {
         members.put(
-            Operation.journalName(component),
+            JournalNames.of(component),
             member instanceof Map<?, ?> map && component.isAnnotationPresent(KeysOnly.class)
                 ? map.keySet()
                 : member);

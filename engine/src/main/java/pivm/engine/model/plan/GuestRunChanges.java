@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -54,6 +55,10 @@ public record GuestRunChanges(
 
   /** The guest's type and VMID for messages: {@code lxc 210}. */
   public String subject() {
-    return type.manifestName() + " " + vmid;
+    return asSubject().text();
+  }
+
+  public Subject asSubject() {
+    return Subject.guest(type, vmid, "");
   }
 }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.proxmox.GuestType;
 
@@ -47,8 +49,8 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
   }
 
   @Override
-  public String subject() {
-    return "the health of " + type.manifestName() + " " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(Address.guest(vmid), "the health of " + type.manifestName() + " " + vmid);
   }
 
   @Override

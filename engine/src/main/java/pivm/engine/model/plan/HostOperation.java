@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.WorkDescription.Trait;
 
 /** An operation that is part of updating a node. */
@@ -113,8 +114,8 @@ public sealed interface HostOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return "node " + node();
+  default Subject asSubject() {
+    return Subject.node(node());
   }
 
   /**

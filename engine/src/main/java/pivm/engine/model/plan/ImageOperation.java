@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /** An operation on an image file. */
 public sealed interface ImageOperation extends Work {
@@ -105,8 +106,8 @@ public sealed interface ImageOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return "image " + volume();
+  default Subject asSubject() {
+    return Subject.of("image", volume());
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 
@@ -75,7 +76,7 @@ public interface KindPlanner {
       List<Change> changes,
       List<Step> steps,
       List<Obstacle> obstacles,
-      List<String> foreign,
+      List<Subject> foreign,
       List<UnreadPart> unknown,
       SortedMap<Integer, PlanBasis> basis,
       List<String> declared,
@@ -84,7 +85,7 @@ public interface KindPlanner {
         List<Change> changes,
         List<Step> steps,
         List<Obstacle> obstacles,
-        List<String> foreign,
+        List<Subject> foreign,
         List<UnreadPart> unknown,
         SortedMap<Integer, PlanBasis> basis,
         List<String> declared) {

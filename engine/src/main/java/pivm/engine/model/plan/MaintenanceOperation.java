@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Subject;
 
 /** An operation that takes a node out of service, or brings it back. */
 public sealed interface MaintenanceOperation extends Work {
@@ -60,8 +61,8 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return "node " + node();
+  default Subject asSubject() {
+    return Subject.node(node());
   }
 
   @Override

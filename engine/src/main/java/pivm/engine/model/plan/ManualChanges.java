@@ -3,6 +3,7 @@ package pivm.engine.model.plan;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * The manual changes to one object that a plan for {@link RequestedFields} runs into.
@@ -36,11 +37,10 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
   }
 
   /** Returns the change that reports an object on which nothing is done; null if nothing stays. */
-  public @Nullable Change report(
-      ObjectKind kind, String subject, @Nullable Integer vmid, @Nullable String node) {
+  public @Nullable Change report(ObjectKind kind, Subject subject, @Nullable String node) {
     return kept.isEmpty()
         ? null
-        : new Change(kind, subject, vmid, node, ChangeAction.REPORT, "drift", kept, List.of())
+        : new Change(kind, subject, node, ChangeAction.REPORT, "drift", kept, List.of())
             .withMomentary(keptNote());
   }
 

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.command.NodeCommand;
 
@@ -76,8 +78,13 @@ public sealed interface NetworkOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return "network of " + node();
+  default Subject asSubject() {
+    return networkOf(node());
+  }
+
+  /** Names the whole network of a node. */
+  static Subject networkOf(String node) {
+    return Subject.worded(Address.network(node, ""), "network of " + node);
   }
 
   /**
@@ -141,17 +148,6 @@ public sealed interface NetworkOperation extends Work {
     }
   }
 
-  /** Returns the subject of a change to an interface. */
-  static String interfaceSubject(String name) {
-    return "interface " + name;
-  }
-
-  /** Returns the name in an {@link #interfaceSubject}; other subjects are returned unchanged. */
-  static String interfaceName(String subject) {
-    String noun = interfaceSubject("");
-    return subject.startsWith(noun) ? subject.substring(noun.length()) : subject;
-  }
-
   /**
    * Writes the DNS servers or the hosts file. The change takes effect immediately.
    *
@@ -159,8 +155,8 @@ public sealed interface NetworkOperation extends Work {
    */
   record Write(String node, String what, ApiCall call) implements NetworkOperation {
     @Override
-    public String subject() {
-      return what + " of " + node();
+    public Subject asSubject() {
+      return Subject.worded(Address.network(node, what), what + " of " + node);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.command.NodeCommand;
@@ -83,8 +84,8 @@ public record ObjectOperation(
   }
 
   @Override
-  public String subject() {
-    return kind.noun() + " " + id;
+  public Subject asSubject() {
+    return Subject.of(kind.noun(), id);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package pivm.engine.model.plan;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * The reason why a declared change can't be planned, such as a missing template or a VMID that is
@@ -8,9 +9,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param finding the problem and its cause, and the next step unless that is in the advice
  */
-public record Obstacle(@Nullable Integer vmid, String subject, String finding, Advice advice) {
-  public Obstacle(@Nullable Integer vmid, String subject, String message) {
-    this(vmid, subject, message, Advice.NONE);
+public record Obstacle(Subject about, String finding, Advice advice) {
+  public Obstacle(Subject about, String message) {
+    this(about, message, Advice.NONE);
+  }
+
+  public String subject() {
+    return about.text();
+  }
+
+  /** Returns null if the object isn't a guest. */
+  public @Nullable Integer vmid() {
+    return about.address().isGuest() ? about.address().vmid() : null;
   }
 
   /** Returns the finding together with its advice. */
@@ -19,11 +29,11 @@ public record Obstacle(@Nullable Integer vmid, String subject, String finding, A
   }
 
   public Obstacle advising(Advice other) {
-    return new Obstacle(vmid, subject, finding, other);
+    return new Obstacle(about, finding, other);
   }
 
   /** Returns the message, prefixed with the subject unless it already starts with the subject. */
   public String sentence() {
-    return finding.startsWith(subject) ? message() : subject + ": " + message();
+    return finding.startsWith(subject()) ? message() : about + ": " + message();
   }
 }

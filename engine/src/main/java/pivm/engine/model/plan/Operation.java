@@ -2,9 +2,7 @@ package pivm.engine.model.plan;
 
 import static java.util.Map.entry;
 
-import java.lang.reflect.RecordComponent;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -13,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.GuestType;
@@ -24,16 +23,13 @@ import pivm.proxmox.schema.GuestKeys;
 /** The operation of a step: either a single API call for a guest, or a {@link Work}. */
 public sealed interface Operation permits Operation.Call, Work {
 
-  /**
-   * The stored names that differ from the names of components, by {@code component} or {@code
-   * Record.component}. To rename a component, add its old name here.
-   */
-  Map<String, String> JOURNAL_NAMES =
-      Map.of(
-          "Create.parameters", "set", "timeoutSeconds", "timeout", "node", "on", "address", "url");
-
   /** Returns the guest's VMID; 0 for an operation on a node. */
   int vmid();
+
+  /** Returns the object that the operation acts on. */
+  default Address address() {
+    return Address.guest(vmid());
+  }
 
   /** True if the guest doesn't exist yet. */
   default boolean makesGuest() {
@@ -51,31 +47,6 @@ public sealed interface Operation permits Operation.Call, Work {
   /** True if the guest is powered off after this operation. */
   default boolean stopsGuest() {
     return this instanceof Shutdown || this instanceof Stop;
-  }
-
-  /** Returns the name of an operation in journals. */
-  static String journalWord(Operation operation) {
-    for (var word : journalWords().entrySet()) {
-      if (word.getValue() == operation.getClass()) {
-        return word.getKey();
-      }
-    }
-    throw new IllegalArgumentException(operation.getClass() + " has no name in journals");
-  }
-
-  /** Returns all types of operations, by their names in journals. */
-  static Map<String, Class<? extends Record>> journalWords() {
-    var words = new HashMap<>(Call.JOURNAL_WORDS);
-    words.putAll(Work.journalWords());
-    return words;
-  }
-
-  /** Returns the name of a component in journals and fingerprints. */
-  static String journalName(RecordComponent component) {
-    String name = component.getName();
-    return JOURNAL_NAMES.getOrDefault(
-        component.getDeclaringRecord().getSimpleName() + "." + name,
-        JOURNAL_NAMES.getOrDefault(name, name));
   }
 
   /** A single action on a guest. {@link OperationCalls} converts it to an API call. */

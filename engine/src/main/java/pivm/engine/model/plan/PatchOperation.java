@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
@@ -162,8 +163,8 @@ public sealed interface PatchOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return type().manifestName() + " " + vmid();
+  default Subject asSubject() {
+    return Subject.guest(type(), vmid(), "");
   }
 
   /** Upgrades packages with the guest's package manager. */

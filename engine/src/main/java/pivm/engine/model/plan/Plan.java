@@ -5,12 +5,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
@@ -30,7 +31,7 @@ public record Plan(
     List<Change> changes,
     List<Step> steps,
     List<Obstacle> obstacles,
-    List<String> foreign,
+    List<Subject> foreign,
     List<UnreadPart> unknown,
     Coverage coverage,
     SortedMap<Integer, PlanBasis> basis) {
@@ -117,22 +118,22 @@ public record Plan(
         basis);
   }
 
-  /** Returns a copy without the non-guest objects that have the given subjects. */
-  public Plan withoutObjects(Predicate<String> subjects) {
+  /** Returns a copy without the non-guest objects that have the given addresses. */
+  public Plan withoutObjects(Predicate<Address> addresses) {
     Plan rest =
         without(
             steps.stream()
                 .filter(step ->
                     step.operation() instanceof ObjectOperation write
-                        && subjects.test(write.subject()))
+                        && addresses.test(write.address()))
                 .map(Step::id)
                 .toList(),
             List.of());
     return new Plan(
         id,
-        rest.changes.stream().filter(one -> !subjects.test(one.subject())).toList(),
+        rest.changes.stream().filter(one -> !addresses.test(one.about().address())).toList(),
         rest.steps,
-        rest.obstacles.stream().filter(one -> !subjects.test(one.subject())).toList(),
+        rest.obstacles.stream().filter(one -> !addresses.test(one.about().address())).toList(),
         foreign,
         unknown,
         coverage,
@@ -155,13 +156,13 @@ public record Plan(
   }
 
   private Obstacle waiting(int vmid, String step) {
-    String subject =
+    Subject subject =
         changes.stream()
-            .filter(change -> Objects.equals(change.vmid(), vmid))
-            .map(Change::subject)
+            .map(Change::about)
+            .filter(one -> one.address().vmid() == vmid)
             .findFirst()
-            .orElse("guest " + vmid);
-    return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out of the plan");
+            .orElse(Subject.guest(vmid));
+    return new Obstacle(subject, "it depends on " + step + ", which is left out of the plan");
   }
 
   /**

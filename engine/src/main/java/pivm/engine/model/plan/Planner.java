@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DependencyOrder;
@@ -117,7 +118,7 @@ public final class Planner {
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     List<Obstacle> obstacles = new ArrayList<>();
-    List<String> foreign = new ArrayList<>();
+    List<Subject> foreign = new ArrayList<>();
     List<UnreadPart> unseen = new ArrayList<>();
     SortedMap<Integer, PlanBasis> basis = new TreeMap<>();
     List<String> declared = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
@@ -46,8 +47,8 @@ public sealed interface PowerOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return KIND.noun() + " " + cluster();
+  default Subject asSubject() {
+    return Subject.of(KIND.noun(), cluster());
   }
 
   @Override

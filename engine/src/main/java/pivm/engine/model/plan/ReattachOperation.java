@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
@@ -63,8 +65,9 @@ public sealed interface ReattachOperation extends Work {
     }
 
     @Override
-    public String subject() {
-      return "the " + attachments.getFirst().kind().noun() + " of guest " + vmid;
+    public Subject asSubject() {
+      return Subject.worded(
+          Address.guest(vmid), "the " + attachments.getFirst().kind().noun() + " of guest " + vmid);
     }
 
     @Override
@@ -140,8 +143,8 @@ public sealed interface ReattachOperation extends Work {
     }
 
     @Override
-    public String subject() {
-      return "the replication job " + job.id();
+    public Subject asSubject() {
+      return Subject.worded(Address.guest(vmid), "the replication job " + job.id());
     }
 
     @Override

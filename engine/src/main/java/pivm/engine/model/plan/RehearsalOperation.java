@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.proxmox.GuestType;
 
@@ -109,10 +111,10 @@ public sealed interface RehearsalOperation extends Work {
     }
 
     @Override
-    public String subject() {
-      return "rehearsal "
-          + String.join(
-              ", ", members.stream().filter(one -> !one.needed()).map(Member::name).toList());
+    public Subject asSubject() {
+      List<String> names = members.stream().filter(one -> !one.needed()).map(Member::name).toList();
+      return Subject.of("rehearsal", String.join(", ", names))
+          .at(Address.of(Address.REHEARSALS, Integer.toString(members.getLast().vmid())));
     }
 
     @Override
@@ -177,8 +179,8 @@ public sealed interface RehearsalOperation extends Work {
   /** Removes a copy left by an interrupted rehearsal. */
   record RemoveCopy(GuestType type, int copy) implements RehearsalOperation {
     @Override
-    public String subject() {
-      return "leftover " + copy;
+    public Subject asSubject() {
+      return Subject.of("leftover", Integer.toString(copy));
     }
 
     @Override

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -46,8 +48,9 @@ public record ReplicationRun(GuestType type, int vmid, List<String> jobs) implem
   }
 
   @Override
-  public String subject() {
-    return "the replication of " + type.manifestName() + " " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(
+        Address.guest(vmid), "the replication of " + type.manifestName() + " " + vmid);
   }
 
   @Override

@@ -23,7 +23,8 @@ public final class RestartSteps {
             step.node(),
             ChangeEffect.NONE,
             0,
-            step.lanes()));
+            step.lanes(),
+            step.stage()));
   }
 
   /** Returns the id of the step that starts the container again. */

@@ -3,7 +3,9 @@ package pivm.engine.model.plan;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.SetupSnippet;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -47,8 +49,8 @@ public record SetupHandOver(
   }
 
   @Override
-  public String subject() {
-    return "the setup of vm " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(Address.guest(vmid), "the setup of vm " + vmid);
   }
 
   @Override

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.proxmox.GuestType;
 
@@ -84,8 +86,8 @@ public record SetupOperation(
   }
 
   @Override
-  public String subject() {
-    return "the setup of " + type.manifestName() + " " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(Address.guest(vmid), "the setup of " + type.manifestName() + " " + vmid);
   }
 
   @Override

@@ -3,6 +3,8 @@ package pivm.engine.model.plan;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /** Removes the {@code cicustom} setting that an interrupted setup left in a VM's configuration. */
@@ -29,8 +31,8 @@ public record SetupTakeBack(int vmid) implements Work {
   }
 
   @Override
-  public String subject() {
-    return "the setup of vm " + vmid;
+  public Subject asSubject() {
+    return Subject.worded(Address.guest(vmid), "the setup of vm " + vmid);
   }
 
   @Override

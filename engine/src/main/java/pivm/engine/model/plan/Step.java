@@ -14,6 +14,8 @@ import java.util.TreeSet;
  * @param memory additional memory allocated on the node, in bytes; negative if it is released
  * @param lanes resources that it shares with other steps, such as a template or storage. Steps that
  *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}
+ * @param stage a step doesn't start while a step of an earlier stage is running or ready to start.
+ *     Unlike with {@link #after}, it doesn't matter whether the earlier steps succeed
  */
 public record Step(
     String id,
@@ -22,12 +24,29 @@ public record Step(
     String node,
     ChangeEffect effect,
     long memory,
-    SortedSet<String> lanes) {
-  private static final String STAGE = "stage:";
+    SortedSet<String> lanes,
+    int stage) {
 
   public Step {
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
     lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
+  }
+
+  /** Variant for a step of the first stage. */
+  public Step(
+      String id,
+      SortedSet<String> after,
+      Operation operation,
+      String node,
+      ChangeEffect effect,
+      long memory,
+      SortedSet<String> lanes) {
+    this(id, after, operation, node, effect, memory, lanes, 0);
+  }
+
+  /** Returns the id together with what the step acts on. */
+  public StepId stepId() {
+    return new StepId(id, operation.address(), JournalNames.of(operation));
   }
 
   /** Returns the guest's VMID; 0 for a step on a node. */
@@ -42,45 +61,25 @@ public record Step(
 
   /** Returns a copy that runs on the given node. */
   public Step on(String other) {
-    return new Step(id, after, operation, other, effect, memory, lanes);
+    return new Step(id, after, operation, other, effect, memory, lanes, stage);
   }
 
   /** Returns a copy with the operation replaced. */
   public Step with(Operation other) {
-    return new Step(id, after, other, node, effect, memory, lanes);
+    return new Step(id, after, other, node, effect, memory, lanes, stage);
   }
 
-  /**
-   * Returns a copy of the step that runs in a later stage of its plan; all steps begin in stage 0.
-   * A step doesn't start while a step of an earlier stage is running or ready to start. Unlike with
-   * {@link #after}, it doesn't matter whether the earlier steps succeed.
-   */
-  public Step inStage(int stage) {
-    var marked = new TreeSet<>(lanes);
-    marked.removeIf(Step::isStage);
-    marked.add(STAGE + stage);
-    return new Step(id, after, operation, node, effect, memory, marked);
-  }
-
-  public int stage() {
-    return lanes.stream()
-        .filter(Step::isStage)
-        .mapToInt(lane -> Integer.parseInt(lane.substring(STAGE.length())))
-        .findFirst()
-        .orElse(0);
-  }
-
-  /** True if the given lane merely records the step's stage and doesn't limit concurrency. */
-  public static boolean isStage(String lane) {
-    return lane.startsWith(STAGE);
+  /** Returns a copy that runs in the given stage. */
+  public Step inStage(int other) {
+    return new Step(id, after, operation, node, effect, memory, lanes, other);
   }
 
   public Step withAfter(SortedSet<String> others) {
-    return new Step(id, others, operation, node, effect, memory, lanes);
+    return new Step(id, others, operation, node, effect, memory, lanes, stage);
   }
 
   public Step withEffect(ChangeEffect other) {
-    return new Step(id, after, operation, node, other, memory, lanes);
+    return new Step(id, after, operation, node, other, memory, lanes, stage);
   }
 
   /**

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
 /**
@@ -55,8 +57,18 @@ public sealed interface Work extends Operation
     return GuestType.LXC;
   }
 
+  /** The object that the operation acts on. */
+  Subject asSubject();
+
   /** The object's name for users: {@code image local:iso/debian.iso}. */
-  String subject();
+  default String subject() {
+    return asSubject().text();
+  }
+
+  @Override
+  default Address address() {
+    return asSubject().address();
+  }
 
   /**
    * Returns a phrase that says how the manifest approves the operation: {@code its manifest says

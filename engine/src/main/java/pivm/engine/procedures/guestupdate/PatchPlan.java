@@ -17,6 +17,7 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
@@ -155,8 +156,7 @@ final class PatchPlan {
     String why = "the manifest excludes " + excluded.word() + ", and no guest has that name";
     obstacles.add(
         new Obstacle(
-            null,
-            "exclude " + excluded.word(),
+            Subject.plain("exclude " + excluded.word()),
             "no guest has that name, so it is unclear which guest to exclude; correct or remove the name"));
     selected.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
   }
@@ -306,8 +306,7 @@ final class PatchPlan {
     changes.add(
         new Change(
             PatchOperation.kind(guest.type()),
-            guest.subject(),
-            guest.vmid(),
+            guest.asSubject(),
             guest.node(),
             ChangeAction.CHANGE,
             "asked",
@@ -336,7 +335,7 @@ final class PatchPlan {
     }
     String reason = eligibility.obstacle(guest);
     if (reason != null && eligibility.isUnknown(guest)) {
-      unseen.add(new UnreadPart(guest.subject(), reason));
+      unseen.add(new UnreadPart(guest.asSubject(), reason));
     }
     return reason;
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.GuestSelector;
@@ -114,14 +115,13 @@ public record PatchScope(
     for (int vmid : named) {
       ObservedGuest guest = inventory.guest(vmid);
       if (guest == null) {
-        obstacles.add(
-            new Obstacle(vmid, "guest " + vmid, "it doesn't exist, or PIVM can't see it"));
+        obstacles.add(new Obstacle(Subject.guest(vmid), "it doesn't exist, or PIVM can't see it"));
       } else if (!types.contains(guest.type())) {
         String other =
             guest.type() == GuestType.QEMU
                 ? "it is a VM: pivm update vms "
                 : "it is a container: pivm update containers ";
-        obstacles.add(new Obstacle(vmid, guest.subject(), other + vmid));
+        obstacles.add(new Obstacle(guest.asSubject(), other + vmid));
       }
     }
     return obstacles;

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -82,8 +83,7 @@ final class HostPlan {
     if (manifest.window() && !window.open() && !observation.restarted().containsAll(nodes)) {
       plan.obstacles.add(
           new Obstacle(
-              null,
-              "host update",
+              Subject.plain("host update"),
               "it may only start in the maintenance window, which "
                   + (window.opens() == null
                       ? "is not set; set rails.maintenanceWindow"
@@ -132,8 +132,7 @@ final class HostPlan {
     changes.add(
         new Change(
             HostOperation.KIND,
-            "node " + node,
-            null,
+            Subject.of("node", node),
             node,
             ChangeAction.CHANGE,
             "asked",
@@ -148,7 +147,7 @@ final class HostPlan {
   }
 
   private void obstacle(String node, String reason) {
-    obstacles.add(new Obstacle(null, "node " + node, reason));
+    obstacles.add(new Obstacle(Subject.node(node), reason));
   }
 
   /** A node isn't restarted if any guest has to keep running on it. */
@@ -389,8 +388,7 @@ final class HostPlan {
     changes.add(
         new Change(
                 HostOperation.KIND,
-                "node " + node,
-                null,
+                Subject.of("node", node),
                 node,
                 ChangeAction.CHANGE,
                 "asked",

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -67,7 +68,7 @@ final class MaintenancePlan {
   }
 
   void obstacle(String reason) {
-    obstacles.add(new Obstacle(null, "node " + node, reason));
+    obstacles.add(new Obstacle(Subject.node(node), reason));
   }
 
   /** Returns the plan for the case where nothing needs to be done, or nothing can be done. */
@@ -180,8 +181,7 @@ final class MaintenancePlan {
     var change =
         new Change(
                 MaintenanceOperation.KIND,
-                operation.subject(),
-                null,
+                operation.asSubject(),
                 node,
                 ChangeAction.CHANGE,
                 "asked",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
@@ -38,8 +39,7 @@ public final class StoppedGuests {
       if (!warning.isEmpty()) {
         losses.add(
             new Obstacle(
-                null,
-                "node " + node,
+                Subject.node(node),
                 guest.subject()
                     + " would lose a device: "
                     + warning

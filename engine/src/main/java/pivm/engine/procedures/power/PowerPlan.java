@@ -17,6 +17,7 @@ import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
@@ -389,25 +390,24 @@ final class PowerPlan {
             .inStage(stage));
   }
 
-  private String subject() {
-    return PowerOperation.KIND.noun() + " " + cluster;
+  private Subject subject() {
+    return Subject.of(PowerOperation.KIND.noun(), cluster);
   }
 
   private void obstacle(String reason) {
-    obstacles.add(new Obstacle(null, subject(), reason));
+    obstacles.add(new Obstacle(subject(), reason));
   }
 
   private Plan plan(ChangeAction action, String from, String to) {
     var field = new FieldChange("power", from, to, ChangeEffect.LIVE, "");
     var change =
-        new Change(
-            PowerOperation.KIND, subject(), null, null, action, "asked", List.of(field), notes);
+        new Change(PowerOperation.KIND, subject(), null, action, "asked", List.of(field), notes);
     return Planner.assemble(
         List.of(change),
         steps,
         obstacles,
         inventory.unknown(),
         new TreeMap<>(),
-        List.of(subject()));
+        List.of(subject().text()));
   }
 }

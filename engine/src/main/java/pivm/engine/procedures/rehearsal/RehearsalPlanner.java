@@ -124,8 +124,7 @@ public final class RehearsalPlanner {
   }
 
   private String subject(int vmid) {
-    ObservedGuest guest = seen.guest(vmid);
-    return guest == null ? "guest " + vmid : guest.subject();
+    return seen.subject(vmid, null).text();
   }
 
   private void leftovers() {
@@ -159,8 +158,7 @@ public final class RehearsalPlanner {
       changes.add(
           new Change(
               RehearsalOperation.KIND,
-              removal.subject(),
-              null,
+              removal.asSubject(),
               guest.node(),
               ChangeAction.DESTROY,
               "asked",
@@ -187,7 +185,7 @@ public final class RehearsalPlanner {
   }
 
   private Obstacle obstacle(int vmid, String finding) {
-    return new Obstacle(vmid, subject(vmid), finding);
+    return new Obstacle(seen.subject(vmid, null), finding);
   }
 
   private @Nullable String placementProblem(int vmid) {
@@ -362,8 +360,7 @@ public final class RehearsalPlanner {
     changes.add(
         new Change(
             RehearsalOperation.KIND,
-            rehearsal.subject(),
-            null,
+            rehearsal.asSubject(),
             one.node(),
             ChangeAction.CREATE,
             "asked",

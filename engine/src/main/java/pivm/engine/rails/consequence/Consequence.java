@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * An answer about a guest that a plan changes.
  *
- * @param subject the guest's name in messages: {@code lxc 210 proxy-01}
+ * @param about the guest
  * @param finding what is true afterwards, in words that fit one guest or several: {@code no longer
  *     backed up: nightly covers the pool infra}
  * @param pruned the number of existing backups that jobs would delete as a result
  * @param approval what a person has to approve; null if no approval is needed for this consequence
  */
 public record Consequence(
-    int vmid,
-    String subject,
+    Subject about,
     Topic topic,
     Direction direction,
     String finding,
@@ -92,16 +92,24 @@ public record Consequence(
     }
   }
 
+  public int vmid() {
+    return about.address().vmid();
+  }
+
+  public String subject() {
+    return about.text();
+  }
+
   public boolean worse() {
     return direction == Direction.WORSE;
   }
 
   /** True if both are about the same question and guest. */
   public boolean isAlike(Consequence other) {
-    return vmid == other.vmid && topic == other.topic;
+    return vmid() == other.vmid() && topic == other.topic;
   }
 
   Consequence withoutApproval() {
-    return new Consequence(vmid, subject, topic, direction, finding, pruned, null);
+    return new Consequence(about, topic, direction, finding, pruned, null);
   }
 }

@@ -25,14 +25,12 @@ record GuestComparison(
   }
 
   void worse(Topic topic, String finding, int pruned, Approval approval) {
-    found.add(
-        new Consequence(
-            will.vmid(), will.subject(), topic, Direction.WORSE, finding, pruned, approval));
+    found.add(new Consequence(will.asSubject(), topic, Direction.WORSE, finding, pruned, approval));
   }
 
   /** Adds a consequence that needs no approval. */
   void note(Topic topic, Direction direction, String finding) {
-    found.add(new Consequence(will.vmid(), will.subject(), topic, direction, finding, 0, null));
+    found.add(new Consequence(will.asSubject(), topic, direction, finding, 0, null));
   }
 
   /** True if the cluster's storages and bridges are the same in both states. */

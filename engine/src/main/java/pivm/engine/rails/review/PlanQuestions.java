@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.EarlierFingerprints;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Preflight;
@@ -101,11 +103,13 @@ final class PlanQuestions {
           words.put(words.size(), DestructiveRail.words(one.actions()));
         }
       });
-      String subject = request.subject(vmid);
+      Subject subject = request.asSubject(vmid);
+      String action = String.join(", then ", words.values());
       Question question =
           question(
               subject,
-              Question.sentence(String.join(", then ", words.values()), subject),
+              action,
+              Question.sentence(action, subject.text()),
               steps,
               binding,
               actions(all),
@@ -126,14 +130,13 @@ final class PlanQuestions {
           words.add(DestructiveRail.words(one.actions()) + " " + subject);
         }
       });
+      String action = String.join(", then ", words);
+      Subject about =
+          all.getFirst().step().operation() instanceof Work work
+              ? work.asSubject()
+              : Subject.plain(subject);
       ask(
-          question(
-              subject,
-              String.join(", then ", words),
-              steps,
-              null,
-              actions(all),
-              Question.Loss.SERVICE),
+          question(about, action, action, steps, null, actions(all), Question.Loss.SERVICE),
           Rail.DESTRUCTIVE);
     });
   }
@@ -148,8 +151,8 @@ final class PlanQuestions {
       return;
     }
     Set<Integer> chosen = chosen(start);
-    String question = BlastRadiusRail.question(start, chosen);
-    if (question.isEmpty()) {
+    BlastRadiusRail.Excess excess = BlastRadiusRail.excess(start, chosen);
+    if (excess == null) {
       verdicts.replaceAll(verdict ->
           verdict.rail() == Rail.BLAST_RADIUS && verdict.result() == Verdict.Result.CONFIRM
               ? Verdict.allowed(verdict.rail(), null, verdict.message() + "; approved one by one")
@@ -159,8 +162,9 @@ final class PlanQuestions {
     SortedSet<String> reach = BlastRadiusRail.reach(start, chosen);
     ask(
         question(
-            Question.WHOLE_PLAN + plan.id(),
-            question,
+            Subject.of("plan", plan.id()),
+            excess.action(),
+            excess.question(),
             reach,
             null,
             List.of(),
@@ -185,9 +189,16 @@ final class PlanQuestions {
 
   /** Creates a question about a change that needs no approval on its own. */
   private Question change(int vmid, ProjectedCluster start) {
-    String subject = request.subject(vmid);
+    Subject subject = request.asSubject(vmid);
     SortedSet<String> steps = BlastRadiusRail.steps(start, Set.of(vmid));
-    return question(subject, "change " + subject, steps, null, List.of(), Question.Loss.SERVICE);
+    return question(
+        subject,
+        "change " + subject,
+        "change " + subject,
+        steps,
+        null,
+        List.of(),
+        Question.Loss.SERVICE);
   }
 
   private static List<DestructiveAction> actions(List<PendingStep> steps) {
@@ -195,7 +206,8 @@ final class PlanQuestions {
   }
 
   private Question question(
-      String subject,
+      Subject subject,
+      String action,
       String words,
       SortedSet<String> steps,
       @Nullable QuestionBinding binding,
@@ -206,16 +218,21 @@ final class PlanQuestions {
     if (binding == null) {
       content = content.and(guests(shown.steps()));
     }
+    var guests = new TreeSet<Integer>();
+    shown.steps().stream()
+        .filter(step -> step.onGuest() && steps.contains(step.id()))
+        .forEach(step -> guests.add(step.vmid()));
     return new Question(
             "",
-            subject,
+            subject.text(),
             words,
             steps,
             binding,
             content.text(),
             request.now(),
             loss,
-            EarlierFingerprints.ofQuestion(shown.steps(), shown.changes()))
+            EarlierFingerprints.ofQuestion(shown.steps(), shown.changes()),
+            new Question.Target(subject, action, guests))
         .withIdFor(plan.id());
   }
 

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
@@ -153,8 +154,10 @@ public final class RailChecks {
   }
 
   private String name(Step step) {
-    String subject = step.onGuest() ? request.subject(step.vmid()) : after.subject(step);
-    return subject.substring(subject.lastIndexOf(' ') + 1);
+    return (!step.onGuest() && step.operation() instanceof Work work
+            ? work.asSubject()
+            : request.asSubject(step.vmid()))
+        .shortName();
   }
 
   private static String some(Set<String> names) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -71,24 +72,39 @@ public final class BlastRadiusRail implements RailRule {
    * @param chosen the chosen guests, as for {@link #reach}
    */
   public static String question(ProjectedCluster start, Set<Integer> chosen) {
+    Excess excess = excess(start, chosen);
+    return excess == null ? "" : excess.question();
+  }
+
+  /**
+   * Too many changes at once.
+   *
+   * @param guests the VMIDs that the question ends with
+   */
+  public record Excess(String action, SortedSet<Integer> guests) {
+    public String question() {
+      return Question.sentence(action, ids(guests));
+    }
+  }
+
+  /** Returns null if the number of changes needs no approval. */
+  public static @Nullable Excess excess(ProjectedCluster start, Set<Integer> chosen) {
     SortedSet<Integer> destroyed = destroyed(start);
     SortedSet<Integer> disturbed = disturbed(start);
     destroyed.removeAll(chosen);
     disturbed.removeAll(chosen);
-    String first =
+    Excess first =
         destroyed.size() > 1
-            ? Question.sentence(
-                "destroy " + CountedNouns.of(destroyed.size(), "guest") + " at once",
-                ids(destroyed))
-            : "";
+            ? new Excess(
+                "destroy " + CountedNouns.of(destroyed.size(), "guest") + " at once", destroyed)
+            : null;
     RailPolicy policy = start.request().policy();
     int managed = managed(start);
     // The answer approves all of these changes, so the question names them all, even if there are
     // destructive changes too.
     return disturbed.size() > bound(policy, managed)
-        ? Question.sentence(
-            first
-                + (first.isEmpty() ? "" : ", and ")
+        ? new Excess(
+            (first == null ? "" : first.question() + ", and ")
                 + "change or restart "
                 + disturbed.size()
                 + " of "
@@ -98,7 +114,7 @@ public final class BlastRadiusRail implements RailRule {
                 + " % and more than "
                 + policy.blastMinimum()
                 + ")",
-            ids(disturbed))
+            disturbed)
         : first;
   }
 

@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
@@ -16,7 +17,7 @@ public final class ForeignRail implements RailRule {
 
   @Override
   public List<Verdict> check(ProjectedCluster start) {
-    List<String> foreign = start.plan().foreign();
+    List<Subject> foreign = start.plan().foreign();
     if (foreign.isEmpty()) {
       return List.of();
     }
@@ -38,9 +39,9 @@ public final class ForeignRail implements RailRule {
     };
   }
 
-  private static String some(List<String> foreign) {
+  private static String some(List<Subject> foreign) {
     int shown = Math.min(foreign.size(), 5);
-    String names = String.join(", ", foreign.subList(0, shown));
+    String names = String.join(", ", foreign.stream().limit(shown).map(Subject::text).toList());
     return foreign.size() == shown ? names : names + " and " + (foreign.size() - shown) + " more";
   }
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
@@ -15,6 +16,8 @@ import pivm.engine.run.history.Run;
 
 /** Summarizes the results of a past run. The run may have skipped guests or failed. */
 public final class CompletedWork {
+  private static final Set<String> SAVING =
+      Set.of("snapshot", "delete-snapshot", "backup", "remove-backup");
 
   /**
    * Returns a short summary: {@code db-01 restarted; 2 not done}.
@@ -22,8 +25,8 @@ public final class CompletedWork {
    * @param planned the requested changes, as recorded in the run
    * @return empty if the run had no planned changes
    */
-  public static String of(Run run, List<String> planned) {
-    List<String> done = done(run, planned);
+  public static String of(Run run, List<ChangeSummary> planned) {
+    List<ChangeSummary> done = done(run, planned);
     int left = planned.size() - done.size();
     String changes = PastChanges.of(done);
     String rest =
@@ -35,11 +38,11 @@ public final class CompletedWork {
    * True if a run made some of its changes and skipped the rest only because they weren't approved.
    * Users see such a run as done, since nothing went wrong.
    */
-  public static boolean isDoneExceptUnapproved(Run run, List<String> planned) {
+  public static boolean isDoneExceptUnapproved(Run run, List<ChangeSummary> planned) {
     return leftOnlyUnapproved(run) && !done(run, planned).isEmpty();
   }
 
-  private static List<String> done(Run run, List<String> planned) {
+  private static List<ChangeSummary> done(Run run, List<ChangeSummary> planned) {
     var touched = new TreeSet<Integer>();
     var unfinished = new TreeSet<Integer>();
     for (Run.StepRecord step : run.steps()) {
@@ -50,7 +53,7 @@ public final class CompletedWork {
       }
       if (result.equals("done")) {
         touched.add(step.vmid());
-      } else if (!result.equals("skipped") || step.step().endsWith("/destroy")) {
+      } else if (!result.equals("skipped") || step.id().action().equals("destroy")) {
         // A restart may still be pending when everything else is done.
         unfinished.add(step.vmid());
       }
@@ -59,7 +62,7 @@ public final class CompletedWork {
     // Objects other than guests can't be told apart here.
     unfinished.remove(0);
     touched.removeAll(unfinished);
-    return planned.stream().filter(change -> touched.contains(PastChanges.vmid(change))).toList();
+    return planned.stream().filter(change -> touched.contains(change.vmid())).toList();
   }
 
   /**
@@ -71,9 +74,11 @@ public final class CompletedWork {
         step.intents().stream()
             .anyMatch(intent ->
                 BackupPurpose.of(intent.operation()) == BackupPurpose.REQUESTED
+                    || (intent.operation() instanceof Operation.DeleteSnapshot delete
+                        && !OwnSnapshot.isName(delete.name()))
                     || (intent.operation() instanceof Operation.TakeSnapshot snapshot
                         && !OwnSnapshot.isName(snapshot.name())));
-    return !askedFor && step.step().matches("\\d+/(?:snapshot|backup|interim).*");
+    return !askedFor && step.vmid() != 0 && SAVING.contains(step.id().action());
   }
 
   private static boolean leftOnlyUnapproved(Run run) {

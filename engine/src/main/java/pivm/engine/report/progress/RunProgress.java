@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.DateText;
@@ -26,6 +28,7 @@ public final class RunProgress {
   private final List<PlanItem.BlockedChange> blocked;
   private final List<PlanItem.BlockedChange> waiting;
   private final Set<String> later = new HashSet<>();
+  private StepIds ids = StepIds.NONE;
   private @Nullable Instant began;
 
   /**
@@ -81,8 +84,11 @@ public final class RunProgress {
 
   public synchronized void on(RunEvent event) {
     switch (event) {
-      case RunEvent.RunStarted start -> began = start.at();
-      case RunEvent.StepStarted start -> tracked(start.step()).started(start);
+      case RunEvent.RunStarted start -> {
+        began = start.at();
+        ids = new StepIds(start.ids());
+      }
+      case RunEvent.StepStarted start -> tracked(start.step()).started(start, ids.of(start.step()));
       case RunEvent.StepLog log -> tracked(log.step()).logged(log);
       case RunEvent.Waiting waiting ->
           tracked(waiting.step()).waits(waiting.step(), waiting.at(), waiting.reason());
@@ -109,11 +115,10 @@ public final class RunProgress {
     if (known != null) {
       return known;
     }
-    String name = step.contains("/") ? step.substring(0, step.indexOf('/')) : step;
-    TrackedObject other =
-        items.stream().filter(item -> item.isCalled(name)).findFirst().orElse(null);
+    StepId id = ids.of(step);
+    TrackedObject other = items.stream().filter(item -> item.isAbout(id)).findFirst().orElse(null);
     TrackedObject found =
-        other == null ? track(new PlanItem(name, "guest", List.of(), false), null) : other;
+        other == null ? track(new PlanItem(id.object(), "guest", List.of(), false), null) : other;
     ofStep.put(step, found);
     return found;
   }

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PlanItem;
@@ -53,22 +54,20 @@ final class TrackedObject {
     }
   }
 
-  boolean isCalled(String name) {
-    return item.name().equals(name)
-        || item.steps().stream().anyMatch(step -> step.id().startsWith(name + "/"));
+  boolean isAbout(StepId id) {
+    return item.name().equals(id.object())
+        || item.steps().stream().anyMatch(step -> step.operation().address().equals(id.address()));
   }
 
   String noun() {
     return item.noun();
   }
 
-  void started(RunEvent.StepStarted start) {
+  void started(RunEvent.StepStarted start, StepId id) {
     begun = true;
     Step step = steps.get(start.step());
     String doing =
-        step == null
-            ? start.step().substring(start.step().indexOf('/') + 1)
-            : CurrentAction.of(step.operation()) + usual(step.operation());
+        step == null ? id.action() : CurrentAction.of(step.operation()) + usual(step.operation());
     running.put(
         start.step(), new Running(item.name(), PrintableText.line(doing), null, "", start.at()));
     destroying |= step != null && step.operation().destroysGuest();

@@ -3,8 +3,11 @@ package pivm.engine.run.history;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Verdict;
 
 /** A record in a run's journal. */
@@ -23,6 +26,8 @@ public sealed interface JournalRecord {
    * @param changes the changes in the plan, one sentence each
    * @param commit the commit of the followed repository, if the run applies its manifests;
    *     otherwise null
+   * @param summaries the changes as data
+   * @param steps what each step of the plan acts on; empty in the journals of earlier releases
    */
   record RunStarted(
       Instant at,
@@ -34,11 +39,18 @@ public sealed interface JournalRecord {
       @Nullable String cluster,
       List<String> changes,
       List<Verdict> verdicts,
-      @Nullable String commit)
+      @Nullable String commit,
+      List<ChangeSummary> summaries,
+      List<StepId> steps)
       implements JournalRecord {
     public RunStarted {
       changes = List.copyOf(changes);
       verdicts = List.copyOf(verdicts);
+      summaries =
+          summaries.isEmpty()
+              ? changes.stream().map(EarlierNames::change).toList()
+              : List.copyOf(summaries);
+      steps = List.copyOf(steps);
     }
 
     /** Records the start of a run that doesn't apply a commit. */
@@ -52,7 +64,9 @@ public sealed interface JournalRecord {
         @Nullable String cluster,
         List<String> changes,
         List<Verdict> verdicts) {
-      this(at, run, plan, actor, user, version, cluster, changes, verdicts, null);
+      this(
+          at, run, plan, actor, user, version, cluster, changes, verdicts, null, List.of(),
+          List.of());
     }
   }
 

@@ -3,6 +3,7 @@ package pivm.engine.run.history;
 import java.time.Duration;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.JournalNames;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.store.RecordCodec;
@@ -18,7 +19,7 @@ public final class OperationForm {
       new RecordVariants<>(
           Operation.class,
           RecordCodec.COMMON
-              .withNames(Operation.JOURNAL_NAMES)
+              .withNames(JournalNames.COMPONENTS)
               .withFlat(Work.journalParts())
               .with(
                   // The first versions of PIVM didn't record the guest type, because only
@@ -34,7 +35,7 @@ public final class OperationForm {
                       json -> Duration.ofSeconds(Long.parseLong(String.valueOf(json.asText())))),
                   new Adapter<>(Setting.class, OperationForm::setting, OperationForm::setting)),
           "do",
-          Operation.journalWords());
+          JournalNames.OPERATIONS);
 
   public static Json.Obj write(Operation operation) {
     return OPERATIONS.write(operation);

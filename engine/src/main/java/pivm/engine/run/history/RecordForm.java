@@ -1,10 +1,12 @@
 package pivm.engine.run.history;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
@@ -23,7 +25,13 @@ final class RecordForm {
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
           Adapter.word(Rail.class, Rail::word),
+          new Adapter<>(
+              ChangeAction.class,
+              action -> Json.of(action.word()),
+              json -> ChangeAction.of(String.valueOf(json.asText()))),
           Adapter.word(Verdict.Result.class, Verdict.Result::word));
+
+  private static final Set<String> ADDRESSES = Set.of("summaries", "steps");
 
   /** Earlier releases named the approver only at the end of the message. */
   private static final Pattern EARLIER_APPROVER =
@@ -55,7 +63,17 @@ final class RecordForm {
 
   static Json.Obj write(JournalRecord journalRecord) {
     Json.Builder form = Json.object().put("at", journalRecord.at().toString());
-    RECORDS.write(journalRecord).members().forEach(form::put);
+    // A start that was read from an earlier release, or shortened, is written as it was.
+    boolean bare =
+        journalRecord instanceof JournalRecord.RunStarted start && start.steps().isEmpty();
+    RECORDS
+        .write(journalRecord)
+        .members()
+        .forEach((name, value) -> {
+          if (!bare || !ADDRESSES.contains(name)) {
+            form.put(name, value);
+          }
+        });
     return form.build();
   }
 

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.RestartSteps;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepIds;
 
 /**
  * A past run, read from its journal.
@@ -72,11 +74,15 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
    * @param upids the UPIDs of the step's tasks
    */
   public record StepRecord(
-      String step,
+      StepId id,
       List<JournalRecord.Intent> intents,
       List<String> upids,
       List<JournalRecord.Settled> settled,
       JournalRecord.@Nullable Outcome outcome) {
+
+    public String step() {
+      return id.text();
+    }
 
     public boolean ended(String result) {
       return outcome != null && outcome.result().equals(result);
@@ -84,8 +90,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
 
     /** Returns the VMID of the guest that the call affects; 0 if it doesn't affect a guest. */
     public int vmid() {
-      String of = step.replaceFirst("/.*", "");
-      return of.matches("\\d{1,9}") ? Integer.parseInt(of) : 0;
+      return id.vmid();
     }
   }
 
@@ -171,17 +176,21 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
 
   /** Returns the records by step, in the order in which the steps first appear. */
   public List<StepRecord> steps() {
+    StepIds ids = stepIds();
     Map<String, StepRecord> steps = new LinkedHashMap<>();
     for (JournalRecord journalRecord : records) {
       switch (journalRecord) {
-        case JournalRecord.Intent intent -> step(steps, intent.step()).intents().add(intent);
-        case JournalRecord.TaskKnown task -> step(steps, task.step()).upids().add(task.upid());
-        case JournalRecord.Settled settled -> step(steps, settled.step()).settled().add(settled);
+        case JournalRecord.Intent intent ->
+            step(steps, ids.of(intent.step())).intents().add(intent);
+        case JournalRecord.TaskKnown task ->
+            step(steps, ids.of(task.step())).upids().add(task.upid());
+        case JournalRecord.Settled settled ->
+            step(steps, ids.of(settled.step())).settled().add(settled);
         case JournalRecord.Outcome outcome -> {
-          StepRecord step = step(steps, outcome.step());
+          StepRecord step = step(steps, ids.of(outcome.step()));
           steps.put(
               outcome.step(),
-              new StepRecord(step.step(), step.intents(), step.upids(), step.settled(), outcome));
+              new StepRecord(step.id(), step.intents(), step.upids(), step.settled(), outcome));
         }
         case JournalRecord.RunStarted _,
             JournalRecord.Changing _,
@@ -195,9 +204,15 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     return List.copyOf(steps.values());
   }
 
-  private static StepRecord step(Map<String, StepRecord> steps, String id) {
+  public StepIds stepIds() {
+    JournalRecord.RunStarted start = started();
+    return start == null ? StepIds.NONE : new StepIds(start.steps());
+  }
+
+  private static StepRecord step(Map<String, StepRecord> steps, StepId id) {
     return steps.computeIfAbsent(
-        id, _ -> new StepRecord(id, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null));
+        id.text(),
+        _ -> new StepRecord(id, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null));
   }
 
   /** Returns the calls that workers have sent, in their order. */

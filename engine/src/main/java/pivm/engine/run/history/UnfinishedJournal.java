@@ -68,7 +68,7 @@ public final class UnfinishedJournal {
     return String.join("", needed);
   }
 
-  /** Changes and verdicts are omitted, because their number grows with the run. */
+  /** Changes, steps and verdicts are omitted, because their number grows with the run. */
   private static JournalRecord withoutReasons(JournalRecord one) {
     return switch (one) {
       case JournalRecord.RunStarted start ->
@@ -82,7 +82,9 @@ public final class UnfinishedJournal {
               start.cluster(),
               List.of(),
               List.of(),
-              start.commit());
+              start.commit(),
+              List.of(),
+              List.of());
       case JournalRecord.Outcome end ->
           new JournalRecord.Outcome(end.at(), end.step(), end.result(), "", List.of());
       default -> one;

@@ -2,13 +2,27 @@ package pivm.engine.run.progress;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import pivm.engine.model.plan.StepId;
 
 /** A progress event of a run. */
 public sealed interface RunEvent {
 
   Instant at();
 
-  record RunStarted(Instant at, String run, String plan, int steps) implements RunEvent {}
+  /**
+   * @param ids what each step acts on. The other events only contain the text of a step's id
+   */
+  record RunStarted(Instant at, String run, String plan, int steps, List<StepId> ids)
+      implements RunEvent {
+    public RunStarted {
+      ids = List.copyOf(ids);
+    }
+
+    public RunStarted(Instant at, String run, String plan, int steps) {
+      this(at, run, plan, steps, List.of());
+    }
+  }
 
   /**
    * @param command the equivalent command, with secrets as {@code "$NAME"}

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -94,7 +95,7 @@ class GuestPlannerTest {
                 """);
     assertThat(plan.obstacles()).isEmpty();
     assertThat(step(plan, "310/clone").after()).contains("900/create");
-    assertThat(plan.foreign()).containsExactly("vm 105 proxy on pve-01");
+    assertThat(plan.foreign()).map(Subject::text).containsExactly("vm 105 proxy on pve-01");
   }
 
   @Test

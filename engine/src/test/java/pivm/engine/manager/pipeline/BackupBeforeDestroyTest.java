@@ -258,7 +258,7 @@ class BackupBeforeDestroyTest {
         .contains("has been on hold since", "still needed");
     assertThat(isThere()).isTrue();
     Run run = new History(manager.context.store()).runs().getFirst();
-    assertThat(CompletedWork.of(run, requireNonNull(run.started()).changes()))
+    assertThat(CompletedWork.of(run, requireNonNull(run.started()).summaries()))
         .isEqualTo("1 not done");
   }
 

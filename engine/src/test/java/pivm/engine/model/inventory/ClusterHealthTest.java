@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.proxmox.GuestType;
 
 final class ClusterHealthTest {
@@ -143,7 +144,7 @@ final class ClusterHealthTest {
             new TreeMap<>(Map.of("pve-a", "6.17.4-1-pve")),
             List.of(task, young),
             List.of(),
-            List.of(new UnreadPart("node pve-b", "no answer")));
+            List.of(new UnreadPart(EarlierNames.subject("node pve-b"), "no answer")));
 
     ClusterHealth health = health(true, List.of(node("pve-a", true, 20, 0.1)), List.of());
 

@@ -19,6 +19,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.testing.FakeProxmox;
@@ -345,7 +346,9 @@ class PreflightReaderTest {
         inventory()
             .withUses(
                 new VolumeUses(
-                    List.of(), List.of(new UnreadPart("lxc 105 old", "pve-03 is offline"))));
+                    List.of(),
+                    List.of(
+                        new UnreadPart(EarlierNames.subject("lxc 105 old"), "pve-03 is offline"))));
     Preflight check =
         new PreflightReader(container(), ContainerShell.none(), new Clock())
             .read(guest(GuestType.LXC), seen);

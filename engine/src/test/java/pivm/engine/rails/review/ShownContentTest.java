@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
@@ -52,8 +53,7 @@ class ShownContentTest {
     var field = new FieldChange("what", null, value, ChangeEffect.LIVE, "");
     return new Change(
         kind,
-        subject,
-        null,
+        EarlierNames.subject(subject),
         node,
         ChangeAction.CHANGE,
         "asked",

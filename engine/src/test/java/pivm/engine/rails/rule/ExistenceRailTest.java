@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.rails.Rail;
@@ -150,7 +152,7 @@ class ExistenceRailTest {
   void obstaclesOfThePlanBlockTheRun() {
     World world = world().create(210, "pve-01", 512);
     world.obstacles.add(
-        new pivm.engine.model.plan.Obstacle(211, "lxc 211", "its template is not there"));
+        new Obstacle(Subject.guest(GuestType.LXC, 211, ""), "its template is not there"));
     ReviewedPlan reviewed = world.review();
     assertThat(World.said(reviewed, Rail.PLAN, null))
         .isEqualTo("blocked: lxc 211: its template is not there");

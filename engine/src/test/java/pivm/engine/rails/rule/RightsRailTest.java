@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.install.PivmRole;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
@@ -290,7 +291,7 @@ public class RightsRailTest {
     world.rights = rights("/nodes", "Sys.Audit");
     assertThat(said(world.review(), Rail.RIGHTS, null)).as("nothing seems missing").isEmpty();
 
-    world.obstacles.add(new Obstacle(211, "lxc 211", "it is not there"));
+    world.obstacles.add(new Obstacle(Subject.guest(GuestType.LXC, 211, ""), "it is not there"));
     assertThat(said(world.review(), Rail.RIGHTS, null)).startsWith(sight);
     world.rights = rights("/vms", "VM.Audit");
     assertThat(said(world.review(), Rail.RIGHTS, null)).isEmpty();

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.testing.StoredText;
@@ -72,5 +78,37 @@ class RecordFormTest {
     assertThat(
             RecordForm.read(JsonText.read("{\"at\":\"" + AT + "\",\"record\":\"new\"}").asObject()))
         .isNull();
+  }
+
+  @Test
+  void aRunKnowsWhatItsChangesAndStepsActOnHoweverTheyAreWorded() {
+    var change =
+        new ChangeSummary(
+            Subject.worded(Address.guest(203), "the database"), ChangeAction.STOP, "");
+    var step = new StepId("first", Address.guest(203), "stop");
+    var start =
+        new JournalRecord.RunStarted(
+            Instant.EPOCH,
+            "r",
+            "p",
+            "timer",
+            null,
+            "1",
+            null,
+            List.of(change.sentence()),
+            List.of(),
+            null,
+            List.of(change),
+            List.of(step));
+    JournalRecord read = Objects.requireNonNull(RecordForm.read(RecordForm.write(start)));
+    var run =
+        new Run(
+            "r",
+            List.of(
+                read, new JournalRecord.Outcome(Instant.EPOCH, "first", "skipped", "", List.of())),
+            0);
+
+    assertThat(read).isEqualTo(start);
+    assertThat(run.steps()).map(Run.StepRecord::id).containsExactly(step);
   }
 }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -64,7 +64,7 @@ public record TerraformState(
       return same
           ? null
           : "the state has "
-              + new GuestSubject(type, vmid, name).text()
+              + Subject.guest(type, vmid, name).text()
               + ", but the cluster has "
               + seen.subject();
     }

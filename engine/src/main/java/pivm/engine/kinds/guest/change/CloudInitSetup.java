@@ -59,7 +59,7 @@ public final class CloudInitSetup {
       problem = here.noStorage();
     }
     if (problem != null || storage == null) {
-      obstacles.add(new Obstacle(guest.vmid(), guest.subject(), String.valueOf(problem)));
+      obstacles.add(new Obstacle(guest.asSubject(), String.valueOf(problem)));
       return;
     }
     var operation =

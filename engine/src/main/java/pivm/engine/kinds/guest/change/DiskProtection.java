@@ -43,8 +43,7 @@ final class DiskProtection {
     return blocks(differences) && !givenUp(differences)
         ? Optional.of(
             new Obstacle(
-                desired.vmid(),
-                desired.subject(),
+                desired.asSubject(),
                 desired.subject()
                     + " is protected (protection: 1), so Proxmox refuses to remove its disks (or to change a container's disks); set \"protection\": 0 and apply that"
                     + " first"))

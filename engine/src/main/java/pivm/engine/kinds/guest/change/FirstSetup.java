@@ -39,8 +39,7 @@ public final class FirstSetup {
     if (setup.isScriptMissing()) {
       obstacles.add(
           new Obstacle(
-              guest.vmid(),
-              guest.subject(),
+              guest.asSubject(),
               "its setup.script "
                   + setup.script()
                   + " can't be read; create the file, or remove the script from the entry"));

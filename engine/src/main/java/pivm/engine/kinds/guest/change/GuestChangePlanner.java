@@ -74,14 +74,14 @@ public final class GuestChangePlanner {
   public GuestPlan plan() {
     String conflict = conflict();
     if (conflict != null) {
-      return GuestPlan.obstacle(desired.vmid(), desired.subject(), conflict);
+      return GuestPlan.obstacle(desired.asSubject(), conflict);
     }
     List<KeyDifference> differences =
         new GuestDiff(desired, config, inventory, options.before(), running && !stops())
             .differences();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Impossible(String _, String message)) {
-        obstacles.add(new Obstacle(desired.vmid(), desired.subject(), message));
+        obstacles.add(new Obstacle(desired.asSubject(), message));
       }
     }
     var protection = new DiskProtection(desired, config);
@@ -330,8 +330,7 @@ public final class GuestChangePlanner {
         };
     return new Change(
         ObjectKind.GUESTS,
-        observed.subject(),
-        desired.vmid(),
+        observed.asSubject(),
         observed.node(),
         action,
         reason,
@@ -347,7 +346,7 @@ public final class GuestChangePlanner {
     return powerKnown() || asDeclared
         ? null
         : new UnreadPart(
-            desired.subject(),
+            desired.asSubject(),
             "PIVM can't tell whether it is running on "
                 + observed.node()
                 + ", so its power state is left unchanged");

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.change;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Obstacle;
@@ -26,16 +27,16 @@ public record GuestPlan(
     obstacles = List.copyOf(obstacles);
   }
 
-  public static GuestPlan unknown(String subject, String reason) {
+  public static GuestPlan unknown(Subject subject, String reason) {
     return new GuestPlan(null, List.of(), List.of(), new UnreadPart(subject, reason));
   }
 
   /** Returns the plan for a guest that depends on an offline node. */
-  public static GuestPlan offline(String subject, String reason) {
+  public static GuestPlan offline(Subject subject, String reason) {
     return new GuestPlan(null, List.of(), List.of(), UnreadPart.offline(subject, reason));
   }
 
-  public static GuestPlan obstacle(int vmid, String subject, String message) {
-    return new GuestPlan(null, List.of(), List.of(new Obstacle(vmid, subject, message)), null);
+  public static GuestPlan obstacle(Subject subject, String message) {
+    return new GuestPlan(null, List.of(), List.of(new Obstacle(subject, message)), null);
   }
 }

@@ -33,8 +33,7 @@ public final class GuestRemoval {
     String name = GuestDiff.nameOf(observed);
     if (declaredName != null && !name.isEmpty() && !declaredName.equals(name)) {
       return GuestPlan.obstacle(
-          guest.vmid(),
-          guest.subject(),
+          guest.asSubject(),
           "the guest with this VMID is named '"
               + name
               + "', so it is not the one marked as absent; correct the hostname or vmid in the"
@@ -53,8 +52,7 @@ public final class GuestRemoval {
     Change change =
         new Change(
             ObjectKind.GUESTS,
-            observed.subject(),
-            guest.vmid(),
+            observed.asSubject(),
             observed.node(),
             ChangeAction.DESTROY,
             "absent",

@@ -32,8 +32,7 @@ final class HaRules {
       if (rule == null) {
         obstacles.add(
             new Obstacle(
-                desired.vmid(),
-                desired.subject(),
+                desired.asSubject(),
                 "the HA rule '"
                     + name
                     + "' doesn't exist, or PIVM can't see it; create it under Datacenter >"

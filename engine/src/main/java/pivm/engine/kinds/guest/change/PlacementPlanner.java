@@ -153,8 +153,7 @@ public final class PlacementPlanner {
     if (wanted != null && !inventory.cluster().pools().contains(wanted)) {
       obstacles.add(
           new Obstacle(
-              desired.vmid(),
-              desired.subject(),
+              desired.asSubject(),
               "the pool '"
                   + wanted
                   + "' doesn't exist, or PIVM can't see it; create it with 'pvesh create"

@@ -56,9 +56,7 @@ final class ClonePlanner {
 
   List<Obstacle> problems() {
     String problem = problem();
-    return problem == null
-        ? List.of()
-        : List.of(new Obstacle(guest.vmid(), guest.subject(), problem));
+    return problem == null ? List.of() : List.of(new Obstacle(guest.asSubject(), problem));
   }
 
   private @Nullable String problem() {
@@ -287,7 +285,7 @@ final class ClonePlanner {
         }
         case KeyDifference.Delete change -> delete.add(change.key());
         case KeyDifference.Impossible(String _, String message) ->
-            obstacles.add(new Obstacle(guest.vmid(), guest.subject(), message));
+            obstacles.add(new Obstacle(guest.asSubject(), message));
         // The clone inherits its undeclared settings from the template. Since nobody added them
         // later, they are not reported.
         case KeyDifference.Reported _ -> {

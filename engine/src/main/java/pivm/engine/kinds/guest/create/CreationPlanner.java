@@ -132,8 +132,7 @@ public final class CreationPlanner {
     var change =
         new Change(
             ObjectKind.GUESTS,
-            guest.subject(),
-            guest.vmid(),
+            guest.asSubject(),
             null,
             ChangeAction.GONE,
             "gone",
@@ -152,7 +151,7 @@ public final class CreationPlanner {
     String awaited = volume == null ? null : options.incoming().awaited().get(volume);
     if (volume != null && awaited != null && checks.isMissing(volume)) {
       return GuestPlan.unknown(
-          guest.subject(),
+          guest.asSubject(),
           "its image " + volume + " is declared but can't be downloaded now: " + awaited);
     }
     List<Obstacle> obstacles = checks.problems(settings, volume);
@@ -252,7 +251,7 @@ public final class CreationPlanner {
   private GuestPlan clone(DesiredGuest guest, Origin.Clone origin) {
     if (missing.contains(origin.source())) {
       return GuestPlan.unknown(
-          guest.subject(),
+          guest.asSubject(),
           "its template " + origin.source() + " is declared but can't be created now");
     }
     ObservedGuest planned = predicted(origin.source());
@@ -266,7 +265,7 @@ public final class CreationPlanner {
     String sourceNode = cloning.sourceNode();
     if (sourceNode == null) {
       return GuestPlan.offline(
-          guest.subject(), "the node of its template " + origin.source() + " is offline");
+          guest.asSubject(), "the node of its template " + origin.source() + " is offline");
     }
     Setting declared = guest.settings().get("memory");
     long memory =
@@ -276,8 +275,7 @@ public final class CreationPlanner {
     String onlyHere = cloning.whyOnlyHere();
     if (onlyHere != null && guest.node() != null && !guest.node().equals(sourceNode)) {
       return GuestPlan.obstacle(
-          guest.vmid(),
-          guest.subject(),
+          guest.asSubject(),
           guest.subject()
               + " can't be cloned to "
               + guest.node()
@@ -371,8 +369,7 @@ public final class CreationPlanner {
     Change change =
         new Change(
             ObjectKind.GUESTS,
-            guest.subject(),
-            guest.vmid(),
+            guest.asSubject(),
             choice.node(),
             ChangeAction.CREATE,
             "declared",

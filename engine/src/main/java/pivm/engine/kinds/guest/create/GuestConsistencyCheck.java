@@ -48,7 +48,7 @@ final class GuestConsistencyCheck {
     }
     return problems.isEmpty()
         ? plan
-        : GuestPlan.obstacle(guest.vmid(), guest.subject(), String.join("; ", problems));
+        : GuestPlan.obstacle(guest.asSubject(), String.join("; ", problems));
   }
 
   private static Set<String> changed(List<Step> steps) {

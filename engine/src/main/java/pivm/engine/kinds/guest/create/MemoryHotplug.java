@@ -34,8 +34,7 @@ final class MemoryHotplug {
     return missing == null || !affectsMemory(plan, after)
         ? plan
         : GuestPlan.obstacle(
-            guest.vmid(),
-            guest.subject(),
+            guest.asSubject(),
             "its hotplug setting includes memory, "
                 + missing
                 + "; with its current settings, Proxmox would refuse to start the VM or to change its memory; declare"

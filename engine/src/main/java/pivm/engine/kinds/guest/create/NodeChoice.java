@@ -77,8 +77,7 @@ final class NodeChoice {
       }
       case NodePlacement.NoneSuitable(String why) ->
           problem =
-              GuestPlan.obstacle(
-                  guest.vmid(), guest.subject(), guest.subject() + " can't be placed: " + why);
+              GuestPlan.obstacle(guest.asSubject(), guest.subject() + " can't be placed: " + why);
     }
     return this;
   }
@@ -89,14 +88,13 @@ final class NodeChoice {
     if (observedNode == null) {
       problem =
           GuestPlan.obstacle(
-              guest.vmid(),
-              guest.subject(),
+              guest.asSubject(),
               "there is no node '"
                   + name
                   + "'; the cluster has "
                   + String.join(", ", inventory.nodes().keySet()));
     } else if (!observedNode.online()) {
-      problem = GuestPlan.offline(guest.subject(), "its node " + name + " is offline");
+      problem = GuestPlan.offline(guest.asSubject(), "its node " + name + " is offline");
     } else {
       node = name;
       reason = guest.node() == null ? "the node of its template" : "";
@@ -116,8 +114,7 @@ final class NodeChoice {
           && (one.cause() == GuestOutcome.Cause.CPUS || one.cause() == GuestOutcome.Cause.DEVICE)) {
         problem =
             GuestPlan.obstacle(
-                guest.vmid(),
-                guest.subject(),
+                guest.asSubject(),
                 guest.subject()
                     + " can't start on "
                     + node

@@ -43,7 +43,7 @@ final class StorageChecks {
     List<Obstacle> obstacles = new ArrayList<>();
     problems.values().stream()
         .distinct()
-        .forEach(message -> obstacles.add(new Obstacle(guest.vmid(), guest.subject(), message)));
+        .forEach(message -> obstacles.add(new Obstacle(guest.asSubject(), message)));
     return obstacles;
   }
 

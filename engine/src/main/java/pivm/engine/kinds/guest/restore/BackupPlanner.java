@@ -37,7 +37,7 @@ public record BackupPlanner(@Nullable String storage, RailPolicy policy) {
     Operation.Backup operation = backup.operation();
     if (operation == null) {
       return RestorePlanner.refused(
-          vmid, guest.subject(), "it can't be backed up: " + backup.refusal(), inventory);
+          guest.asSubject(), "it can't be backed up: " + backup.refusal(), inventory);
     }
     var chain = new StepChain(vmid, guest.node());
     // A node makes one backup at a time (pve-manager, PVE/VZDump.pm getlock).
@@ -53,8 +53,7 @@ public record BackupPlanner(@Nullable String storage, RailPolicy policy) {
     var change =
         new Change(
             ObjectKind.GUESTS,
-            guest.subject(),
-            vmid,
+            guest.asSubject(),
             guest.node(),
             ChangeAction.CHANGE,
             "asked",

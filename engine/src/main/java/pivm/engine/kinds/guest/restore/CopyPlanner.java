@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.compare.StepChain;
-import pivm.engine.model.inventory.GuestSubject;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
@@ -115,8 +115,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     var change =
         new Change(
             ObjectKind.GUESTS,
-            new GuestSubject(type, copy, name).text(),
-            copy,
+            Subject.guest(type, copy, name),
             found.node(),
             ChangeAction.CREATE,
             "asked",

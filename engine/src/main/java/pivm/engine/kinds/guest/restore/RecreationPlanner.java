@@ -17,6 +17,7 @@ import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
@@ -216,14 +217,11 @@ public final class RecreationPlanner {
   }
 
   private Plan refused(String why, Advice advice) {
-    DesiredGuest entry = desired.guest(vmid);
-    ObservedGuest guest = inventory.guest(vmid);
-    String subject =
-        guest != null ? guest.subject() : entry != null ? entry.subject() : "guest " + vmid;
+    Subject subject = inventory.subject(vmid, desired.guest(vmid));
     return Planner.assemble(
         List.of(),
         List.of(),
-        List.of(new Obstacle(vmid, subject, why, advice)),
+        List.of(new Obstacle(subject, why, advice)),
         inventory.unknown(),
         new TreeMap<>(),
         List.of());
@@ -353,7 +351,8 @@ public final class RecreationPlanner {
               step.node(),
               step.effect(),
               step.memory(),
-              step.lanes()));
+              step.lanes(),
+              step.stage()));
       predecessors.add(step.id());
     }
     String node = creationSteps.getFirst().node();
@@ -406,8 +405,7 @@ public final class RecreationPlanner {
             .forEach(fields::add));
     return new Change(
         ObjectKind.GUESTS,
-        old == null ? entry.subject() : old.subject(),
-        entry.vmid(),
+        old == null ? entry.asSubject() : old.asSubject(),
         creationChanges.getFirst().node(),
         old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
         "asked",

@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
@@ -204,7 +205,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
       RestoredDisks disks,
       StepChain chain,
       List<String> notes,
-      String subject,
+      Subject subject,
       Inventory inventory) {
     ObservedGuest old = restore.replaced();
     GuestType type = restore.saved().type();
@@ -247,7 +248,6 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
         new Change(
             ObjectKind.GUESTS,
             subject,
-            vmid,
             restore.node(),
             old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
             "asked",
@@ -308,10 +308,8 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
     return BackupName.mayHold(GuestType.LXC, found.volume().id()) ? GuestType.LXC : GuestType.QEMU;
   }
 
-  private String subject(DesiredState desired, Inventory inventory) {
-    ObservedGuest old = inventory.guest(vmid);
-    DesiredGuest entry = desired.guest(vmid);
-    return old != null ? old.subject() : entry != null ? entry.subject() : "guest " + vmid;
+  private Subject subject(DesiredState desired, Inventory inventory) {
+    return inventory.subject(vmid, desired.guest(vmid));
   }
 
   /** Returns a plan that explains why no backup matches the options. */
@@ -319,11 +317,10 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
     return refused(missing(type, subject(desired, inventory), inventory), inventory);
   }
 
-  private Obstacle missing(@Nullable GuestType type, String subject, Inventory inventory) {
+  private Obstacle missing(@Nullable GuestType type, Subject subject, Inventory inventory) {
     String node = choices.node();
     if (node != null && !inventory.online(node)) {
       return new Obstacle(
-          vmid,
           subject,
           inventory.node(node) != null
               ? node + " is offline"
@@ -335,7 +332,6 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
     FoundBackup otherBackup = FoundBackup.of(vmid, type, choices, null, inventory);
     if (otherBackup != null && node != null) {
       return new Obstacle(
-          vmid,
           subject,
           node
               + " can't read "
@@ -344,22 +340,20 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
               + otherBackup.node());
     }
     if (otherBackup != null) {
-      return new Obstacle(vmid, subject, "its backup " + otherBackup.elsewhere());
+      return new Obstacle(subject, "its backup " + otherBackup.elsewhere());
     }
     List<String> flawed = FoundBackup.flawed(vmid, choices, Long.MIN_VALUE, inventory);
     if (!flawed.isEmpty()) {
-      return new Obstacle(vmid, subject, "it has no usable backup: " + flawed.getFirst());
+      return new Obstacle(subject, "it has no usable backup: " + flawed.getFirst());
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
       return new Obstacle(
-          vmid,
           subject,
           "it has no backup from that date or earlier",
           Advice.command("to list its backups", "pivm guest show " + vmid));
     }
     return new Obstacle(
-        vmid,
         subject,
         choices.backup() == null
             ? "no backup of it was found on any visible storage; choose one with --backup"
@@ -367,11 +361,11 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
   }
 
   Plan refused(String why, DesiredState desired, Inventory inventory) {
-    return refused(vmid, subject(desired, inventory), why, inventory);
+    return refused(subject(desired, inventory), why, inventory);
   }
 
-  static Plan refused(int vmid, String subject, String why, Inventory inventory) {
-    return refused(new Obstacle(vmid, subject, why), inventory);
+  static Plan refused(Subject subject, String why, Inventory inventory) {
+    return refused(new Obstacle(subject, why), inventory);
   }
 
   private static Plan refused(Obstacle obstacle, Inventory inventory) {

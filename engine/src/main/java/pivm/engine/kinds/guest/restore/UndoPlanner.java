@@ -11,6 +11,7 @@ import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -111,7 +112,7 @@ public final class UndoPlanner {
     ObservedGuest now = inventory.guest(done.vmid());
     if (now == null) {
       if (!inventory.wouldShow(done.vmid())) {
-        obstacle(done.subject(), done.vmid(), "PIVM can't tell whether it exists");
+        obstacle(done.asSubject(), "PIVM can't tell whether it exists");
       } else if (done.destroyed() && !done.made()) {
         remains.add(new UndoRemainder(done.subject(), "it was destroyed", restore(done)));
       } else if (!done.made()) {
@@ -136,8 +137,8 @@ public final class UndoPlanner {
     }
   }
 
-  private void obstacle(String subject, int vmid, String why) {
-    obstacles.add(new Obstacle(vmid, subject, why));
+  private void obstacle(Subject subject, String why) {
+    obstacles.add(new Obstacle(subject, why));
   }
 
   private String restore(GuestRunChanges done) {
@@ -187,8 +188,7 @@ public final class UndoPlanner {
     GuestConfig config = now.config();
     if (config == null || now.type() != done.type()) {
       obstacle(
-          now.subject(),
-          now.vmid(),
+          now.asSubject(),
           config == null
               ? "its configuration could not be read"
               : "the run changed "
@@ -251,7 +251,7 @@ public final class UndoPlanner {
     ReadManifest<DesiredState> read = manifest(now, text);
     List<Finding> faults =
         ManifestReader.faults(read, manifest(now, FullEntry.of(now, inventory).text()));
-    faults.forEach(fault -> obstacle(now.subject(), now.vmid(), fault.message()));
+    faults.forEach(fault -> obstacle(now.asSubject(), fault.message()));
     return faults.isEmpty() ? read.value().guest(now.vmid()) : null;
   }
 

@@ -81,8 +81,7 @@ public record UnfinishedRestore(
     var change =
         new Change(
             ObjectKind.GUESTS,
-            guest.subject(),
-            vmid,
+            guest.asSubject(),
             guest.node(),
             ChangeAction.CHANGE,
             "asked",
