@@ -116,7 +116,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
   private static Needs needs(SyncStatus.State state) {
     return switch (state) {
       case APPLIED, DIFFERS, WAITS, UNREACHABLE -> Needs.NOTHING;
-      case NEEDS_APPROVAL, SUSPENDED -> Needs.PERSON;
+      case NEEDS_APPROVAL, DECLINED, SUSPENDED -> Needs.PERSON;
       case SCHEDULED -> Needs.WINDOW;
       case FAILED, REFUSED -> Needs.RETRY;
     };
@@ -128,6 +128,8 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
       case NEEDS_APPROVAL ->
           ", needs: person\nPart of it needs approval. The user can see it with: pivm"
               + " gitops status";
+      case DECLINED ->
+          ", needs: person\nA person has declined part of it. The user can see who with: pivm gitops status";
       case SCHEDULED -> ", needs: window\nThe rest waits for the maintenance window.";
       case WAITS, UNREACHABLE ->
           ", and not applied yet\nThe agent applies it automatically; to follow it, use"

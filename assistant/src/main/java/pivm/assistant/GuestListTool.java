@@ -159,14 +159,18 @@ record GuestListTool(ToolContext context) {
     String wanted = asked.text("state", "");
     return (type.isEmpty() || guest.type().manifestName().equals(type))
         && (power.isEmpty() || power(guest).equals(power))
-        && (wanted.isEmpty() || word(state).equals(wanted));
+        && (wanted.isEmpty()
+            || word(state).equals(wanted)
+            || (state == GuestState.PENDING && wanted.equals("scheduled")));
   }
 
   /** Returns the name that the tools use for a state. */
   private static String word(GuestState state) {
     return switch (state) {
       case SYNC -> "in_sync";
+      case PENDING -> "waits_for_restart";
       case SCHEDULED -> "scheduled";
+      case DECLINED -> "declined";
       case APPROVAL -> "needs_approval";
       case BLOCKED -> "blocked";
       case HELD -> "held";

@@ -62,7 +62,10 @@ class GitopsTest extends FollowedScene {
     assertThat(memoryOf(100)).isEqualTo("768");
     assertThat(pivm().run("history").out())
         .contains(
-            "commit:" + git.head().substring(0, 7) + " for " + System.getProperty("user.name"));
+            "commit:"
+                + git.run("log", "-1", "--first-parent", "--format=%H", "compute").substring(0, 7)
+                + " for "
+                + System.getProperty("user.name"));
   }
 
   /**

@@ -25,12 +25,10 @@ class RestartAnswersTest {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
-    // The guest's services can't be read, so the user is asked although the manifest allows
-    // restarts.
+
     SafeFile.write(
         folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
-        "[{\"type\": \"vm\", \"vmid\": 101, \"template\": \"local:iso/EXISTING\", \"memory\": 4096,"
-            + " \"restart\": \"allowed\"}]");
+        "[{\"type\": \"vm\", \"vmid\": 101, \"template\": \"local:iso/EXISTING\", \"memory\": 4096}]");
   }
 
   @AfterEach
@@ -69,21 +67,21 @@ class RestartAnswersTest {
   @ParameterizedTest
   @ValueSource(strings = {"now", "yes"})
   void nowOrYesRestartsIt(String typed) {
-    InProcess.Result apply = answer(typed + "\n", "apply");
+    InProcess.Result apply = answer(typed + "\n", "apply", "--ask-restarts");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
     assertThat(memory()).isEqualTo("4096 false");
   }
 
   @Test
   void laterChangesItAndLeavesItRunning() {
-    InProcess.Result apply = answer("later\n", "apply");
+    InProcess.Result apply = answer("later\n", "apply", "--ask-restarts");
     assertThat(apply.out()).contains("vm101  needs a restart later: pivm guest reboot 101");
     assertThat(memory()).isEqualTo("2048 true");
   }
 
   @Test
   void inTheWindowLeavesItAsItIsUntilThen() {
-    InProcess.Result apply = answer("window\n", "apply");
+    InProcess.Result apply = answer("window\n", "apply", "--ask-restarts");
     assertThat(apply.err()).contains("Type now, window (");
     assertThat(memory()).isEqualTo("2048 false");
     assertThat(answer("", "plan").out())
@@ -92,13 +90,16 @@ class RestartAnswersTest {
 
   @Test
   void enterAloneLeavesItAsItIs() {
-    assertThat(answer("\n", "apply").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(answer("\n", "apply", "--ask-restarts").exit()).isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(memory()).isEqualTo("2048 false");
   }
 
   @Test
   void aPlanIsDeclinedByItsId() {
-    String id = JsonText.read(answer("", "plan", "--json").out()).asObject().text("id", "");
+    String id =
+        JsonText.read(answer("", "apply", "--ask-restarts", "--dry-run", "--json").out())
+            .asObject()
+            .text("id", "");
     assertThat(answer("", "approve", "--decline", id).out()).contains("Declined: ", "vm101");
     assertThat(answer("", "approve").out()).contains("Declined by ", "vm101");
   }

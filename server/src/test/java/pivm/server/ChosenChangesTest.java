@@ -186,7 +186,7 @@ class ChosenChangesTest {
       Visitor root = site.root();
       root.post("/decline", root.form("/plan") + "&question=");
       String page = root.get("/plan").body();
-      assertThat(page).contains("Nothing needs your approval", "Declined by root@pam");
+      assertThat(page).contains("1 change was declined", "Declined by root@pam");
       assertThat(root.get("/").body()).doesNotContain("needs your approval");
 
       String said = page.replaceFirst("(?s).*name=\"question\" value=\"([0-9a-f]+)\">Ask.*", "$1");

@@ -3,6 +3,7 @@ package pivm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,8 @@ import pivm.simulator.Simulation;
 
 /** A restart is chosen on the plan's page: now, in the maintenance window, or not at all. */
 class RestartChoiceTest {
+  private static final String PLAN = "/plan?do=apply&of=101";
+
   @TempDir Path folder;
   private Site site;
 
@@ -21,7 +24,7 @@ class RestartChoiceTest {
         new Site(
             folder,
             "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"local:iso/EXISTING\", \"memory\":"
-                + " 4096, \"restart\": \"allowed\"}",
+                + " 4096}",
             Simulation.Options.standard().withSpeed(200),
             false,
             // Never open while the test runs.
@@ -35,10 +38,10 @@ class RestartChoiceTest {
 
   private Visitor chosen(String when) throws Exception {
     Visitor root = site.root();
-    String page = root.get("/plan").body();
+    String page = root.get(PLAN).body();
     assertThat(page).contains("Restart now", "in the maintenance window", "At its next restart");
     String name = page.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
-    String form = root.answers() + (when.isEmpty() ? "" : "&" + name + "=" + when);
+    String form = root.answers(PLAN) + (when.isEmpty() ? "" : "&" + name + "=" + when);
     assertThat(root.post("/apply", form).statusCode()).isEqualTo(when.isEmpty() ? 409 : 303);
     return root;
   }
@@ -60,16 +63,22 @@ class RestartChoiceTest {
   }
 
   @Test
-  void laterChangesItAndLeavesItRunning() throws Exception {
-    chosen("later");
+  void laterLeavesItRunningAndOffersTheRestartEverywhere() throws Exception {
+    Visitor root = chosen("later");
+
     site.await(this::pending);
+    site.awaitIdle();
     assertThat(site.value(101, "memory")).isEqualTo("2048");
+    for (String path : List.of("/", "/plan", "/guests/101")) {
+      site.await(() -> root.get(path).body().contains("href=\"/plan?do=restart&amp;of=101"));
+      assertThat(root.get(path).body()).contains("for a restart").doesNotContain(": scheduled");
+    }
   }
 
   @Test
   void inTheWindowIsRememberedAndNothingIsDoneUntilThen() throws Exception {
     Visitor root = chosen("window");
-    site.await(() -> !root.get("/plan").body().contains("Restart now"));
+    site.await(() -> !root.get(PLAN).body().contains("Restart now"));
     assertThat(root.get("/plan").body()).contains("vm101", "maintenance window");
     assertThat(site.value(101, "memory")).isEqualTo("2048");
     assertThat(pending()).isFalse();
@@ -78,8 +87,9 @@ class RestartChoiceTest {
   @Test
   void whatIsNoChoiceRestartsNothing() throws Exception {
     Visitor root = site.root();
-    String name = root.get("/plan").body().replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
-    assertThat(root.post("/apply", root.answers() + "&" + name + "=").statusCode()).isEqualTo(403);
+    String name = root.get(PLAN).body().replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
+    assertThat(root.post("/apply", root.answers(PLAN) + "&" + name + "=").statusCode())
+        .isEqualTo(403);
     assertThat(site.value(101, "memory")).isEqualTo("2048");
   }
 

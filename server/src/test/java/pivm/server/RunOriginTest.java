@@ -254,7 +254,7 @@ class RunOriginTest {
   }
 
   @Test
-  void aRunNamesItsCommitAndItsUndoIsProposedForGit() throws Exception {
+  void aResetNamesNoCommitAndItsUndoIsProposedForGit() throws Exception {
     Path repository = folder.resolve("work");
     String entry = ENTRY.formatted(640, "running");
     String commit = merge(repository, entry);
@@ -270,7 +270,7 @@ class RunOriginTest {
       String id = "<code>" + commit.substring(0, 7) + "</code> ";
       assertThat(root.get("/").body()).contains(id + MERGED);
       String undo = run(site, root, "/plan?do=apply&of=100");
-      assertThat(root.get("/run").body()).contains("by root@pam for commit " + id + MERGED);
+      assertThat(root.get("/run").body()).contains("by root@pam").doesNotContain("for commit");
 
       assertThat(root.get(undo).body()).contains("Proposed in git afterwards");
       run(site, root, undo);

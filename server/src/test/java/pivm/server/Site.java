@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
@@ -29,6 +30,9 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.RunResumer;
@@ -39,7 +43,9 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.RunJournal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
@@ -187,8 +193,26 @@ final class Site implements AutoCloseable {
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
       var log = new DriftLog(manager.context().store());
       SortedMap<DriftLog.Field, String> found = new TreeMap<>();
-      log.unasked().forEach(field -> found.put(field, user));
-      log.authors(log.unasked(), found);
+      log.differing().forEach(field -> found.put(field, user));
+      log.authors(log.differing(), found);
+    }
+  }
+
+  /** As if a commit had changed a field of a guest, and the agent had not been able to set it. */
+  void leave(int vmid, String field) throws InterruptedException {
+    var fields =
+        RequestedFields.of(
+            ObjectKind.GUESTS, Map.of(Integer.toString(vmid), FieldSelection.of(List.of(field))));
+    var left =
+        new AgentState.Remaining(
+            fields.guests(),
+            new TreeSet<>(),
+            fields.from(List.of(new RequestedFields.CommitPart("5c398cc", fields))),
+            null);
+    Json.Obj state =
+        Json.object().put("applied", "5c398cc").put("left", RecordCodec.COMMON.write(left)).build();
+    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+      manager.context().store().change("gitops", _ -> state);
     }
   }
 

@@ -96,8 +96,7 @@ final class ServedDemo {
     merge(
         "Priya",
         "More memory for reports",
-        set(List.of(DemoCluster.POSTGRES), "memory", Json.of(16_384))
-            .andThen(set(List.of(DemoCluster.POSTGRES), "restart", Json.of("allowed"))));
+        set(List.of(DemoCluster.POSTGRES), "memory", Json.of(16_384)));
     stage.show("  Somebody changes jellyfin manually.\n");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");

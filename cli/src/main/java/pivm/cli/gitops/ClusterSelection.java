@@ -25,7 +25,7 @@ final class ClusterSelection {
       case APPLIED, SUSPENDED -> ExitCode.DONE;
       case NEEDS_APPROVAL -> ExitCode.UNCONFIRMED;
       case DIFFERS -> ExitCode.DIFFERENCES;
-      case WAITS, SCHEDULED -> ExitCode.PARTLY_DONE;
+      case WAITS, DECLINED, SCHEDULED -> ExitCode.PARTLY_DONE;
       case FAILED -> ExitCode.FAILED;
       case REFUSED -> ExitCode.BAD_MANIFEST;
       case UNREACHABLE -> ExitCode.UNREACHABLE;

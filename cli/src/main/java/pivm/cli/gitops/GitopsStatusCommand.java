@@ -10,6 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -83,9 +84,9 @@ public final class GitopsStatusCommand implements Command {
     RepositorySettings repository = RepositorySettings.of(cluster.settings());
     Store store = cluster.store();
     AgentState state = AgentState.of(store);
-    SyncStatus status = state.status();
+    SyncStatus status = state.status(new AnswerStore(store).declines(), cluster.settings());
     if (call.output().json()) {
-      call.output().json(form(cluster, repository, state));
+      call.output().json(form(cluster, repository, state, status));
       return ClusterSelection.exit(status);
     }
     DateText dates = call.output().dates();
@@ -110,8 +111,8 @@ public final class GitopsStatusCommand implements Command {
   }
 
   private static Json form(
-      ManagedCluster cluster, RepositorySettings repository, AgentState state) {
-    return form(cluster, state.status()).toBuilder()
+      ManagedCluster cluster, RepositorySettings repository, AgentState state, SyncStatus status) {
+    return form(cluster, status).toBuilder()
         .put("repository", repository.address().text())
         .put("branch", repository.branch())
         .put("applied", state.carriedOut())
@@ -125,7 +126,14 @@ public final class GitopsStatusCommand implements Command {
     if (!cluster.alone()) {
       form.put("cluster", cluster.name());
     }
-    return form.put("state", status.state().name().toLowerCase(Locale.ROOT))
+    boolean declined = status.state() == SyncStatus.State.DECLINED;
+    if (declined) {
+      form.put("declined", true);
+    }
+    // Scripts know declined changes as ones that wait.
+    return form.put(
+            "state",
+            (declined ? SyncStatus.State.WAITS : status.state()).name().toLowerCase(Locale.ROOT))
         .put("since", status.since().toString())
         .put("sentence", status.sentence())
         .put("details", Json.array(status.details().stream().<Json>map(Json::of).toList()))

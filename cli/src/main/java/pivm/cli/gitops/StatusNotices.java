@@ -38,7 +38,7 @@ final class StatusNotices {
       case APPLIED -> Notice.Event.DONE;
       case NEEDS_APPROVAL -> Notice.Event.APPROVAL;
       case DIFFERS -> Notice.Event.DRIFT;
-      case WAITS -> Notice.Event.BLOCKED;
+      case WAITS, DECLINED -> Notice.Event.BLOCKED;
       case FAILED, REFUSED, UNREACHABLE -> Notice.Event.FAILED;
       // Notify in advance, so that the user can still approve the plan before the maintenance
       // window opens.

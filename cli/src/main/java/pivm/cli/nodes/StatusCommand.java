@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.order.ScheduledPlans;
@@ -29,6 +30,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.procedures.maintenance.OutOfService;
 import pivm.engine.procedures.rehearsal.LeftoverCopies;
@@ -46,6 +49,7 @@ import pivm.engine.run.history.NodeOutages;
 import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.CommitWork;
 import pivm.gitops.agent.SyncStatus;
 import pivm.proxmox.json.Json;
 
@@ -74,6 +78,7 @@ public final class StatusCommand implements Command {
       return unconnected(call);
     }
     PlanningResult planned;
+    PreparedPlan open;
     Store store;
     Run last;
     List<String> waiting;
@@ -82,6 +87,10 @@ public final class StatusCommand implements Command {
     BackupStatus backups;
     try (ClusterManager manager = followed.manager(call)) {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
+      open =
+          manager.workspace().settings().text(GitKeys.URL) == null
+              ? null
+              : CommitWork.open(manager);
       store = manager.context().store();
       last = new History(store).runs().stream().findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
@@ -104,7 +113,16 @@ public final class StatusCommand implements Command {
                       "outOfService",
                       Json.array(out.stream().map(one -> (Json) one.form()).toList())));
     } else {
-      show(call, store, planned, last, holder, waiting, out, backups);
+      show(
+          call,
+          store,
+          planned,
+          open == null ? null : open.planned(),
+          last,
+          holder,
+          waiting,
+          out,
+          backups);
     }
     return ExitCode.DONE;
   }
@@ -128,6 +146,7 @@ public final class StatusCommand implements Command {
       CommandCall call,
       Store store,
       PlanningResult planned,
+      @Nullable PlanningResult commit,
       @Nullable Run last,
       @Nullable String holder,
       List<String> waiting,
@@ -139,9 +158,9 @@ public final class StatusCommand implements Command {
     PlanReport report = PlanPrinter.report(planned);
     ClusterHealth health = health(call, seen);
     List<ClusterHealth.Risk> risks = health.risks();
-    var rows = new StatusRows(output.screen());
+    var rows = new StatusRows(output.screen(), planned, commit);
     rows.offline(seen);
-    rows.states(report, planned.desired().guests().size());
+    rows.states(planned.desired().guests().size());
     risks.stream()
         .filter(risk -> risk.cause() != ClusterHealth.Cause.OFFLINE)
         .forEach(risk -> rows.add("At risk", risk.subject() + ": " + risk.message()));
@@ -175,10 +194,7 @@ public final class StatusCommand implements Command {
       rows.add("Timers", timers.text(output.dates()));
     }
     output.text(
-        StatusRows.answer(
-                headline(store, seen, output.dates()), report, seen, health, output.dates())
-            + "\n"
-            + rows.text());
+        rows.answer(headline(store, seen, output.dates()), seen, health) + "\n" + rows.text());
     String next = next(planned, report, risks, last, holder);
     if (!next.isEmpty()) {
       output.line("\nNext: " + next);
@@ -233,6 +249,11 @@ public final class StatusCommand implements Command {
             .orElse(null);
     if (offline != null) {
       return "ssh root@" + offline.name() + "     if it doesn't respond, use its console or IPMI";
+    }
+    for (Change change : report.isEmpty() ? report.waiting() : List.<Change>of()) {
+      if (change.vmid() != null) {
+        return PlanPrinter.next(planned).substring("Next: ".length());
+      }
     }
     if (!report.isEmpty() || !report.waiting().isEmpty() || !report.coverage().complete()) {
       return "pivm plan";

@@ -1,16 +1,21 @@
 package pivm.cli.nodes;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.plan.PlanPrinter;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
-import pivm.engine.report.DateText;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.OutputMedium;
@@ -23,8 +28,33 @@ final class StatusRows {
   private final TextTable.Builder table = TextTable.of("", "");
   private boolean empty = true;
 
-  StatusRows(OutputMedium screen) {
+  private final PlanReport report;
+  private final Map<GuestState, List<String>> states = new LinkedHashMap<>();
+  private final List<Answer> declined;
+  private final int questions;
+
+  /**
+   * @param commit the plan for what is left of the applied commit; null if there is none
+   */
+  StatusRows(OutputMedium screen, PlanningResult planned, @Nullable PlanningResult commit) {
     this.screen = screen;
+    this.report = PlanPrinter.report(planned);
+    ReviewedPlan asking = (commit == null ? planned : commit).reviewed();
+    this.declined = asking.declined();
+    this.questions =
+        declined.isEmpty() ? asking.openConfirmations().size() : asking.undecided().size();
+    Map<GuestState, List<String>> others = GuestStates.names(report, screen.dates());
+    if (commit != null) {
+      states.putAll(GuestStates.names(PlanPrinter.report(commit), screen.dates()));
+      states.values().forEach(names -> others.values().forEach(all -> all.removeAll(names)));
+    }
+    others.forEach((state, names) ->
+        states
+            .computeIfAbsent(
+                commit != null && state == GuestState.APPROVAL ? GuestState.DIFFERS : state,
+                _ -> new ArrayList<>())
+            .addAll(names));
+    states.values().removeIf(List::isEmpty);
   }
 
   /**
@@ -32,17 +62,12 @@ final class StatusRows {
    *
    * @param headline the facts that are independent of the plan
    */
-  static String answer(
-      ClusterHeadline headline,
-      PlanReport report,
-      Inventory seen,
-      ClusterHealth health,
-      DateText dates) {
-    SequencedMap<GuestState, List<String>> states = GuestStates.names(report, dates);
-    headline.add(ClusterConcern.APPROVAL, report.confirmations().size());
+  String answer(ClusterHeadline headline, Inventory seen, ClusterHealth health) {
+    headline.add(ClusterConcern.APPROVAL, questions);
+    headline.add(ClusterConcern.DECLINED, declined.size());
     headline.add(ClusterConcern.BLOCKED, states.getOrDefault(GuestState.BLOCKED, List.of()).size());
     headline.add(ClusterConcern.DIFFERS, states.getOrDefault(GuestState.DIFFERS, List.of()).size());
-    headline.add(ClusterConcern.UNCHECKED, GuestStates.unchecked(report, seen, dates));
+    headline.add(ClusterConcern.UNCHECKED, GuestStates.unchecked(report, seen, screen.dates()));
     if (!headline.isEmpty()) {
       return headline.text();
     }
@@ -84,8 +109,7 @@ final class StatusRows {
   }
 
   /** Adds the number of guests in each state, unless all guests are in sync. */
-  void states(PlanReport report, int declared) {
-    SequencedMap<GuestState, List<String>> states = GuestStates.names(report, screen.dates());
+  void states(int declared) {
     int others = 0;
     for (var state : states.entrySet()) {
       String label = state.getKey().text();
@@ -94,6 +118,16 @@ final class StatusRows {
       add(
           Character.toUpperCase(label.charAt(0)) + label.substring(1),
           names.size() + "  " + GuestStates.some(names));
+    }
+    for (Answer decline : declined) {
+      add(
+          "Declined by",
+          "%s, %s: %s. To be asked again: pivm approve --withdraw %s"
+              .formatted(
+                  decline.by(),
+                  screen.dates().moment(decline.at()),
+                  decline.question().question(),
+                  decline.question().id()));
     }
     if (others > 0 && declared > others) {
       add("In sync", Integer.toString(declared - others));

@@ -30,7 +30,10 @@ public final class ApplyCommand implements Command {
             0,
             Integer.MAX_VALUE,
             SelectedResources.EXAMPLES + "; or a saved plan")
-        .flag("--dry-run", "only show the plan and the results of the safety rails");
+        .flag("--dry-run", "only show the plan and the results of the safety rails")
+        .flag(
+            "--ask-restarts",
+            "ask to restart guests whose entries don't allow it, instead of leaving new values pending");
     RunOptionFlags.declareAll(options);
     ApplyFlow.declare(options).manifest();
   }
@@ -39,10 +42,13 @@ public final class ApplyCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     SavedPlan plan = saved(call);
     try (ClusterManager manager = call.manager()) {
-      Request request =
+      Request.Reconcile request =
           plan == null
               ? SelectedResources.toApply(call, manager)
               : SelectedResources.of(call, plan.resources());
+      if (call.parsed().has("--ask-restarts")) {
+        request = request.askingRestarts();
+      }
       var flow =
           new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call)))
               .of(plan == null ? null : plan.id());

@@ -21,6 +21,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.NodeScript;
+import pivm.engine.report.PendingRestart;
 import pivm.engine.report.PlanDetails;
 import pivm.engine.report.PlanJson;
 import pivm.engine.report.PlanMarkdown;
@@ -187,19 +188,13 @@ public final class PlanPrinter {
     };
   }
 
-  /**
-   * A restart applies the changes that are pending in Proxmox. Other changes have to be applied by
-   * PIVM, which stops the guest to make them.
-   */
   private static String restart(int vmid, Inventory inventory) {
     ObservedGuest guest = inventory.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     if (config != null && PendingChange.of(config).stream().anyMatch(one -> one.losing() != null)) {
       return "pivm guest show " + vmid + "     a restart would remove one of its devices";
     }
-    return config != null && !config.pending().isEmpty()
-        ? "pivm guest reboot " + vmid
-        : "pivm guest set " + vmid + " restart=allowed, then pivm apply";
+    return "pivm " + PendingRestart.command(vmid, inventory);
   }
 
   private PlanPrinter() {}

@@ -278,9 +278,8 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    var access =
-        new ChangeAuthors.ClusterAccess(connection.proxmox(), context().shell(), connection.user());
-    return new ChangeAuthors(access, context().store()).of(seen, context().time().now());
+    return new ChangeAuthors(connection.proxmox(), context().shell(), context().store())
+        .of(seen, context().time().now());
   }
 
   /** Returns the guests whose restore or re-creation has not been finished. */

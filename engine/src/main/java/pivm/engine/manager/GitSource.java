@@ -2,10 +2,8 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.settings.GitKeys;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
@@ -35,17 +33,6 @@ public record GitSource(
   public static @Nullable GitSource of(Store store) {
     Json stored = store.read(DOCUMENT);
     return stored.isNull() ? null : RecordCodec.COMMON.read(GitSource.class, stored.asObject());
-  }
-
-  /**
-   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the
-   * git agent's copies of the repository. Each copy is named after its commit.
-   */
-  static @Nullable String commitOf(Workspace workspace) {
-    String id = String.valueOf(workspace.directory().getFileName()).replaceFirst("-.*", "");
-    return id.matches("[0-9a-f]{40,64}") && workspace.settings().text(GitKeys.URL) != null
-        ? id
-        : null;
   }
 
   void keep(Store store) {

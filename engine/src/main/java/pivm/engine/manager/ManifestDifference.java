@@ -35,16 +35,22 @@ public final class ManifestDifference {
    * @throws PivmException if the later manifests have errors
    */
   public static RequestedFields between(Workspace earlier, Workspace later) {
+    DesiredState was = before(new DeclaredResources(earlier), ResourceKinds.GUESTS);
+    return between(earlier, was, later, new DeclaredResources(later).guests());
+  }
+
+  /** This variant is for callers that have already read the guests. */
+  public static RequestedFields between(
+      Workspace earlier, DesiredState was, Workspace later, DesiredState now) {
     var before = new DeclaredResources(earlier);
     var after = new DeclaredResources(later);
-    DesiredState guests = before(before, ResourceKinds.GUESTS);
-    RequestedFields fields = GuestValues.between(guests, after.guests());
+    RequestedFields fields = GuestValues.between(was, now);
     for (ClusterCollection row : ClusterCollections.ALL) {
       ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
       fields = fields.and(RequestedObjects.between(row, before(before, kind), after.of(kind)));
     }
     return fields
-        .and(memberships(guests, after.guests()))
+        .and(memberships(was, now))
         .and(
             RequestedNetwork.between(
                 before(before, ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))

@@ -226,7 +226,7 @@ public record PlanRecords(Store store) {
     for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
       boolean relevant =
           vmid == 0 || verdict.step() == null || ids.of(verdict.step()).vmid() == vmid;
-      if (relevant && verdict.approver() != null) {
+      if (relevant && verdict.approver() != null && !verdict.isDeclined()) {
         people.add(verdict.approver());
       }
     }

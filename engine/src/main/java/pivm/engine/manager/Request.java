@@ -59,8 +59,9 @@ public sealed interface Request {
       return this;
     }
     if (this
-        instanceof Reconcile(var resources, var guests, var network, boolean reset, _, var only)) {
-      return new Reconcile(resources, guests, network, reset, runOptions, only);
+        instanceof
+        Reconcile(var resources, var guests, var network, boolean reset, _, var only, var asks)) {
+      return new Reconcile(resources, guests, network, reset, runOptions, only, asks);
     }
     if (this instanceof Act(var vmids, var action, _)) {
       return new Act(vmids, action, runOptions);
@@ -102,6 +103,8 @@ public sealed interface Request {
    * @param reset true to also revert power states that users changed manually
    * @param manner null for the usual one
    * @param fields the only fields to change; null for all that the manifests declare
+   * @param asksRestarts true to ask for a restart that a new value needs, instead of leaving the
+   *     value pending, if the guest's entry doesn't allow restarts; otherwise null
    */
   record Reconcile(
       SortedSet<ResourceKind<?>> resources,
@@ -109,19 +112,24 @@ public sealed interface Request {
       NetworkOptions network,
       boolean reset,
       @Nullable RunOptions manner,
-      @Nullable RequestedFields fields)
+      @Nullable RequestedFields fields,
+      @Nullable Boolean asksRestarts)
       implements Request {
     public Reconcile(
         SortedSet<ResourceKind<?>> resources,
         SortedSet<Integer> guests,
         NetworkOptions network,
         boolean reset) {
-      this(resources, guests, network, reset, null, null);
+      this(resources, guests, network, reset, null, null, null);
     }
 
     /** Returns a copy that leaves all other fields as they are; see {@link ManifestDifference}. */
     public Reconcile only(RequestedFields only) {
-      return new Reconcile(resources, guests, network, reset, manner, only);
+      return new Reconcile(resources, guests, network, reset, manner, only, asksRestarts);
+    }
+
+    public Reconcile askingRestarts() {
+      return new Reconcile(resources, guests, network, reset, manner, fields, true);
     }
 
     RequestedFields requested() {

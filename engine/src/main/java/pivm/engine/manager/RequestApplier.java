@@ -2,9 +2,7 @@ package pivm.engine.manager;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -17,7 +15,6 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
@@ -64,7 +61,7 @@ record RequestApplier(
         if (request instanceof Request.Resume(int vmid)) {
           parts.unfinishedRestores().forget(vmid);
         }
-        looked(request, prepared.planned());
+
         switchedBack(prepared, approved).after(request, null);
         return new ApplyOutcome(approved, null, null);
       }
@@ -90,9 +87,7 @@ record RequestApplier(
         switchedBack(prepared, approved).after(request, result);
         rollback().after(back -> run(turn, back, unanswered()));
         @Nullable PlanningResult left = left(approved, answers);
-        if (left != null) {
-          looked(request, left);
-        }
+
         return new ApplyOutcome(approved, result, left);
       } catch (PivmException failure) {
         throw afterChanges(failure, result);
@@ -191,30 +186,6 @@ record RequestApplier(
     }
   }
 
-  /**
-   * Records that the guests have just been verified, so that any difference found later must come
-   * from a later change.
-   */
-  private void looked(Request request, PlanningResult verified) {
-    if (!(request instanceof Request.Reconcile reconcile)
-        || !reconcile.resources().contains(ResourceKinds.GUESTS)) {
-      return;
-    }
-    var declared = new TreeSet<Integer>();
-    verified.desired().guests().forEach(guest -> declared.add(guest.vmid()));
-    // Only the requested guests were compared.
-    if (!reconcile.guests().isEmpty()) {
-      declared.retainAll(reconcile.guests());
-    }
-    declared.removeIf(vmid ->
-        verified.plan().changes().stream().anyMatch(one -> Objects.equals(one.vmid(), vmid))
-            || verified.plan().obstacles().stream()
-                .anyMatch(one -> Objects.equals(one.vmid(), vmid)));
-    if (verified.plan().coverage().complete()) {
-      new DriftLog(parts.context().store()).looked(declared, parts.context().time().now());
-    }
-  }
-
   private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan approved) {
     SortedSet<Integer> leftOut = PreparedPlan.guests(shown.planned());
     leftOut.removeAll(PreparedPlan.guests(approved.planned()));
@@ -268,8 +239,7 @@ record RequestApplier(
 
   private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers)
       throws InterruptedException {
-    boolean declared = approved.request() instanceof Request.Reconcile;
-    return turn.run(approved, answers, declared ? GitSource.commitOf(workspace) : null);
+    return turn.run(approved, answers, CausingCommit.of(approved));
   }
 
   private Turn turn(Request request, ApplyClient client) {

@@ -132,7 +132,8 @@ final class RequestPlanner {
                 request.guests(),
                 kinds,
                 runOptions(request.manner()),
-                request.requested()),
+                request.requested(),
+                request.asksRestarts() != null),
             request.reset() ? input.resetting(request.guests()) : input,
             observation);
     return PreparedPlan.of(request, planned);

@@ -1,6 +1,7 @@
 package pivm.engine.rails;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,12 +14,17 @@ import java.util.TreeSet;
  * @param named undeclared guests that the command names itself
  * @param reset guests that a user wants to reset to their entries, including manual starts and
  *     stops
+ * @param declines the questions that users have declined
  */
 public record GuestOverrides(
-    SortedMap<Integer, Hold> holds, SortedSet<Integer> named, SortedSet<Integer> reset) {
+    SortedMap<Integer, Hold> holds,
+    SortedSet<Integer> named,
+    SortedSet<Integer> reset,
+    List<Answer> declines) {
   public GuestOverrides {
     holds = Collections.unmodifiableSortedMap(new TreeMap<>(holds));
     named = Collections.unmodifiableSortedSet(new TreeSet<>(named));
     reset = Collections.unmodifiableSortedSet(new TreeSet<>(reset));
+    declines = List.copyOf(declines);
   }
 }

@@ -63,7 +63,7 @@ public record ReviewRequest(
         actor,
         List.of(),
         List.of(),
-        new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>()),
+        new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
         new GuestBackground(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
         new ConnectionAccess(null, null, new TreeSet<>()),
         new ReviewTime(now, WindowState.NONE));
@@ -104,7 +104,9 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withHolds(SortedMap<Integer, Hold> held) {
-    return with(draft -> draft.overrides = new GuestOverrides(held, named(), overrides.reset()));
+    return with(draft ->
+        draft.overrides =
+            new GuestOverrides(held, named(), overrides.reset(), overrides.declines()));
   }
 
   public ReviewRequest withWindow(WindowState state) {
@@ -112,11 +114,19 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withNamed(SortedSet<Integer> vmids) {
-    return with(draft -> draft.overrides = new GuestOverrides(holds(), vmids, overrides.reset()));
+    return with(draft ->
+        draft.overrides =
+            new GuestOverrides(holds(), vmids, overrides.reset(), overrides.declines()));
   }
 
   public ReviewRequest withReset(SortedSet<Integer> vmids) {
-    return with(draft -> draft.overrides = new GuestOverrides(holds(), named(), vmids));
+    return with(draft ->
+        draft.overrides = new GuestOverrides(holds(), named(), vmids, overrides.declines()));
+  }
+
+  public ReviewRequest withDeclines(List<Answer> declines) {
+    return with(draft ->
+        draft.overrides = new GuestOverrides(holds(), named(), overrides.reset(), declines));
   }
 
   /** Adds the connected user or token. */

@@ -1,5 +1,7 @@
 package pivm.engine.rails;
 
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Advice;
@@ -94,6 +96,30 @@ public record Verdict(
         Advice.NONE,
         detail,
         approver);
+  }
+
+  /**
+   * Returns a copy that says who declined the question about the step, and how to take that back.
+   */
+  public Verdict declined(Answer decline) {
+    String again = "pivm approve --withdraw " + decline.question().id();
+    String words =
+        "; declined by %s, %s. To be asked again: %s"
+            .formatted(decline.by(), decline.at().truncatedTo(ChronoUnit.SECONDS), again);
+    return new Verdict(
+        rail,
+        step,
+        result,
+        subject,
+        predicate(),
+        new Advice(Advice.Kind.GUEST_ACTION, words, List.of(again)),
+        detail,
+        decline.by());
+  }
+
+  /** True if the step needs an approval that {@link #approver} has declined to give. */
+  public boolean isDeclined() {
+    return result == Result.CONFIRM && approver != null;
   }
 
   /** Adds the reason why an earlier answer doesn't count. */

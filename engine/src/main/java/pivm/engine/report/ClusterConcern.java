@@ -17,10 +17,14 @@ public enum ClusterConcern {
   APPROVAL,
   BLOCKED,
   DIFFERS,
+  /** A user has declined a change that the manifests still declare. */
+  DECLINED,
   /** A declared object could not be compared. */
   UNCHECKED,
   /** A node is in maintenance. */
   OUT_OF_SERVICE,
+  /** A change takes effect once somebody restarts its guest. */
+  PENDING,
   SCHEDULED,
   /** Nothing requires a user's attention right now. */
   WELL;
@@ -31,6 +35,8 @@ public enum ClusterConcern {
       case APPROVAL -> CountedNouns.of(guests, "change needs", "changes need") + " your approval.";
       case BLOCKED -> CountedNouns.of(guests, "guest is", "guests are") + " blocked.";
       case DIFFERS -> CountedNouns.of(guests, "guest differs", "guests differ") + " from git.";
+      case DECLINED -> CountedNouns.of(guests, "change was", "changes were") + " declined.";
+      case PENDING -> CountedNouns.of(guests, "change waits", "changes wait") + " for a restart.";
       case UNCHECKED -> CountedNouns.of(guests, "guest") + " could not be checked.";
       case UNREACHABLE, NO_QUORUM, NODE_OFFLINE, FAULTY_COMMIT, OUT_OF_SERVICE, SCHEDULED, WELL ->
           throw new IllegalArgumentException(this + " isn't described by a number of guests");

@@ -3,9 +3,12 @@ package pivm.engine.report;
 /** The state of a guest compared with its manifest. Each guest is in exactly one state. */
 public enum GuestState {
   SYNC("in sync"),
-  /** The guest will change at its next restart, or in the next maintenance window. */
-  SCHEDULED("waits for restart"),
+  /** The guest will change at its next restart, which somebody has to start. */
+  PENDING("waits for restart"),
+  /** The git agent will change the guest in the next maintenance window, or is changing it. */
+  SCHEDULED("scheduled"),
   APPROVAL("needs approval"),
+  DECLINED("declined"),
   BLOCKED("blocked"),
   HELD("held"),
   DIFFERS("differs from git"),
@@ -27,10 +30,10 @@ public enum GuestState {
   public String text(int guests) {
     boolean plural = guests != 1;
     return switch (this) {
-      case SCHEDULED -> plural ? "wait for restart" : text;
+      case PENDING -> plural ? "wait for restart" : text;
       case APPROVAL -> plural ? "need approval" : text;
       case DIFFERS -> plural ? "differ from git" : text;
-      case SYNC, BLOCKED, HELD, UNKNOWN, FOREIGN -> text;
+      case SYNC, SCHEDULED, DECLINED, BLOCKED, HELD, UNKNOWN, FOREIGN -> text;
     };
   }
 }

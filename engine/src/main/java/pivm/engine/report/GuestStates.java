@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -54,7 +55,11 @@ public final class GuestStates {
       }
     }
     if (!report.foreign().isEmpty()) {
-      names.put(GuestState.FOREIGN, report.foreign().stream().map(Subject::name).toList());
+      names.put(
+          GuestState.FOREIGN,
+          report.foreign().stream()
+              .map(Subject::name)
+              .collect(Collectors.toCollection(ArrayList::new)));
     }
     return names;
   }
@@ -71,7 +76,8 @@ public final class GuestStates {
       case BLOCKED -> GuestState.BLOCKED;
       case APPROVED, FREE, SCHEDULED -> GuestState.DIFFERS;
       case HELD -> GuestState.HELD;
-      case WAITING -> GuestState.SCHEDULED;
+      case WAITING -> GuestState.PENDING;
+      case DECLINED -> GuestState.DECLINED;
       case UNCHECKED -> GuestState.UNKNOWN;
       case LEFT -> null;
     };

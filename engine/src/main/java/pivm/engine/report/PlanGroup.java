@@ -19,6 +19,8 @@ public record PlanGroup(Category category, List<Line> lines) {
     /** Harmless changes that need approval because there are so many of them. */
     TOGETHER("Needs approval together"),
     BLOCKED("Blocked"),
+    /** Changes that need approval, which a user has declined to give. */
+    DECLINED("Declined"),
     /** Destructive changes that a user or the manifest has already approved. */
     APPROVED("Already approved"),
     FREE("No approval needed"),
@@ -49,7 +51,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     /** True if {@code pivm apply} includes these changes. */
     boolean counts() {
       return switch (this) {
-        case APPROVAL, TOGETHER, BLOCKED, APPROVED, FREE, SCHEDULED -> true;
+        case APPROVAL, TOGETHER, DECLINED, BLOCKED, APPROVED, FREE, SCHEDULED -> true;
         case WAITING, HELD, LEFT, UNCHECKED -> false;
       };
     }
@@ -143,7 +145,7 @@ public record PlanGroup(Category category, List<Line> lines) {
             each,
             category ->
                 switch (category) {
-                  case APPROVAL, APPROVED -> false;
+                  case APPROVAL, APPROVED, DECLINED -> false;
                   case TOGETHER -> many;
                   case BLOCKED, FREE, SCHEDULED, WAITING, HELD, LEFT, UNCHECKED -> true;
                 }));

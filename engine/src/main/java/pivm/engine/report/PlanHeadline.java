@@ -83,7 +83,8 @@ final class PlanHeadline {
   private static String states(PlanReport report, List<PlanLine> changes, String approval) {
     // One question may cover several objects, and one object may have several questions.
     int asked = count(changes, Category.APPROVAL, Category.TOGETHER);
-    int approvals = asked == 0 ? report.confirmations().size() : asked;
+    int declined = count(changes, Category.DECLINED);
+    int approvals = asked == 0 && declined == 0 ? report.confirmations().size() : asked;
     int blocked = count(changes, Category.BLOCKED);
     List<String> words = new ArrayList<>();
     if (approvals > 0) {
@@ -91,6 +92,9 @@ final class PlanHeadline {
     }
     if (blocked > 0) {
       words.add(blocked + (blocked == 1 ? " is" : " are") + " blocked");
+    }
+    if (declined > 0) {
+      words.add(declined + (declined == 1 ? " is" : " are") + " declined");
     }
     boolean one = distinct(changes.stream()).size() == 1;
     if (one && words.size() == 1) {

@@ -13,6 +13,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -43,6 +44,7 @@ final class PlanLines {
   private final Map<Integer, List<StepLine>> steps = new HashMap<>();
   private final Set<String> asked = new HashSet<>();
   private final Set<String> approved = new HashSet<>();
+  private final Map<String, Verdict> declined = new HashMap<>();
   private final boolean together;
   private final List<PlanLine> lines = new ArrayList<>();
 
@@ -51,6 +53,9 @@ final class PlanLines {
     this.dates = dates;
     for (Verdict verdict : report.verdicts()) {
       String step = verdict.step();
+      if (step != null && verdict.isDeclined()) {
+        declined.put(step, verdict);
+      }
       if (step != null && verdict.isBlocked()) {
         blockingVerdicts.computeIfAbsent(step, _ -> new ArrayList<>()).add(verdict);
       }
@@ -135,9 +140,18 @@ final class PlanLines {
             List.of(PlanSubject.of(change.about(), change.node())),
             (category == Category.BLOCKED && happening == ChangeImpact.CREATED ? "new, " : "")
                 + ValueText.of(change, report.preflights().get(vmid(change))),
-            notes,
+            Stream.concat(decline(steps), notes.stream()).toList(),
             plain.equals(against) ? notes : notes(change, category, steps, plain),
             steps.stream().map(StepLine::id).toList()));
+  }
+
+  /** Says who declined the change and when. The web page shows that next to its button. */
+  private Stream<String> decline(List<StepLine> steps) {
+    return steps.stream()
+        .map(step -> declined.get(step.id()))
+        .filter(Objects::nonNull)
+        .limit(1)
+        .map(verdict -> sentence(verdict.advice().text().substring("; ".length())));
   }
 
   private List<String> notes(
@@ -146,7 +160,7 @@ final class PlanLines {
     List<String> notes =
         new ArrayList<>(
             switch (category) {
-              case APPROVAL -> lost(change, happening, steps);
+              case APPROVAL, DECLINED -> lost(change, happening, steps);
               case HELD -> held(change, against, steps);
               case BLOCKED ->
                   against.isEmpty() ? waitsFor(change, steps) : sentences(change, against);
@@ -207,6 +221,9 @@ final class PlanLines {
       return steps.stream().anyMatch(step -> approved.contains(step.id()))
           ? Category.APPROVED
           : Category.FREE;
+    }
+    if (steps.stream().anyMatch(step -> declined.containsKey(step.id()))) {
+      return Category.DECLINED;
     }
     boolean hasOwnQuestion = steps.stream().anyMatch(step -> asked.contains(step.id()));
     return hasOwnQuestion || !together ? Category.APPROVAL : Category.TOGETHER;

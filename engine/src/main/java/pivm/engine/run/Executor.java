@@ -22,6 +22,7 @@ import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.follow.RunWaits;
@@ -152,10 +153,17 @@ public final class Executor {
       if (blocked.isPresent()) {
         return skipped(step, blocked.get());
       }
+      for (Verdict verdict : plan.verdicts()) {
+        if (verdict.isDeclined() && step.id().equals(verdict.step())) {
+          return skipped(step, "it was declined by " + verdict.approver());
+        }
+      }
+      // The git agent asks again after the run, under the id of what is left.
+      String ask =
+          plan.actor() instanceof Actor.Commit ? "gitops status" : "approve " + plan.plan().id();
       // A backup or snapshot for a blocked change doesn't need approval itself.
       return plan.unconfirmedSteps().contains(step.id()) && !plan.blockedSteps().contains(step.id())
-          ? skipped(step, "it needs approval: pivm approve " + plan.plan().id())
-              .because(StepOmission.UNAPPROVED)
+          ? skipped(step, "it needs approval: pivm " + ask).because(StepOmission.UNAPPROVED)
           : skipped(step, "it depends on a step that is skipped in this run")
               .because(StepOmission.DEPENDENT);
     }

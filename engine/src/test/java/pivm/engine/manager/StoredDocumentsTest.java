@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,21 +50,15 @@ class StoredDocumentsTest {
     var drift = new DriftLog(store);
     var memory = new DriftLog.Field(210, "memory");
     var whole = new DriftLog.Field(211, "");
-    drift.looked(new TreeSet<>(List.of(210)), AT.minusSeconds(60));
+    put(
+        "drift",
+        "{\"210 memory\":{\"since\":\"2026-12-24T12:00:00Z\",\"by\":\"root@pam\",\"good\":\"2026-12-24T11:59:00Z\"}}");
     drift.correct(new TreeSet<>(List.of(whole)), AT);
-    drift.seen(new TreeSet<>(List.of(memory)), new TreeSet<>(List.of(210, 212)), AT);
-    var found = new TreeMap<DriftLog.Field, String>();
-    found.put(memory, "root@pam");
-    drift.authors(new TreeSet<>(List.of(memory)), found);
+    assertThat(drift.authors()).containsExactly(java.util.Map.entry(memory, "root@pam"));
     assertThat(text("drift"))
         .isEqualTo(
-            "{\"210 memory\":{\"since\":\"2026-12-24T12:00:00Z\",\"by\":\"root@pam\","
-                + "\"good\":\"2026-12-24T11:59:00Z\"},"
+            "{\"210 memory\":{\"since\":\"2026-12-24T12:00:00Z\",\"by\":\"root@pam\"},"
                 + "\"211 \":{\"corrected\":\"2026-12-24T12:00:00Z\"}}");
-    assertThat(text("drift-looks")).isEqualTo("{\"2026-12-24T12:00:00Z\":[210,212]}");
-    assertThat(drift.changed())
-        .containsExactly(
-            java.util.Map.entry(memory, new DriftLog.ChangePeriod(AT.minusSeconds(60), AT)));
     assertThat(drift.wasCorrected(whole, AT)).isTrue();
   }
 

@@ -8,8 +8,15 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.Answer;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.git.Commit;
 import pivm.proxmox.json.Json;
 
 /**
@@ -61,8 +68,14 @@ public record AgentState(
    * The differences that remain between the cluster and a commit.
    *
    * @param resources the names of the resource kinds that still differ, excluding guests
+   * @param fields the fields of these that commits ask for; null if an earlier release stored this
+   * @param questions null if there are none
    */
-  public record Remaining(SortedSet<Integer> guests, SortedSet<String> resources) {
+  public record Remaining(
+      SortedSet<Integer> guests,
+      SortedSet<String> resources,
+      @Nullable RequestedFields fields,
+      @Nullable Questions questions) {
     static final Remaining NOTHING = new Remaining(new TreeSet<>(), new TreeSet<>());
 
     public Remaining {
@@ -70,10 +83,37 @@ public record AgentState(
       resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
     }
 
+    Remaining(SortedSet<Integer> guests, SortedSet<String> resources) {
+      this(guests, resources, null, null);
+    }
+
+    static Remaining of(RequestedFields fields, @Nullable Questions questions) {
+      var kinds = new TreeSet<>(fields.kinds().keySet());
+      kinds.remove(ObjectKind.GUESTS.word());
+      return fields.isEmpty() ? NOTHING : new Remaining(fields.guests(), kinds, fields, questions);
+    }
+
+    private RequestedFields requested() {
+      return fields != null
+          ? fields
+          : ResourceKinds.planned(resources).stream()
+              .filter(kind -> !kind.equals(ResourceKinds.GUESTS))
+              .map(kind -> RequestedFields.allOf(kind.object()))
+              .reduce(RequestedFields.allOf(guests), RequestedFields::and);
+    }
+
     public boolean isEmpty() {
       return guests.isEmpty() && resources.isEmpty();
     }
   }
+
+  /**
+   * The questions about the remaining changes, as the agent last saw them.
+   *
+   * @param open those that nobody has answered
+   * @param declined the ids of the declined ones
+   */
+  public record Questions(List<String> open, List<String> declined) {}
 
   /**
    * A commit that was applied completely.
@@ -128,6 +168,61 @@ public record AgentState(
   private AgentState accepting(String commit) {
     return new AgentState(
         applied, commit, seen, left, 0, Instant.EPOCH, compared, outcome, status, reached);
+  }
+
+  /** Returns the fields that are still to be set, with the commits that ask for them. */
+  RequestedFields requested() {
+    RequestedFields open = left.requested();
+    // Earlier releases didn't record the commits.
+    return left.fields() != null || open.isEmpty() || applied == null
+        ? open
+        : open.from(List.of(new RequestedFields.CommitPart(applied, open)));
+  }
+
+  /** True if a question was declined, or a decline was withdrawn, since the last attempt. */
+  boolean isAnswered(List<Answer> declines) {
+    Questions known = left.questions();
+    return known != null
+        && (!newDeclines(known, declines).isEmpty()
+            || !declines.stream()
+                .map(one -> one.question().id())
+                .toList()
+                .containsAll(known.declined()));
+  }
+
+  private List<Answer> newDeclines(Questions known, List<Answer> declines) {
+    return declines.stream()
+        .filter(one -> one.at().isAfter(tried) && known.open().contains(one.question().question()))
+        .toList();
+  }
+
+  /** Returns the status, including what users have declined since the agent's last check. */
+  public SyncStatus status(List<Answer> declines, Workspace settings) {
+    Questions known = left.questions();
+    List<Answer> fresh = known == null ? List.of() : newDeclines(known, declines);
+    if (known == null
+        || fresh.isEmpty()
+        || applied == null
+        || status.state() != SyncStatus.State.NEEDS_APPROVAL) {
+      return status;
+    }
+    List<String> details = new ArrayList<>(status.details());
+    for (Answer decline : fresh) {
+      details.remove(decline.question().question());
+      details.add(CommitResult.declined(decline, settings));
+    }
+    return fresh.size() < known.open().size()
+        ? new SyncStatus(status.state(), status.sentence(), status.plain(), details, status.since())
+        : SyncStatus.of(
+            SyncStatus.State.DECLINED,
+            StatusSentence.of(
+                "Commit "
+                    + Commit.shortId(applied)
+                    + " is applied except for "
+                    + CountedNouns.of(fresh.size() + known.declined().size(), "declined change")
+                    + "."),
+            details,
+            fresh.getLast().at());
   }
 
   /** Returns true if it is time for another attempt. The delay doubles after each attempt. */

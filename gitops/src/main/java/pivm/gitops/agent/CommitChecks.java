@@ -1,7 +1,11 @@
 package pivm.gitops.agent;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ManifestDifference;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RequestedFields.CommitPart;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.CommitManifests;
@@ -13,6 +17,9 @@ import pivm.gitops.git.RepositoryMirror;
  * allowed signature, and still contain manifests.
  */
 final class CommitChecks {
+  /** Each commit that is examined has to be checked out. */
+  private static final int MOST_PARTS = 20;
+
   private final RepositorySettings repository;
   private final RepositoryMirror mirror;
   private final CommitManifests manifests;
@@ -87,6 +94,48 @@ final class CommitChecks {
           StatusSentence.of(
               "Commit " + head.title() + " was not applied: " + unusable.reason() + "."),
           List.of());
+    }
+  }
+
+  /**
+   * Finds out which of the new commits touches which fields.
+   *
+   * @param all the difference between the two commits
+   * @return oldest first
+   */
+  List<CommitPart> parts(@Nullable CommitTree before, CommitTree next, RequestedFields all)
+      throws GitException, InterruptedException {
+    List<Commit> line =
+        before == null || all.isEmpty()
+            ? List.of()
+            : mirror.firstParents(before.commit().id(), next.commit(), MOST_PARTS);
+    List<CommitPart> parts = new ArrayList<>();
+    CommitTree later = next;
+    RequestedFields rest = all;
+    for (Commit commit : line.stream().skip(1).toList()) {
+      CommitTree earlier = usable(commit);
+      if (before != null && earlier != null) {
+        parts.addFirst(
+            new CommitPart(
+                later.commit().id(),
+                ManifestDifference.between(earlier.workspace(), later.workspace())));
+        later = earlier;
+      }
+    }
+    if (before != null && !later.equals(next)) {
+      rest = ManifestDifference.between(before.workspace(), later.workspace());
+    }
+    parts.addFirst(new CommitPart(later.commit().id(), rest));
+    return all.withCommitsOf(all.from(parts)).commits();
+  }
+
+  /** Returns null for a commit that has errors; its changes count for the commit that mends it. */
+  private @Nullable CommitTree usable(Commit commit) throws InterruptedException {
+    try {
+      CommitTree tree = tree(commit);
+      return tree.declaredIfValid() == null ? null : tree;
+    } catch (GitException unusable) {
+      return null;
     }
   }
 

@@ -1,106 +1,174 @@
 package pivm.gitops.agent;
 
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.WindowState;
+import pivm.engine.report.DateText;
 import pivm.engine.report.PastChanges;
+import pivm.engine.report.PendingRestart;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 
 /**
  * The result of applying a commit, or of applying the changes that were left over from an earlier
  * attempt.
  *
- * @param declines the changes that people have declined
+ * @param settings the agent's settings
  */
 record CommitResult(
-    Commit commit, boolean again, ApplyOutcome outcome, PlanningResult now, List<Answer> declines) {
+    Commit commit, boolean again, ApplyOutcome outcome, PlanningResult now, Workspace settings) {
   private static final int MOST_DETAILS = 20;
 
   /**
    * @param again true if the commit had already been fully applied and this run reverted manual
    *     changes
    */
-  static CommitResult of(
-      Commit commit, boolean again, ApplyOutcome outcome, List<Answer> declines) {
+  static CommitResult of(Commit commit, boolean again, ApplyOutcome outcome, Workspace settings) {
     PlanningResult left = outcome.left();
     return new CommitResult(
-        commit, again, outcome, left == null ? outcome.proposal().planned() : left, declines);
+        commit, again, outcome, left == null ? outcome.proposal().planned() : left, settings);
   }
 
-  /** Returns the changes that are still unapplied and will be retried. */
-  AgentState.Remaining left(CommitDifference wanted) {
-    SortedSet<Integer> guests = new TreeSet<>();
-    SortedSet<String> resources = new TreeSet<>();
-    now.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
-    for (Obstacle obstacle : now.plan().obstacles()) {
-      if (obstacle.vmid() != null) {
-        guests.add(obstacle.vmid());
-      } else {
-        ClusterCollections.ALL.stream()
-            .filter(row -> row.contains(obstacle.about().address()))
-            .forEach(row -> resources.add(row.word()));
-      }
+  /**
+   * Returns the fields that are still unapplied and will be retried. All others have their declared
+   * values, so a later change to them counts as a manual one.
+   *
+   * @param more further fields to retry
+   */
+  AgentState.Remaining left(RequestedFields wanted, RequestedFields more) {
+    RequestedFields open = guests(wanted).and(more);
+    for (ResourceKind<?> kind : ResourceKinds.planned()) {
+      open = kind.equals(ResourceKinds.GUESTS) ? open : open.and(objects(wanted, kind));
     }
-    for (Change change : now.plan().changes()) {
-      if (change.action() == ChangeAction.GONE && change.vmid() != null) {
-        guests.add(change.vmid());
-      } else if (change.vmid() == null
-          && !change.waits()
-          && change.action() != ChangeAction.REPORT) {
-        resources.add(change.kind().word());
-      }
-    }
-    // All other guests matched their entries, so any later change to them counts as drift, not as
-    // part of the commit.
-    for (UnreadPart unseen : now.plan().coverage().unseen()) {
+    List<Answer> declined = now.reviewed().declined();
+    return AgentState.Remaining.of(
+        open.withCommitsOf(wanted),
+        questions().isEmpty() && declined.isEmpty()
+            ? null
+            : new AgentState.Questions(
+                questions().stream().map(Question::question).toList(),
+                declined.stream().map(one -> one.question().id()).toList()));
+  }
+
+  private RequestedFields guests(RequestedFields wanted) {
+    Plan plan = now.plan();
+    var stuck = new TreeSet<Integer>();
+    plan.obstacles().stream().map(Obstacle::vmid).filter(Objects::nonNull).forEach(stuck::add);
+    for (UnreadPart unseen : plan.coverage().unseen()) {
       if (unseen.about().address().isGuest()) {
-        guests.add(unseen.about().address().vmid());
-      } else {
-        wanted.resources().stream()
-            .filter(resource -> !resource.equals(ResourceKinds.GUESTS))
-            .forEach(resource -> resources.add(resource.word()));
+        stuck.add(unseen.about().address().vmid());
       }
     }
-    return new AgentState.Remaining(guests, resources);
+    var busy = new TreeSet<Integer>();
+    plan.steps().stream().filter(Step::onGuest).forEach(step -> busy.add(step.vmid()));
+    var open = new TreeMap<String, FieldSelection>();
+    for (Change change : plan.changes()) {
+      Integer vmid = change.vmid();
+      if (vmid != null
+          && !stuck.contains(vmid)
+          && (busy.contains(vmid)
+              || change.action() == ChangeAction.GONE
+              || waitsForWindow(change, vmid))) {
+        open.put(vmid.toString(), GuestValues.open(wanted.ofGuest(vmid), change));
+      }
+    }
+    return wanted.ofGuests(stuck).and(RequestedFields.of(ObjectKind.GUESTS, open));
+  }
+
+  /** True if the agent restarts the guest once the maintenance window opens. */
+  private boolean waitsForWindow(Change change, int vmid) {
+    DesiredGuest entry = now.desired().guest(vmid);
+    WindowState window = now.request().window();
+    return change.waits()
+        && entry != null
+        && entry.restart() == DesiredGuest.Restart.WINDOW
+        && !window.open()
+        && window.opens() != null;
+  }
+
+  private RequestedFields objects(RequestedFields wanted, ResourceKind<?> kind) {
+    Plan plan = now.plan();
+    if (plan.coverage().unseen().stream().anyMatch(one -> !one.about().address().isGuest())) {
+      return wanted.ofKind(kind.object());
+    }
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row != null) {
+      return new RequestedObjects(row, wanted).open(plan);
+    }
+    boolean differs =
+        plan.changes().stream()
+            .anyMatch(one ->
+                one.kind().equals(kind.object())
+                    && !one.waits()
+                    && one.action() != ChangeAction.REPORT);
+    return differs ? wanted.ofKind(kind.object()) : RequestedFields.NONE;
   }
 
   /** Returns the questions that a person has to answer, excluding those that were declined. */
   List<Question> questions() {
-    return now.reviewed().choices().stream().filter(one -> declined(one).isEmpty()).toList();
-  }
-
-  private Optional<Answer> declined(Question question) {
-    return declines.stream().filter(one -> one.answers(question)).findFirst();
+    return now.reviewed().undecided();
   }
 
   /** Returns a sentence for each declined change. */
-  private List<String> declined() {
-    return now.reviewed().choices().stream()
-        .flatMap(one -> declined(one).stream())
-        .map(one -> "declined by " + one.by() + ": " + one.question().question())
-        .toList();
+  List<String> declined() {
+    return now.reviewed().declined().stream().map(one -> declined(one, settings)).toList();
+  }
+
+  static String declined(Answer decline, Workspace settings) {
+    return "declined by %s, %s: %s. To be asked again: %s"
+        .formatted(
+            decline.by(),
+            new DateText(ZoneId.systemDefault(), decline.at(), false).moment(decline.at()),
+            decline.question().question(),
+            settings.command("approve --withdraw " + decline.question().id()));
+  }
+
+  /** Returns a sentence for each guest whose new values wait for a person to restart it. */
+  static List<String> restarts(PlanningResult planned, Workspace settings) {
+    List<String> lines = new ArrayList<>();
+    for (Change change : planned.plan().changes()) {
+      Integer vmid = change.vmid();
+      if (vmid != null && change.action() == ChangeAction.PENDING && change.waits()) {
+        lines.add(
+            change.subject()
+                + " waits for a restart: "
+                + settings.command(PendingRestart.command(vmid, planned.inventory())));
+      }
+    }
+    return lines;
   }
 
   /**
@@ -109,13 +177,15 @@ record CommitResult(
   SyncStatus status(AgentState.Remaining remaining, @Nullable String approve, Instant at) {
     List<String> failed = failed();
     List<String> held = held();
+    List<String> declined = declined();
+    List<String> kept = Stream.concat(held.stream(), declined.stream()).toList();
     if (!failed.isEmpty()) {
       return status(
           SyncStatus.State.FAILED,
           "is partly applied: "
               + CountedNouns.of(failed.size(), "step")
               + " failed. The rest will be retried.",
-          Stream.concat(failed.stream(), held.stream()).toList(),
+          Stream.concat(failed.stream(), kept.stream()).toList(),
           at);
     }
     if (approve != null) {
@@ -125,37 +195,46 @@ record CommitResult(
           StatusSentence.of("needs approval for " + CountedNouns.of(asked.size(), "change"))
               .typed(": " + approve)
               .and("." + rest(held)),
-          Stream.concat(asked.stream(), held.stream()).toList(),
+          Stream.concat(asked.stream(), kept.stream()).toList(),
           at);
     }
-    if (!held.isEmpty()
-        && held.size() == remaining.guests().size()
-        && remaining.resources().isEmpty()) {
-      return status(SyncStatus.State.WAITS, "is applied" + exceptFor(held) + ".", held, at);
-    }
-    List<String> declined = declined();
-    if (!declined.isEmpty() && declined.size() == remaining.guests().size()) {
+    int open = remaining.guests().size() + remaining.resources().size();
+    if (!kept.isEmpty() && kept.size() >= open) {
       return status(
-          SyncStatus.State.WAITS,
-          "is applied except for "
-              + CountedNouns.of(declined.size(), "declined change")
-              + ". Declined changes aren't retried until a new commit arrives or someone approves them.",
-          declined,
+          held.isEmpty() ? SyncStatus.State.DECLINED : SyncStatus.State.WAITS,
+          "is applied" + exceptFor(held) + ".",
+          kept,
+          at);
+    }
+    long late =
+        now.plan().changes().stream()
+            .filter(one ->
+                one.vmid() != null
+                    && one.action() == ChangeAction.PENDING
+                    && waitsForWindow(one, one.vmid()))
+            .count();
+    if (late > 0 && late == open) {
+      return status(
+          SyncStatus.State.SCHEDULED,
+          "is applied; "
+              + CountedNouns.of(late, "guest restarts", "guests restart")
+              + " in the maintenance window.",
+          List.of(),
           at);
     }
     if (!remaining.isEmpty()) {
       return status(
           SyncStatus.State.WAITS,
           "is applied except for "
-              + CountedNouns.of(remaining.guests().size() + remaining.resources().size(), "object")
+              + CountedNouns.of(open - declined.size(), "object")
               + ", which will be retried automatically.",
-          obstacles(),
+          Stream.concat(obstacles().stream(), declined.stream()).toList(),
           at);
     }
     return status(
         SyncStatus.State.APPLIED,
         (again ? "is applied again after a manual change: " : "is applied: ") + done() + ".",
-        List.of(),
+        restarts(now, settings),
         at);
   }
 
@@ -216,8 +295,15 @@ record CommitResult(
         .toList();
   }
 
-  private static String exceptFor(List<String> held) {
-    return held.isEmpty() ? "" : " except for " + CountedNouns.of(held.size(), "held guest");
+  private String exceptFor(List<String> held) {
+    List<String> parts = new ArrayList<>();
+    if (!held.isEmpty()) {
+      parts.add(CountedNouns.of(held.size(), "held guest"));
+    }
+    if (!declined().isEmpty()) {
+      parts.add(CountedNouns.of(declined().size(), "declined change"));
+    }
+    return parts.isEmpty() ? "" : " except for " + String.join(" and ", parts);
   }
 
   private List<String> obstacles() {

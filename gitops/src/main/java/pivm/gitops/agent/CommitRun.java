@@ -5,19 +5,24 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKind;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.EntryErrors;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.CausingCommit;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
@@ -26,9 +31,17 @@ import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.DateText;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
+import pivm.gitops.git.GitException;
+import pivm.gitops.git.RepositoryMirror;
+import pivm.gitops.reason.GuestReasons;
+import pivm.gitops.reason.ReasonFinder;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -50,9 +63,8 @@ record CommitRun(
         NetworkConfirmation.NOBODY);
   }
 
-  /** Converts a difference to a request. */
-  Request.Reconcile request(CommitDifference delta) {
-    return Request.Reconcile.unattended(delta.resources(), delta.guests(), settings);
+  private Request.Reconcile request(RequestedFields fields) {
+    return CommitWork.request(fields, settings);
   }
 
   /**
@@ -84,7 +96,7 @@ record CommitRun(
    * @param delta the part to apply
    */
   AgentState apply(
-      CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal shutdown)
+      CommitTree tree, RequestedFields delta, AgentState state, ShutdownSignal shutdown)
       throws InterruptedException {
     Commit commit = tree.commit();
     if (delta.isEmpty()) {
@@ -125,17 +137,18 @@ record CommitRun(
    * can view its plan, approve the plan, or apply it immediately.
    */
   private AgentState schedule(
-      CommitTree tree, CommitDifference delta, AgentState state, WindowState window)
+      CommitTree tree, RequestedFields delta, AgentState state, WindowState window)
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
       PreparedPlan prepared = manager.plan(request(delta));
       CommitResult predicted =
-          CommitResult.of(
-              commit, false, new ApplyOutcome(prepared, null, null), manager.answers().declines());
-      AgentState.Remaining remaining = predicted.left(delta);
-      if (remaining.isEmpty()) {
+          CommitResult.of(commit, false, new ApplyOutcome(prepared, null, null), settings);
+      AgentState.Remaining remaining = predicted.left(delta, RequestedFields.NONE);
+      if (remaining.isEmpty()
+          || predicted.declined().size()
+              == remaining.guests().size() + remaining.resources().size()) {
         return state.applied(commit.id(), remaining, predicted.status(remaining, null, now), now);
       }
       manager.approvals().keep(prepared);
@@ -173,23 +186,30 @@ record CommitRun(
     return SyncStatus.of(
         SyncStatus.State.SCHEDULED,
         sentence.typed(" To apply it now: " + settings.command("gitops run --once --now")),
-        asked,
+        Stream.concat(asked.stream(), predicted.declined().stream()).toList(),
         time.now());
   }
 
   private AgentState run(
-      CommitTree tree, CommitDifference delta, AgentState state, ShutdownSignal shutdown)
+      CommitTree tree, RequestedFields delta, AgentState state, ShutdownSignal shutdown)
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
-    Request request = request(delta);
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
-      approvedFirst(manager, delta, shutdown);
-      ApplyOutcome outcome =
-          manager.apply(request, List.of(), new UnattendedClient(shutdown, events));
+      var history = new History(manager.context().store());
+      RequestedFields wanted = delta.and(leftStopped(history, state.tried(), delta));
+      Request request = request(wanted);
+      approvedFirst(tree, manager, wanted, shutdown);
+      ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
-      CommitResult applied = CommitResult.of(commit, again, outcome, manager.answers().declines());
-      AgentState.Remaining remaining = applied.left(delta);
+      CommitResult applied = CommitResult.of(commit, again, outcome, settings);
+      RunResult run = outcome.run();
+      AgentState.Remaining remaining =
+          applied.left(
+              wanted,
+              run == null || run.succeeded()
+                  ? RequestedFields.NONE
+                  : leftStopped(history, now, wanted));
       String approve =
           applied.questions().isEmpty()
               ? null
@@ -199,6 +219,71 @@ record CommitRun(
     } catch (PivmException | ProxmoxException refused) {
       return refused(commit, state, refused);
     }
+  }
+
+  /** Looks for half-done restarts in the last run, if it applied commits and is recent enough. */
+  private static RequestedFields leftStopped(
+      History history, Instant since, RequestedFields wanted) {
+    for (Run last : history.latestFirst()) {
+      JournalRecord.RunStarted start = last.started();
+      boolean counts = start != null && start.commit() != null && !start.at().isBefore(since);
+      return counts ? CommitWork.leftStopped(last, wanted) : RequestedFields.NONE;
+    }
+    return RequestedFields.NONE;
+  }
+
+  /** Makes one run, in the name of the commit that causes it. */
+  private ApplyOutcome apply(
+      CommitTree tree, ClusterManager manager, RequestedFields fields, ShutdownSignal shutdown)
+      throws InterruptedException {
+    Request request = request(fields);
+    var client = new UnattendedClient(shutdown, events);
+    Commit cause = cause(tree, manager, fields);
+    if (cause.equals(tree.commit())) {
+      return manager.apply(request, List.of(), client);
+    }
+    try (ClusterManager named = ClusterManager.open(tree.workspace(), caller(cause))) {
+      named.declared().startFrom(manager.declared());
+      return named.apply(request, List.of(), client);
+    }
+  }
+
+  private Commit cause(CommitTree tree, ClusterManager manager, RequestedFields fields)
+      throws InterruptedException {
+    List<RequestedFields.CommitPart> parts = fields.commits();
+    String id =
+        parts.size() == 1
+            ? parts.getFirst().commit()
+            : parts.isEmpty()
+                ? declaring(tree, manager.plan(request(fields)).planned())
+                : CausingCommit.of(manager.plan(request(fields)));
+    if (id == null || (id.equals(tree.commit().id()) && parts.size() < 2)) {
+      return tree.commit();
+    }
+    try {
+      RepositorySettings repository = RepositorySettings.of(settings);
+      RepositoryMirror mirror = repository.mirror();
+      Commit found = mirror.find(id);
+      return found == null ? tree.commit() : repository.proposed().with(mirror, found, null);
+    } catch (GitException unreadable) {
+      return tree.commit();
+    }
+  }
+
+  /** Returns the commit that declared the values which a plan restores; null if it isn't known. */
+  private static @Nullable String declaring(CommitTree tree, PlanningResult planned)
+      throws InterruptedException {
+    for (Change change : planned.plan().changes()) {
+      DesiredGuest entry = change.vmid() == null ? null : planned.desired().guest(change.vmid());
+      if (entry != null) {
+        List<String> paths = change.fields().stream().map(FieldChange::path).limit(1).toList();
+        return ReasonFinder.commits(tree.workspace(), entry, paths).stream()
+            .map(GuestReasons.Origin::id)
+            .findFirst()
+            .orElse(null);
+      }
+    }
+    return null;
   }
 
   private AgentState refused(Commit commit, AgentState state, RuntimeException refused) {
@@ -217,7 +302,7 @@ record CommitRun(
    * needs a new approval, but that must not delay the changes that are already approved.
    */
   private void approvedFirst(
-      ClusterManager manager, CommitDifference delta, ShutdownSignal shutdown)
+      CommitTree tree, ClusterManager manager, RequestedFields delta, ShutdownSignal shutdown)
       throws InterruptedException {
     var approved = new TreeSet<Integer>();
     for (Answer approval : manager.answers().approvals()) {
@@ -225,11 +310,7 @@ record CommitRun(
     }
     approved.retainAll(delta.guests());
     if (!approved.isEmpty() && !approved.equals(delta.guests())) {
-      var guests = new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS));
-      manager.apply(
-          request(new CommitDifference(approved, guests, 0)),
-          List.of(),
-          new UnattendedClient(shutdown, events));
+      apply(tree, manager, delta.ofGuests(approved).withCommitsOf(delta), shutdown);
     }
   }
 

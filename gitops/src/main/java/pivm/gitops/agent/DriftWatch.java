@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
@@ -21,6 +24,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DateText;
 import pivm.engine.run.history.DriftLog;
@@ -45,7 +49,9 @@ record DriftWatch(CommitRun runs, Store store) {
     DesiredState declared = tree.declared();
     var compared = new TreeSet<Integer>();
     declared.guests().forEach(guest -> compared.add(guest.vmid()));
-    compared.removeAll(state.left().guests());
+    RequestedFields left = state.requested();
+    // Other guests that wait for a commit may have manual changes in other fields.
+    compared.removeIf(vmid -> left.ofGuest(vmid).has("power") || left.ofGuest(vmid).isAll());
     Instant now = runs.time().now();
     var kinds = new TreeSet<ResourceKind<?>>(tree.declaredCollections());
     kinds.removeIf(kind -> state.left().resources().contains(kind.word()));
@@ -55,7 +61,7 @@ record DriftWatch(CommitRun runs, Store store) {
     if (kinds.isEmpty()) {
       return state.compared(state.outcome(), now);
     }
-    var all = new CommitDifference(compared, kinds, 0);
+
     PlanningResult planned;
     SortedSet<Integer> corrected;
     SortedSet<Field> differ;
@@ -63,18 +69,22 @@ record DriftWatch(CommitRun runs, Store store) {
     var log = new DriftLog(store);
     try (ClusterManager manager =
         ClusterManager.open(tree.workspace(), runs.caller(tree.commit()))) {
-      planned = manager.plan(runs.request(all)).planned();
+      planned =
+          manager.plan(Request.Reconcile.unattended(kinds, compared, runs.settings())).planned();
       corrected = corrected(manager);
       Workspace settings = runs.settings();
       BackupCoverage.notify(manager, planned.inventory(), ClusterName.notices(settings), "");
       differ = DriftLog.fields(planned.plan());
-      since = log.seen(differ, compared, now);
+      since = new TreeMap<>(log.seen(differ, compared, planned.inventory(), now));
+      differ.removeIf(field -> GuestValues.covers(left.ofGuest(field.vmid()), field.path()));
+      since.keySet().retainAll(differ);
       if (!differ.isEmpty()) {
         manager.authors(planned.inventory());
       }
     }
     SortedSet<Field> back = new TreeSet<>(differ);
-    back.removeIf(field -> !corrected.contains(field.vmid()));
+    back.removeIf(
+        field -> !corrected.contains(field.vmid()) || state.left().guests().contains(field.vmid()));
     // Don't revert the same field again: a person or program keeps changing it, so someone has to
     // resolve the conflict.
     back.stream()
@@ -87,7 +97,7 @@ record DriftWatch(CommitRun runs, Store store) {
       var guests = new TreeSet<Integer>();
       back.forEach(field -> guests.add(field.vmid()));
       // Include the commit's unapplied changes, so that they stay pending.
-      CommitDifference both = new CommitDifference(guests, new TreeSet<>(), 0).and(state.left());
+      RequestedFields both = left.and(RequestedFields.allOf(guests));
       return runs.apply(tree, both, state, shutdown).comparedAt(now);
     }
     return state.compared(status(tree, planned, since, state, now), now);
@@ -136,8 +146,19 @@ record DriftWatch(CommitRun runs, Store store) {
           objects.stream().limit(MOST_DETAILS).toList(),
           now);
     }
+    SyncStatus outcome = state.outcome();
+    if (guests.isEmpty() && outcome.state() == SyncStatus.State.APPLIED) {
+      // Somebody may have done the restarts that the status mentions.
+      List<String> restarts = CommitResult.restarts(planned, runs.settings());
+      return new SyncStatus(
+          outcome.state(),
+          outcome.sentence(),
+          outcome.plain(),
+          outcome.details().stream().filter(restarts::contains).toList(),
+          outcome.since());
+    }
     if (guests.isEmpty()) {
-      return state.outcome().state() == SyncStatus.State.DIFFERS
+      return outcome.state() == SyncStatus.State.DIFFERS
           ? SyncStatus.of(
               SyncStatus.State.APPLIED, "Commit " + tree.commit().title() + " is applied.", now)
           : state.outcome();

@@ -48,7 +48,8 @@ public record FollowPreview(
           head,
           tree.workspace(),
           Request.Reconcile.unattended(
-              new TreeSet<>(ResourceKinds.planned()), new TreeSet<>(), settings),
+                  new TreeSet<>(ResourceKinds.planned()), new TreeSet<>(), settings)
+              .askingRestarts(),
           tree.declared());
     } catch (CommitRefusal refusal) {
       throw failure(refusal);

@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.report.DateText;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -204,10 +204,9 @@ public final class GitAgent {
       DesiredState now = next.declared();
       CommitTree before = checks.applied(state);
       DesiredState was = before == null ? null : before.declaredIfValid();
-      CommitDifference delta =
-          before == null || was == null
-              ? CommitDifference.all(now)
-              : delta(next, now, before, was, state);
+      refuseEmpty(next, now, was, state);
+      RequestedFields own = CommitWork.between(before, was, next, now);
+      RequestedFields delta = state.requested().and(own.from(checks.parts(before, next, own)));
       AgentState held = runs.check(next, was, now, state);
       if (held != null) {
         return held;
@@ -227,11 +226,11 @@ public final class GitAgent {
     }
   }
 
-  /** Returns the differences between the latest commit and the one last applied. */
-  private CommitDifference delta(
-      CommitTree next, DesiredState now, CommitTree before, DesiredState was, AgentState state)
-      throws CommitRefusal, IOException {
-    if (now.guests().isEmpty()
+  private void refuseEmpty(
+      CommitTree next, DesiredState now, @Nullable DesiredState was, AgentState state)
+      throws CommitRefusal {
+    if (was != null
+        && now.guests().isEmpty()
         && !was.guests().isEmpty()
         && !next.commit().id().equals(state.accepted())) {
       throw new CommitRefusal(
@@ -246,7 +245,6 @@ public final class GitAgent {
                       + settings.command("gitops resume " + next.commit().shortId())),
           List.of());
     }
-    return CommitDifference.between(was, before.folder(), now, next.folder()).and(state.left());
   }
 
   /**
@@ -255,9 +253,10 @@ public final class GitAgent {
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
+    var answers = new AnswerStore(store);
     boolean approved =
-        new AnswerStore(store)
-            .approvals().stream().anyMatch(one -> one.at().isAfter(state.tried()));
+        answers.approvals().stream().anyMatch(one -> one.at().isAfter(state.tried()))
+            || state.isAnswered(answers.declines());
     boolean again =
         !state.left().isEmpty()
             && (approved || worked(state) || runs.opened(state.tried()) || state.due(time.now()));
@@ -272,9 +271,7 @@ public final class GitAgent {
       runs.settle(applied, shutdown);
     }
     if (again) {
-      CommitDifference left =
-          new CommitDifference(new TreeSet<>(), new TreeSet<>(), 0).and(state.left());
-      return runs.apply(applied, left, state, shutdown);
+      return runs.apply(applied, state.requested(), state, shutdown);
     }
     try {
       return drift.check(applied, state, shutdown);

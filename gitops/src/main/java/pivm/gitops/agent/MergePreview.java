@@ -1,7 +1,5 @@
 package pivm.gitops.agent;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
@@ -26,6 +25,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.ReviewRequest;
@@ -97,15 +97,13 @@ public record MergePreview(
     CommitTree next = tree(after);
     GuestCountLimit.check(next.folder());
     Comparison comparison = Comparison.of(tree(before), next);
-    CommitDifference delta = comparison.delta();
+    RequestedFields delta = comparison.delta();
     if (delta.isEmpty()) {
       return null;
     }
     try (ClusterManager manager = ClusterManager.open(next.workspace(), caller(after))) {
       PlanningResult planned =
-          manager
-              .plan(Request.Reconcile.unattended(delta.resources(), delta.guests(), settings))
-              .planned();
+          manager.plan(CommitWork.request(delta, settings).askingRestarts()).planned();
       next.check(comparison.was(), comparison.now(), planned.inventory());
       return planned;
     } catch (CommitRefusal wrong) {
@@ -148,7 +146,8 @@ public record MergePreview(
     } catch (CommitRefusal wrong) {
       throw wrong.failure();
     }
-    SortedSet<Integer> guests = CommitDifference.changed(was, now);
+    RequestedFields fields = GuestValues.between(was, now);
+    SortedSet<Integer> guests = fields.guests();
     if (guests.isEmpty()) {
       return null;
     }
@@ -157,7 +156,7 @@ public record MergePreview(
     try (ClusterManager manager = ClusterManager.open(base.workspace(), caller(after))) {
       PipelineContext context = manager.context();
       var planner = new Planner(List.of(new GuestPlanner()));
-      PlanOptions options = new Pipeline(context).options();
+      PlanOptions options = new Pipeline(context).options().with(fields).asking(guests);
       DesiredState changed = now.only(guests);
       Inventory first = context.observer().observe(ObservationRequest.of(seen));
       // The safety rails need the snapshots and storages.
@@ -198,7 +197,7 @@ public record MergePreview(
    *
    * @param was null if there is no earlier commit, or it can't be read
    */
-  private record Comparison(@Nullable DesiredState was, DesiredState now, CommitDifference delta) {
+  private record Comparison(@Nullable DesiredState was, DesiredState now, RequestedFields delta) {
 
     /**
      * @throws PivmException if the manifests of the later commit have errors
@@ -207,17 +206,9 @@ public record MergePreview(
       try {
         DesiredState now = next.declared();
         DesiredState was = before == null ? null : before.declaredIfValid();
-        return new Comparison(
-            was,
-            now,
-            before == null || was == null
-                ? CommitDifference.all(now)
-                : CommitDifference.between(was, before.folder(), now, next.folder()));
+        return new Comparison(was, now, CommitWork.between(before, was, next, now));
       } catch (CommitRefusal wrong) {
         throw wrong.failure();
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException(
-            "the folder for checked-out manifests can't be used", unreadable);
       }
     }
   }

@@ -22,6 +22,8 @@ public record SyncStatus(
     APPLIED,
     /** Part of the commit needs a person's approval; the rest is applied. */
     NEEDS_APPROVAL,
+    /** A person has declined part of the commit; the rest is applied. */
+    DECLINED,
     /** The newest commit is applied, but guests have been changed manually since then. */
     DIFFERS,
     /** The commit is waiting for the maintenance window. */

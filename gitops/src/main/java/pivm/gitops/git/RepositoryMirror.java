@@ -235,6 +235,22 @@ public final class RepositoryMirror {
         local(List.of("log", "-z", "-" + most, FORM, earlier + ".." + later.id(), "--")).text());
   }
 
+  /** Like {@link #between}, but leaves out the commits of merged branches. */
+  public List<Commit> firstParents(String earlier, Commit later, int most)
+      throws GitException, InterruptedException {
+    return commits(
+        local(
+                List.of(
+                    "log",
+                    "-z",
+                    "--first-parent",
+                    "-" + most,
+                    FORM,
+                    earlier + ".." + later.id(),
+                    "--"))
+            .text());
+  }
+
   /** Parses the commits that {@code git log -z} prints in the format {@link #FORM}. */
   static List<Commit> commits(String log) {
     var commits = new ArrayList<Commit>();

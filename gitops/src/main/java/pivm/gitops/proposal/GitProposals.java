@@ -87,6 +87,14 @@ public final class GitProposals implements Proposals {
   }
 
   @Override
+  public boolean descends(String later, String earlier) throws InterruptedException {
+    return use(preview -> {
+      Commit found = preview.mirror().find(later);
+      return found != null && preview.mirror().descends(found, earlier);
+    });
+  }
+
+  @Override
   public String commitPage(String id) {
     String url = settings.settings().text(GitKeys.URL);
     return url == null

@@ -85,6 +85,9 @@ public interface Proposals {
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 
+  /** True if a fetched commit is the same as another one or descends from it. */
+  boolean descends(String later, String earlier) throws InterruptedException;
+
   /**
    * Returns the address of a commit on the forge; empty if the repository doesn't seem to be on a
    * forge.

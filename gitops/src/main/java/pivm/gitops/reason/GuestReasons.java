@@ -112,9 +112,11 @@ public record GuestReasons(
    * A change that was made outside PIVM.
    *
    * @param at null if not recorded
-   * @param by several users if Proxmox's records fit more than one; empty if not recorded
+   * @param by the user who set the present value; empty if not recorded
+   * @param editors if that user isn't known: those who edited the guest in ways that Proxmox
+   *     doesn't record
    */
-  public record ManualEdit(@Nullable Instant at, List<String> by) {}
+  public record ManualEdit(@Nullable Instant at, List<String> by, List<String> editors) {}
 
   /** The reasons as data. */
   public Json.Obj json() {

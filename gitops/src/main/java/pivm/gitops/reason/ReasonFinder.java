@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NamedGuest;
 import pivm.engine.manager.PlanRecords;
-import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -44,7 +42,7 @@ import pivm.proxmox.schema.GuestKeys;
 
 /** Finds the reasons for a guest's current values. */
 public final class ReasonFinder {
-  private static final Duration RECENT = Duration.ofDays(30);
+  private static final Duration RECENT = LastChange.RECENT;
   private static final int MOST_FIELDS = 5;
   private static final Set<String> NO_CONFIG_KEYS = Set.of("power", "node", "pool");
   private static final String HA_RULES = "ha.rules";
@@ -117,7 +115,7 @@ public final class ReasonFinder {
     Instant recent = manager.context().time().now().minus(RECENT);
     Instant since =
         fields.stream()
-            .map(field -> LastChange.run(guest, field, value(field), own))
+            .map(field -> LastChange.run(guest, field, guest.value(field), own))
             .map(run -> run == null ? recent : run.at())
             .min(Comparator.naturalOrder())
             .orElse(recent);
@@ -131,10 +129,10 @@ public final class ReasonFinder {
       String obstacle = obstacle(one);
       LastChange last =
           obstacle == null
-              ? LastChange.of(guest, one, value(one), own, activity.entries())
+              ? LastChange.of(guest, one, guest.value(one), own, activity.entries())
               : LastChange.recorded(guest, one, own, activity.entries());
       boolean recorded = last.run() != null && last.run().of(one) != null;
-      if (typed && !named.isEmpty() && declared == null && !recorded && value(one) == null) {
+      if (typed && !named.isEmpty() && declared == null && !recorded && guest.value(one) == null) {
         requireField(one, named.getFirst());
       }
       if (obstacle != null) {
@@ -164,10 +162,10 @@ public final class ReasonFinder {
     }
     OwnChange run = last.run();
     if (field.isEmpty() || NO_CONFIG_KEYS.contains(field)) {
-      return run != null || (!field.isEmpty() && value(field) == null);
+      return run != null || (!field.isEmpty() && guest.value(field) == null);
     }
     return (run != null && run.of(field) != null)
-        || (obstacle(field) == null && value(field) == null);
+        || (obstacle(field) == null && guest.value(field) == null);
   }
 
   /** Returns the reason why a field's value is unknown; null if it is known. */
@@ -235,26 +233,6 @@ public final class ReasonFinder {
     return fields.isEmpty() ? List.of("") : fields;
   }
 
-  /**
-   * Returns the value that will apply after a restart if a change is pending, and otherwise the
-   * current value.
-   */
-  private @Nullable String value(String field) {
-    GuestConfig config = guest.config();
-    HaResource ha = guest.ha();
-    return switch (field) {
-      case "" -> null;
-      case "power" -> guest.power().name().toLowerCase(Locale.ROOT);
-      case "node" -> guest.node();
-      case "pool" -> guest.pool();
-      case "ha.state" -> ha == null ? null : ha.state();
-      case "ha.failback" -> ha == null ? null : Objects.toString(ha.failback(), null);
-      case "ha.max_restart" -> ha == null ? null : Objects.toString(ha.maxRestart(), null);
-      case "ha.max_relocate" -> ha == null ? null : Objects.toString(ha.maxRelocate(), null);
-      default -> config == null ? null : config.next(field);
-    };
-  }
-
   private Reason reason(String field, @Nullable Declared declared, LastChange last) {
     boolean read = obstacle(field) == null;
     GuestConfig config = guest.config();
@@ -262,13 +240,13 @@ public final class ReasonFinder {
     return new Reason(
         field,
         read,
-        read ? redacted(field, value(field)) : null,
+        read ? redacted(field, guest.value(field)) : null,
         config != null && config.pending().containsKey(field)
             ? new PendingValue(redacted(field, config.value(field)))
             : null,
         declared,
         last.run() == null ? null : run(last.run(), field),
-        manual == null ? null : new ManualEdit(manual.at(), manual.by()));
+        manual == null ? null : new ManualEdit(manual.at(), manual.by(), manual.editors()));
   }
 
   private static @Nullable String redacted(String field, @Nullable String value) {

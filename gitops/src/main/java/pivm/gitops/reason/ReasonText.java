@@ -69,6 +69,11 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
           "Changed manually"
               + (edit.at() == null ? "" : " " + dates.moment(edit.at()))
               + (edit.by().isEmpty() ? ", user not recorded" : people(" by ", edit.by(), " or ")));
+      if (!edit.editors().isEmpty()) {
+        lines.add(
+            people("Proxmox logged edits of this guest by ", edit.editors(), " and ")
+                + ", but not which settings they changed");
+      }
     }
     if (run != null) {
       String set = run(run, one.field());

@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -23,6 +24,7 @@ import pivm.engine.observe.EarlierObservation;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanReport;
+import pivm.engine.run.history.DriftLog;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.TimeSource;
@@ -273,7 +275,10 @@ final class ClusterCache {
     View before = cached.value();
     boolean old = !cached.isFresh(USABLE);
     View view = planned(ALL, before, before == null ? null : earlier(cached, before));
-    if (before != null && (old || !before.report().id().equals(view.report().id()))) {
+    if (before != null
+        && (old
+            || !before.report().id().equals(view.report().id())
+            || !before.next().declines().equals(view.next().declines()))) {
       changes.note();
     }
     return view;
@@ -315,10 +320,14 @@ final class ClusterCache {
       PreparedPlan prepared = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
       PlanningResult planned = prepared.planned();
       declared = manager.declared();
+      if (request.equals(ALL)) {
+        findAuthors(manager, planned, now);
+      }
       NextChanges next =
           request.equals(ALL)
-              ? NextChanges.of(planned, store)
-              : new NextChanges(planned, NextChanges.report(planned), new TreeSet<>(), List.of());
+              ? NextChanges.of(planned, manager)
+              : new NextChanges(
+                  planned, NextChanges.report(planned), new TreeSet<>(), List.of(), null);
       var dates = new DateText(ZoneId.systemDefault(), now, false);
       return new View(
           prepared,
@@ -333,6 +342,20 @@ final class ClusterCache {
               : before.fullObservation(),
           manager.workspace().settings().healthLimits(),
           manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS));
+    }
+  }
+
+  /** Looks up who made new manual changes, so that pages name the same users as the commands. */
+  private static void findAuthors(ClusterManager manager, PlanningResult planned, Instant now)
+      throws InterruptedException {
+    try {
+      var log = new DriftLog(manager.context().store());
+      log.seen(planned.plan(), planned.inventory(), now);
+      if (log.hasUnasked()) {
+        manager.authors(planned.inventory());
+      }
+    } catch (UncheckedIOException unwritable) {
+      // Without a store, nobody is named.
     }
   }
 

@@ -41,7 +41,7 @@ final class ClusterIndex {
    */
   private boolean isAhead(ClusterCache.View view) {
     String commit = board.isRecent(RECORDING) ? board.commit(view.store()) : "";
-    return !view.commit().startsWith(commit);
+    return !view.commit().startsWith(commit) && !commits.descends(view.commit(), commit);
   }
 
   private GuestOverview compared() {

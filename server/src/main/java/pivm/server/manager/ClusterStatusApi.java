@@ -103,10 +103,10 @@ record ClusterStatusApi(ClusterCache cache) {
       case UNREACHABLE -> Group.UNREACHABLE;
       case NO_QUORUM, NODE_OFFLINE -> Group.NODE_DOWN;
       case APPROVAL -> Group.APPROVAL;
-      case FAULTY_COMMIT, BLOCKED, DIFFERS -> Group.DIFFERS;
+      case FAULTY_COMMIT, BLOCKED, DIFFERS, DECLINED -> Group.DIFFERS;
       case OUT_OF_SERVICE -> Group.AT_RISK;
       case UNCHECKED -> Group.NOT_KNOWN;
-      case SCHEDULED, WELL -> Group.WELL;
+      case PENDING, SCHEDULED, WELL -> Group.WELL;
     };
   }
 

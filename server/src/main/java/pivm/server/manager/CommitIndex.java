@@ -31,6 +31,7 @@ final class CommitIndex {
   private static final int MOST_FIELDS = 5;
 
   private final Map<String, Origin> known = new ConcurrentHashMap<>();
+  private final Map<List<String>, Boolean> descent = new ConcurrentHashMap<>();
   private final BackgroundReadings side;
   private volatile @Nullable Proposals repository;
 
@@ -60,6 +61,25 @@ final class CommitIndex {
         Objects.requireNonNullElse(origin.mergedBy(), ""),
         origin.at(),
         page(origin.id()));
+  }
+
+  /** True if a commit contains an earlier one. */
+  boolean descends(String later, String earlier) {
+    Proposals followed = repository;
+    if (descent.size() >= MOST) {
+      descent.clear();
+    }
+    return followed != null
+        && descent.computeIfAbsent(
+            List.of(later, earlier),
+            _ -> {
+              try {
+                return followed.descends(later, earlier);
+              } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted", interrupted);
+              }
+            });
   }
 
   private String page(String id) {

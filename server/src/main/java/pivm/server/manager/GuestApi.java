@@ -26,18 +26,20 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PlanDetails;
 import pivm.engine.report.PlanGroup;
+import pivm.engine.report.PlanReport;
 import pivm.engine.report.ScreenStyle;
-import pivm.gitops.agent.AgentState;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -50,6 +52,7 @@ import pivm.server.service.GuestView.HoldView;
 import pivm.server.service.GuestView.RestorePoint;
 import pivm.server.service.LoadView;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.PlanView;
 import pivm.server.service.RequestResult;
 import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
@@ -114,17 +117,19 @@ final class GuestApi implements GuestService {
         FieldReasons.of(cache, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
-        // While a commit is still being applied, the differences it causes don't count as manual
-        // changes.
-        AgentState.of(view.store()).left().guests().contains(vmid) ? null : fleet.since().get(vmid),
+        fleet.since().get(vmid),
         fleet.by().getOrDefault(vmid, ""),
+        requested(view, details.guest(), entry),
+        line.state() == GuestState.PENDING ? PendingRestarts.of(view, vmid, rights) : null,
         notes(
             view,
             rights,
             vmid,
             line.state() == GuestState.BLOCKED || line.state() == GuestState.HELD),
         PlanDetails.of(
-            view.report(), vmid, new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates())),
+            report(view, vmid),
+            vmid,
+            new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates())),
         held(view, entry),
         details.saved(),
         rights.has("/vms/" + vmid, "VM.Backup")
@@ -184,6 +189,33 @@ final class GuestApi implements GuestService {
                 false, "There is no guest " + vmid + ", or you don't have permission to see it."));
   }
 
+  /** Returns the plan of the commit if it changes the guest, and otherwise that of a reset. */
+  private static PlanReport report(ClusterCache.View view, int vmid) {
+    return view.next().isRequested(vmid) ? view.next().report() : view.report();
+  }
+
+  private static GuestView.@Nullable Requested requested(
+      ClusterCache.View view, ObservedGuest guest, @Nullable DesiredGuest entry) {
+    Answer decline = view.next().decline(guest.vmid());
+    if (decline == null && !view.next().isRequested(guest.vmid())) {
+      return null;
+    }
+    List<Change> changes = view.next().report().changes();
+    List<GuestView.Field> fields =
+        GuestFields.of(
+            guest,
+            entry,
+            changes.stream().anyMatch(one -> Objects.equals(one.vmid(), guest.vmid()))
+                ? changes
+                : view.report().changes());
+    return new GuestView.Requested(
+        fields.stream().filter(GuestView.Field::differs).map(GuestView.Field::name).toList(),
+        decline == null
+            ? null
+            : new PlanView.GivenAnswer(
+                decline.question().key(), decline.by(), decline.at(), false));
+  }
+
   private static List<String> notes(
       ClusterCache.View view, AccessRights rights, int vmid, boolean blocked) {
     List<String> notes = new ArrayList<>();
@@ -192,7 +224,7 @@ final class GuestApi implements GuestService {
       notes.add(next.title() + ", in the maintenance window.");
     }
     new PlanFilter(view.planned(), rights)
-        .of(PlanGroup.of(view.report(), view.dates())).stream()
+        .of(PlanGroup.of(report(view, vmid), view.dates())).stream()
             .flatMap(group -> group.lines().stream())
             .filter(line -> line.vmids().contains(vmid))
             .forEach(line -> notes.addAll(line.notes()));

@@ -1,6 +1,5 @@
 package pivm.server.manager;
 
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
@@ -74,7 +75,7 @@ record GuestOverview(
         new TreeMap<>(GuestStates.of(view.report(), view.dates()));
     var answered = new TreeSet<>(view.next().manual());
     states.keySet().retainAll(answered);
-    answered.addAll(view.next().declined());
+
     GuestStates.of(view.next().report(), view.dates())
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, StateReason> why = why(view);
@@ -84,7 +85,10 @@ record GuestOverview(
     states.replaceAll((vmid, state) ->
         state == GuestState.DIFFERS && next.contains(vmid)
             ? GuestState.SCHEDULED
-            : state == GuestState.APPROVAL && answered.contains(vmid) ? GuestState.DIFFERS : state);
+            : (state == GuestState.APPROVAL || state == GuestState.DECLINED)
+                    && answered.contains(vmid)
+                ? GuestState.DIFFERS
+                : state);
     List<GuestLine> guests = new ArrayList<>();
     for (ObservedGuest guest : view.planned().inventory().guests().values()) {
       if (!guest.template()) {
@@ -171,15 +175,29 @@ record GuestOverview(
   }
 
   private static Map<Integer, String> by(ClusterCache.View view) {
+    var log = new DriftLog(view.store());
+    Map<Integer, Map<String, List<String>>> fields = new HashMap<>();
+    log.authors()
+        .forEach((field, author) ->
+            fields
+                .computeIfAbsent(field.vmid(), _ -> new TreeMap<>())
+                .computeIfAbsent(author, _ -> new ArrayList<>())
+                .add(field.path()));
+    Map<Integer, Long> all =
+        log.differing().stream()
+            .collect(Collectors.groupingBy(DriftLog.Field::vmid, Collectors.counting()));
     var by = new HashMap<Integer, String>();
-    new DriftLog(view.store())
-        .authors()
-        .forEach((field, author) -> {
-          if (!author.isEmpty()) {
-            by.merge(
-                field.vmid(), author, (one, other) -> one.equals(other) ? one : one + ", " + other);
-          }
-        });
+    // A user is only named for the fields that they set.
+    fields.forEach((vmid, authors) ->
+        by.put(
+            vmid,
+            authors.entrySet().stream()
+                .map(one ->
+                    one.getKey()
+                        + (one.getValue().size() == all.getOrDefault(vmid, 0L)
+                            ? ""
+                            : " (" + String.join(", ", one.getValue()) + ")"))
+                .collect(Collectors.joining(", "))));
     return by;
   }
 
@@ -189,27 +207,29 @@ record GuestOverview(
    */
   private static Map<Integer, Instant> since(ClusterCache.View view) {
     var since = new HashMap<Integer, Instant>();
-    try {
-      new DriftLog(view.store())
-          .seen(view.planned().plan(), view.planned().inventory(), view.dates().now())
-          .forEach((field, first) ->
-              since.merge(field.vmid(), first, (one, other) -> one.isAfter(other) ? one : other));
-    } catch (UncheckedIOException unwritable) {
-      // Without a store, these times are not recorded.
-      return Map.of();
-    }
+    new DriftLog(view.store())
+        .since()
+        .forEach((field, first) ->
+            since.merge(field.vmid(), first, (one, other) -> one.isAfter(other) ? one : other));
+
     return since;
   }
 
   private static Map<Integer, StateReason> why(ClusterCache.View view) {
     var why = new HashMap<Integer, StateReason>();
-    for (PlanGroup group : PlanGroup.of(view.report(), view.dates())) {
-      for (PlanGroup.Line line : group.lines()) {
-        var words = new StateReason(line.word(), line.what());
-        line.vmids().forEach(vmid -> why.putIfAbsent(vmid, words));
-      }
+    for (PlanGroup group : PlanGroup.of(view.next().report(), view.dates())) {
+      explain(group, vmid -> !view.next().manual().contains(vmid), why);
     }
+    PlanGroup.of(view.report(), view.dates()).forEach(group -> explain(group, _ -> true, why));
     return why;
+  }
+
+  private static void explain(
+      PlanGroup group, Predicate<Integer> guests, Map<Integer, StateReason> why) {
+    for (PlanGroup.Line line : group.lines()) {
+      var words = new StateReason(line.word(), line.what());
+      line.vmids().stream().filter(guests).forEach(vmid -> why.putIfAbsent(vmid, words));
+    }
   }
 
   private static GuestLine line(ObservedGuest guest, GuestState state, StateReason why) {

@@ -1,23 +1,29 @@
 package pivm.server.manager;
 
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.engine.manager.approval.AnswerStore;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanReport;
-import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.CommitWork;
 
 /**
  * Selects the differences to apply next. If the cluster follows git, these are the changes
@@ -26,35 +32,68 @@ import pivm.gitops.agent.AgentState;
  *
  * @param manual guests that were changed manually, by VMID
  * @param declines declined questions
+ * @param request the request that applies what is left of the commit; null if nothing is
  */
 record NextChanges(
-    PlanningResult planned, PlanReport report, SortedSet<Integer> manual, List<Answer> declines) {
+    PlanningResult planned,
+    PlanReport report,
+    SortedSet<Integer> manual,
+    List<Answer> declines,
+    Request.@Nullable Reconcile request) {
+
   NextChanges {
     manual = Collections.unmodifiableSortedSet(new TreeSet<>(manual));
     declines = List.copyOf(declines);
   }
 
-  static NextChanges of(PlanningResult all, Store store) {
-    AgentState state = AgentState.of(store);
-    List<Answer> declines = new AnswerStore(store).declines();
-    if (state.applied() == null) {
-      return new NextChanges(all, report(all), new TreeSet<>(), declines);
+  static NextChanges of(PlanningResult all, ClusterManager manager) throws InterruptedException {
+    List<Answer> declines = manager.answers().declines();
+    if (AgentState.of(manager.context().store()).applied() == null) {
+      return new NextChanges(all, report(all), new TreeSet<>(), declines, null);
     }
-    SortedSet<Integer> manual = guests(all.request().plan());
-    manual.removeAll(state.left().guests());
-
-    PlanningResult planned =
-        all.without(others(all.request().plan(), manual, state.left().resources()), manual);
-    return new NextChanges(planned, report(planned), manual, declines);
+    Plan whole = all.request().plan();
+    SortedSet<Integer> manual = guests(whole);
+    PlanningResult still = all.without(whole.steps().stream().map(Step::id).toList(), manual);
+    PreparedPlan open = CommitWork.open(manager);
+    if (open == null) {
+      return new NextChanges(still, report(still), manual, declines, null);
+    }
+    Plan asked = open.planned().request().plan();
+    manual.removeAll(guests(asked));
+    ReviewRequest both = open.planned().request().withPlan(joined(asked, still.request().plan()));
+    PlanningResult planned = open.planned().withReview(both, Rails.review(both));
+    return new NextChanges(
+        planned, report(planned), manual, declines, (Request.Reconcile) open.request());
   }
 
-  /** Returns the guests that are left unchanged because their changes were declined. */
-  SortedSet<Integer> declined() {
-    var guests = new TreeSet<Integer>();
-    planned.reviewed().choices().stream()
-        .filter(one -> declines.stream().anyMatch(decline -> decline.answers(one)))
-        .forEach(one -> guests.add(UserPlan.vmid(one)));
-    return guests;
+  /** Adds what is known about the rest of the cluster to the plan of a commit. */
+  private static Plan joined(Plan asked, Plan still) {
+    List<Change> changes = new ArrayList<>(asked.changes());
+    changes.removeIf(change -> change.action() == ChangeAction.REPORT);
+    Set<String> known = changes.stream().map(Change::subject).collect(Collectors.toSet());
+    still.changes().stream().filter(one -> !known.contains(one.subject())).forEach(changes::add);
+    return new Plan(
+        asked.id(),
+        changes,
+        asked.steps(),
+        Stream.concat(asked.obstacles().stream(), still.obstacles().stream()).distinct().toList(),
+        still.foreign(),
+        still.unknown(),
+        still.coverage(),
+        asked.basis());
+  }
+
+  /** Returns the answer that declined a guest's change; null if there is none. */
+  @Nullable Answer decline(int vmid) {
+    return planned.reviewed().declined().stream()
+        .filter(one -> UserPlan.vmid(one.question()) == vmid)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** True if the applied commit has changes left for a guest. */
+  boolean isRequested(int vmid) {
+    return request != null && request.guests().contains(vmid) && !manual.contains(vmid);
   }
 
   static PlanReport report(PlanningResult planned) {
@@ -77,29 +116,5 @@ record NextChanges(
       }
     }
     return guests;
-  }
-
-  /**
-   * Returns the steps that no commit requests.
-   *
-   * @param kinds the kinds of resource, other than guests, that a commit changes. For any other
-   *     kind, PIVM only downloads the objects that guests need
-   */
-  private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, Set<String> kinds) {
-    var others = new TreeSet<String>();
-    var needed = new HashSet<String>();
-    for (Step step : plan.steps().reversed()) {
-      boolean own =
-          step.onGuest()
-              ? !manual.contains(step.vmid())
-              : (step.operation() instanceof Work work && kinds.contains(work.kind().word()))
-                  || needed.contains(step.id());
-      if (own) {
-        needed.addAll(step.after());
-      } else {
-        others.add(step.id());
-      }
-    }
-    return others;
   }
 }

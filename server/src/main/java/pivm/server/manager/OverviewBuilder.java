@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource;
@@ -17,6 +16,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.ClusterConcern;
@@ -67,6 +68,7 @@ record OverviewBuilder(
       EnumSet.of(
           SyncStatus.State.APPLIED,
           SyncStatus.State.NEEDS_APPROVAL,
+          SyncStatus.State.DECLINED,
           SyncStatus.State.DIFFERS,
           SyncStatus.State.SCHEDULED);
 
@@ -182,6 +184,15 @@ record OverviewBuilder(
     }
     headline.addNamed(ClusterConcern.BLOCKED, names(guests, GuestState.BLOCKED));
     headline.addNamed(ClusterConcern.DIFFERS, names(guests, GuestState.DIFFERS));
+    headline.addNamed(
+        ClusterConcern.DECLINED,
+        view.next().planned().reviewed().declined().stream()
+            .map(Answer::question)
+            .filter(one -> GuestOverview.sees(rights, UserPlan.vmid(one)))
+            .filter(one -> UserPlan.vmid(one) != 0 || rights.everything())
+            .map(Question::name)
+            .toList());
+    headline.addNamed(ClusterConcern.PENDING, names(guests, GuestState.PENDING));
     headline.add(
         ClusterConcern.UNCHECKED,
         guests.stream()
@@ -296,13 +307,13 @@ record OverviewBuilder(
   private List<Drift> drifts(List<GuestLine> guests) {
     ClusterCache.View view = fleet.view();
     List<Drift> drifts = new ArrayList<>();
-    SortedSet<Integer> declined = view.next().declined();
+
     for (GuestLine guest : guests) {
       Instant since = fleet.since().get(guest.vmid());
       if (guest.state() == GuestState.DIFFERS
           && !guest.planned()
           && since != null
-          && !declined.contains(guest.vmid())) {
+          && !view.next().isRequested(guest.vmid())) {
         boolean answers =
             ProposalApi.may(rights, guest.vmid())
                 || rights.has("/vms/" + guest.vmid(), GuestApi.POWER);

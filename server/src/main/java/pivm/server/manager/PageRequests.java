@@ -128,7 +128,7 @@ final class PageRequests {
     }
     var guests = new TreeSet<ResourceKind<?>>();
     guests.add(ResourceKinds.GUESTS);
-    return new Request.Reconcile(guests, vmids);
+    return new Request.Reconcile(guests, vmids).askingRestarts();
   }
 
   /**

@@ -174,7 +174,7 @@ final class PastRuns {
     StepOmission omission = StepOmission.DEPENDENT;
     for (Verdict one : verdicts) {
       boolean applies = one.step() == null || one.step().equals(step);
-      if (applies && one.isBlocked()) {
+      if (applies && (one.isBlocked() || one.isDeclined())) {
         return StepOmission.NONE;
       }
       if (applies && one.result() == Verdict.Result.CONFIRM) {

@@ -123,7 +123,7 @@ final class PlanApi implements PlanService {
     return starter.start(
         new RunStarter.RunOrder(
             visitor,
-            request(request, choice),
+            request(request, choice, view.next()),
             choice,
             hold(visitor, request, view),
             again -> against(visitor, again)),
@@ -139,7 +139,11 @@ final class PlanApi implements PlanService {
   }
 
   /** Restricts an "apply all" request to the selected guests. */
-  private static Request request(PageRequest request, PlanSelection choice) {
+  private static Request request(PageRequest request, PlanSelection choice, NextChanges next) {
+    Request.Reconcile commit = next.request();
+    if (commit != null) {
+      return commit;
+    }
     if (!request.isAll() || !choice.steps().isEmpty()) {
       return PageRequests.request(request);
     }

@@ -43,6 +43,7 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
         sheet.parts(),
         request.isAll() ? requested(commits) : List.of(),
         new OtherNodes(sheet, rights).moves(!seen.commit().isEmpty()),
+        PendingRestarts.of(seen, rights),
         sheet.rooms(),
         sheet.filter().consequences(sheet.planned()),
         noteSections(),
@@ -171,16 +172,30 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
             .filter(row -> row.question() != null && row.question().why().isEmpty())
             .mapToInt(PlanView.Row::size)
             .sum();
+    int declined =
+        sheet.parts().stream()
+            .filter(part -> part.kind() == Kind.DECLINED)
+            .mapToInt(PlanView.Part::size)
+            .sum();
     String answer =
-        !asked.isEmpty()
-            ? asks(may, sheet.open()) + names(asked.stream().map(PlanView.Row::line).toList())
-            : runs
-                ? "Nothing needs your approval"
-                : sheet.report().summary().blocked() > 0
-                    ? "All changes are blocked"
-                    : sheet.report().held() > 0
-                        ? CountedNouns.of(sheet.report().held(), "guest is", "guests are") + " held"
-                        : "There is nothing to do";
+        asked.isEmpty() && declined > 0
+            ? CountedNouns.of(declined, "change was", "changes were") + " declined"
+            : !asked.isEmpty()
+                ? asks(may, sheet.open()) + names(asked.stream().map(PlanView.Row::line).toList())
+                : runs
+                    ? "Nothing needs your approval"
+                    : sheet.report().summary().blocked() > 0
+                        ? "All changes are blocked"
+                        : sheet.report().held() > 0
+                            ? CountedNouns.of(sheet.report().held(), "guest is", "guests are")
+                                + " held"
+                            : sheet.report().waiting().isEmpty()
+                                ? "There is nothing to do"
+                                : CountedNouns.of(
+                                        sheet.report().waiting().size(),
+                                        "change waits",
+                                        "changes wait")
+                                    + " for a restart";
     return request.isAll()
         ? answer
         : PageRequests.title(request, seen.planned().inventory().guest(PageRequests.vmid(request)));

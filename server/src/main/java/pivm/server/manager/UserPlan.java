@@ -178,7 +178,7 @@ final class UserPlan {
       case BLOCKED -> Kind.BLOCKED;
       case FREE, SCHEDULED, APPROVED ->
           permissionCheck.against(steps(line)).isEmpty() ? Kind.FREE : Kind.OTHER;
-      case APPROVAL, TOGETHER, WAITING, HELD, LEFT, UNCHECKED -> Kind.OTHER;
+      case APPROVAL, TOGETHER, DECLINED, WAITING, HELD, LEFT, UNCHECKED -> Kind.OTHER;
     };
   }
 

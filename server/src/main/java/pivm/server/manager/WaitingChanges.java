@@ -6,18 +6,21 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
+import pivm.server.service.RestartOffer;
 
 /**
  * Builds the start page's list of changes that are waiting for a person or are scheduled for later.
@@ -92,7 +95,13 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
             && !NO_ACTION_NEEDED.contains(category)
             && !away
             && waits.size() < MOST_WAITS) {
-          waits.add(single(category, line, next));
+          waits.addAll(
+              category == Category.WAITING && line.steps().isEmpty()
+                  ? restarts(line)
+                  : List.of(
+                      category == Category.DECLINED
+                          ? declined(line)
+                          : single(category, line, next)));
         }
       }
     }
@@ -170,6 +179,48 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
         since(lines),
         "/plan",
         action);
+  }
+
+  /** Offers the restart of each guest, or leads to the plan if there are many. */
+  private List<Wait> restarts(PlanGroup.Line line) {
+    List<RestartOffer> offers =
+        line.vmids().stream()
+            .limit(MOST_NAMED + 1)
+            .map(vmid -> PendingRestarts.of(fleet.view(), vmid, rights))
+            .filter(Objects::nonNull)
+            .toList();
+    if (offers.size() != line.vmids().size() || offers.size() > MOST_NAMED || offers.isEmpty()) {
+      return List.of(single(Category.WAITING, line, ScheduledChanges.NOTHING));
+    }
+    return offers.stream()
+        .map(offer ->
+            new Wait(
+                "a restart",
+                false,
+                offer.name(),
+                "waits: " + line.what(),
+                "",
+                null,
+                offer.request().address(),
+                "Restart"))
+        .toList();
+  }
+
+  private Wait declined(PlanGroup.Line line) {
+    Answer decline =
+        fleet.view().next().planned().reviewed().declined().stream()
+            .filter(one -> one.question().steps().stream().anyMatch(line.steps()::contains))
+            .findFirst()
+            .orElse(null);
+    return new Wait(
+        "Declined",
+        false,
+        line.names(),
+        line.predicate() + (line.what().isEmpty() ? "" : ": " + line.what()),
+        decline == null ? "" : "declined by " + decline.by(),
+        decline == null ? null : decline.at(),
+        "/plan",
+        "Ask again");
   }
 
   private Wait single(Category category, PlanGroup.Line line, ScheduledChanges next) {

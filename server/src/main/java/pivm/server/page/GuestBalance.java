@@ -1,7 +1,9 @@
 package pivm.server.page;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 import pivm.server.service.StateCount;
@@ -12,6 +14,10 @@ import pivm.server.service.StateCount;
  */
 final class GuestBalance {
 
+  /** The states that are only listed if a guest is in them. */
+  private static final Set<GuestState> RARE =
+      EnumSet.of(GuestState.PENDING, GuestState.DECLINED, GuestState.HELD, GuestState.UNKNOWN);
+
   /**
    * @param words the search that limits the counted guests; may be empty
    * @param here the selected state; null for all
@@ -21,7 +27,7 @@ final class GuestBalance {
     for (GuestState state : GuestState.values()) {
       int count =
           states.stream().filter(one -> one.state() == state).mapToInt(StateCount::number).sum();
-      if (count == 0 && (state == GuestState.UNKNOWN || state == GuestState.HELD)) {
+      if (count == 0 && RARE.contains(state)) {
         continue;
       }
       Html inside =

@@ -3,9 +3,10 @@ package pivm.server.page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
@@ -13,6 +14,8 @@ import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.LoadView;
 import pivm.server.service.PageRequest.Verb;
+import pivm.server.service.PlanView;
+import pivm.server.service.RestartOffer;
 
 /**
  * The page of a guest: its declared and actual configuration, its history and the available
@@ -75,7 +78,8 @@ public final class GuestPage {
       return guest.name() + " " + shortage;
     }
     List<Field> differ = seen.differences();
-    String state = GuestStateText.title(guest.state()).toLowerCase(Locale.ROOT);
+    String state =
+        guest.state() == GuestState.DECLINED ? "a change was declined" : guest.state().text();
     return guest.name()
         + ": "
         + (guest.state() == GuestState.DIFFERS && differ.size() == 1
@@ -144,31 +148,76 @@ public final class GuestPage {
     if (differ.isEmpty() || seen.hold() != null) {
       return Html.NONE;
     }
-    List<Html> fields =
-        differ.stream()
+    List<Html> notes =
+        seen.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList();
+    GuestView.Requested requested = seen.requested();
+    if (requested != null) {
+      Map<Boolean, List<Field>> parts =
+          differ.stream()
+              .collect(Collectors.partitioningBy(one -> requested.fields().contains(one.name())));
+      List<Field> manual = parts.getOrDefault(false, List.of());
+      return Html.of(
+          "{}{}",
+          requested(requested, parts.getOrDefault(true, List.of()), notes),
+          Html.when(!manual.isEmpty(), manual(manual, List.of())));
+    }
+    RestartOffer restart = seen.restart();
+    return guest.state() != GuestState.PENDING
+        ? manual(differ, notes)
+        : apart(
+            "A change waits for a restart",
+            differ,
+            notes,
+            restart == null ? Html.NONE : PlanPage.restart(restart, false));
+  }
+
+  /** A change that a commit asks for is answered on the plan, which leaves manual changes alone. */
+  private Html requested(GuestView.Requested requested, List<Field> fields, List<Html> notes) {
+    PlanView.GivenAnswer declined = requested.declined();
+    if (declined != null) {
+      return apart(
+          "A change was declined",
+          fields,
+          notes,
+          Html.of("<div>{}</div>", PlanPage.given(declined, true, frame)));
+    }
+    boolean asks = guest.state() == GuestState.APPROVAL;
+    return apart(
+        asks ? "A change needs approval" : "A commit isn’t applied yet",
+        fields,
+        notes,
+        Html.of("<a class=\"button main\" href=\"/plan\">{}</a>", asks ? "Review" : "See plan"));
+  }
+
+  private static Html apart(String title, List<Field> fields, List<Html> notes, Html action) {
+    return Html.of(
+        "<section class=\"answer apart\"><div><strong>{}</strong>{}{}</div>{}</section>",
+        title,
+        fields(fields),
+        Html.all(notes),
+        action);
+  }
+
+  private static Html fields(List<Field> fields) {
+    return Html.all(
+        fields.stream()
             .map(field ->
                 Html.of(
                     "<p>{} <strong>{}</strong>, git: <strong>{}</strong></p>",
                     field.name(),
                     field.actual(),
                     field.git()))
-            .toList();
-    List<Html> notes =
-        seen.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList();
-    if (guest.state() == GuestState.APPROVAL && seen.since() == null && seen.proposes()) {
-      // A commit requests this change, so it is answered on the plan.
-      return Html.of(
-          "<section class=\"answer apart\"><div><strong>A change needs approval</strong>{}{}</div><a class=\"button main\" href=\"/plan\">Review</a></section>",
-          Html.all(fields),
-          Html.all(notes));
-    }
+            .toList());
+  }
+
+  private Html manual(List<Field> fields, List<Html> notes) {
     boolean may = guest.unseen() == null && (seen.edits() || forms.may(Verb.START));
     return Html.of(
         """
         <section class="answer"><div class="differs">{}<div>{}{}{}</div></div>{}</section>
         """,
         Icons.icon("ne", "stir"),
-        Html.all(fields),
+        fields(fields),
         Html.all(notes),
         seen.since() == null
             ? Html.NONE
@@ -193,7 +242,7 @@ public final class GuestPage {
                     guest.state() == GuestState.BLOCKED || guest.state() == GuestState.HELD
                         ? Html.NONE
                         : applied(),
-                    seen.edits() && seen.proposes()
+                    seen.edits() && seen.proposes() && seen.requested() == null
                         ? proposed()
                         : forms.may(Verb.START) ? held() : Html.NONE))));
   }

@@ -13,8 +13,7 @@ public final class GuestStateText {
 
   /** {@code Differs from git}. */
   static String title(GuestState state) {
-    // The page also shows changes that wait for the maintenance window.
-    String text = state == GuestState.SCHEDULED ? "scheduled" : state.text();
+    String text = state.text();
     return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 

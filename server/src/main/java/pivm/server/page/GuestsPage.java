@@ -131,6 +131,8 @@ public final class GuestsPage {
           case APPROVAL -> "Review";
           case BLOCKED -> "See why";
           case DIFFERS -> "Decide";
+          case PENDING -> "Restart";
+          case DECLINED -> "Ask again";
           case SYNC, SCHEDULED, HELD, FOREIGN, UNKNOWN -> "";
         };
     return word.isEmpty()

@@ -44,7 +44,7 @@ final class Icons {
 
   /** The symbol of a state, as used on the map. */
   static Html swatch(GuestState state) {
-    return state == GuestState.SCHEDULED
+    return state == GuestState.SCHEDULED || state == GuestState.PENDING
         ? new Html(
             "<svg class=\"swatch\" viewBox=\"0 0 18 12\" aria-hidden=\"true\"><rect class=\"g\""
                 + " width=\"18\" height=\"12\" rx=\"1\"/><path class=\"strip\" d=\"M0 8.5h18v2.5a1"

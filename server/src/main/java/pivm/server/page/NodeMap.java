@@ -243,7 +243,9 @@ final class NodeMap {
         f(wide),
         f(high),
         f(round),
-        fill.equals("scheduled") ? strip(container, x, y + high, wide) : Html.NONE,
+        fill.equals("scheduled") || fill.equals("pending")
+            ? strip(container, x, y + high, wide)
+            : Html.NONE,
         fits
             ? Html.of(
                 "<text class=\"n\" x=\"{}\" y=\"{}\">{}</text>",

@@ -1,7 +1,5 @@
 package pivm.server.page;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -19,19 +17,12 @@ public final class PageRequestForm {
   public static final String FOR_GOOD = "git";
 
   static String word(Verb verb) {
-    return verb.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return verb.word();
   }
 
   /** The URL of the request's plan. */
   public static String address(PageRequest request) {
-    return request.isAll()
-        ? "/plan"
-        : "/plan?do="
-            + word(request.verb())
-            + "&of="
-            + URLEncoder.encode(request.object(), StandardCharsets.UTF_8)
-            + "&with="
-            + URLEncoder.encode(request.detail(), StandardCharsets.UTF_8);
+    return request.address();
   }
 
   /** Returns the hidden form fields that carry the request. */

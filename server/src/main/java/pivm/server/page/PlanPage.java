@@ -24,6 +24,7 @@ import pivm.server.service.PlanView.Kind;
 import pivm.server.service.PlanView.Part;
 import pivm.server.service.PlanView.Room;
 import pivm.server.service.PlanView.Row;
+import pivm.server.service.RestartOffer;
 
 /** The page of a plan. Changes that need the user's attention are listed first. */
 public final class PlanPage {
@@ -117,14 +118,34 @@ public final class PlanPage {
               .filter(move -> row.line().vmids().contains(move.vmid()))
               .map(move -> move(move, row.size() == 1 ? "it" : "guest " + move.vmid(), frame))
               .toList();
-      return !moves.isEmpty()
-          ? Html.all(moves)
+      List<Html> restarts =
+          plan.restarts().stream()
+              .filter(
+                  one -> row.line().steps().isEmpty() && row.line().vmids().contains(one.vmid()))
+              .filter(one -> !one.request().equals(plan.request()))
+              .map(one -> Html.of("<p class=\"slim\">{}</p>", restart(one, row.size() > 1)))
+              .toList();
+      return !moves.isEmpty() || !restarts.isEmpty()
+          ? Html.of("{}{}", Html.all(moves), Html.all(restarts))
           : Html.of(
               "<p>{}</p>{}",
               row.line().word(),
               held ? release(row.line().vmids().getFirst(), frame) : Html.NONE);
     }
-    boolean declined = kind == Kind.DECLINED;
+    return given(answer, kind == Kind.DECLINED, frame);
+  }
+
+  /** The button that leads to the question about a restart. */
+  static Html restart(RestartOffer offer, boolean named) {
+    return Html.of(
+        "<a class=\"button main\" href=\"{}\" aria-label=\"Restart {}\">Restart{}</a>",
+        offer.request().address(),
+        offer.name(),
+        named ? " " + offer.name() : "");
+  }
+
+  /** Says who gave an answer and when, and offers to take it back. */
+  static Html given(GivenAnswer answer, boolean declined, PageFrame frame) {
     return Html.of(
         "<p>{} by {} {}{}</p><form class=\"with-note slim\" method=\"post\""
             + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>You can then approve or decline it again.</small></form>",

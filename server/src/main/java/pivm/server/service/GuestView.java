@@ -17,6 +17,8 @@ import pivm.server.service.Overview.NodeView;
  *     declared
  * @param since time at which the difference was first seen; null if nothing differs
  * @param by the user who changed the guest manually; empty if unknown
+ * @param requested the change that waits on the plan; null if there is none
+ * @param restart null if no change waits for a restart, or the user may not restart the guest
  * @param notes why the guest is blocked, what a change will cause, or when the change will be made
  * @param plan the plan for this guest; may be empty
  * @param hold null if it isn't held
@@ -39,6 +41,8 @@ public record GuestView(
     String power,
     @Nullable Instant since,
     String by,
+    @Nullable Requested requested,
+    @Nullable RestartOffer restart,
     List<String> notes,
     String plan,
     @Nullable HoldView hold,
@@ -60,6 +64,14 @@ public record GuestView(
    * @param actual the value in Proxmox
    */
   public record Field(String name, String git, String actual, boolean differs) {}
+
+  /**
+   * A change that a commit asks for, or that a user has declined.
+   *
+   * @param fields the names of its fields; the guest's other differences are manual changes
+   * @param declined null if nobody has declined it
+   */
+  public record Requested(List<String> fields, PlanView.@Nullable GivenAnswer declined) {}
 
   /**
    * A hold, during which PIVM doesn't change the guest.

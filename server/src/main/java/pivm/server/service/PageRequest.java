@@ -1,5 +1,9 @@
 package pivm.server.service;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+
 /**
  * A request that a user submits through a form or URL.
  *
@@ -74,6 +78,11 @@ public record PageRequest(Verb verb, String object, String detail) {
       this.detail = detail;
     }
 
+    /** The name in URLs and forms. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
     /** The label of its button. */
     public String title() {
       return title;
@@ -87,6 +96,18 @@ public record PageRequest(Verb verb, String object, String detail) {
 
   public PageRequest(Verb verb, int vmid) {
     this(verb, Integer.toString(vmid), "");
+  }
+
+  /** Returns the URL of the request's plan. */
+  public String address() {
+    return isAll()
+        ? "/plan"
+        : "/plan?do="
+            + verb.word()
+            + "&of="
+            + URLEncoder.encode(object, StandardCharsets.UTF_8)
+            + "&with="
+            + URLEncoder.encode(detail, StandardCharsets.UTF_8);
   }
 
   /** True if the request applies everything that the manifests declare. */

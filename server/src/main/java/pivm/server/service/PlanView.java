@@ -18,6 +18,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param commit the commit that causes the changes; null if there is none
  * @param commits the commits that cause each guest's changes, where known
  * @param moves suggested nodes for guests that only fit elsewhere
+ * @param restarts the restarts that changes wait for
  * @param rooms the free memory of nodes before and after all changes that can be made
  * @param noteSections additional notes on the request, such as what an undo can't revert
  * @param rails the result of each safety rail; empty if there is nothing to do
@@ -33,6 +34,7 @@ public record PlanView(
     List<Part> parts,
     List<Requested> commits,
     List<Move> moves,
+    List<RestartOffer> restarts,
     List<Room> rooms,
     List<ConsequenceLine> consequences,
     List<NoteSection> noteSections,

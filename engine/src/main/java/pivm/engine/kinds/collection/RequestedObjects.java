@@ -19,6 +19,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.ObjectOperation;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
@@ -204,10 +205,20 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns the requested fields that the changes of a plan have yet to set. */
   public RequestedFields open(Plan plan) {
-    if (plan.obstacles().stream().anyMatch(one -> one.vmid() == null && isOurs(one.about()))) {
+    List<Subject> stuck =
+        plan.obstacles().stream().map(Obstacle::about).filter(this::isOurs).toList();
+    if (!stuck.isEmpty() && fields.hasAll(row.kind())) {
       return fields.ofKind(row.kind());
     }
-    var open = new TreeMap<String, FieldSelection>();
+    var open = new TreeMap<>(fields.objects(row.kind()));
+    // An obstacle that doesn't name one object may concern any of them.
+    open.keySet()
+        .removeIf(id ->
+            stuck.stream()
+                .noneMatch(subject ->
+                    id.equals(UNDECLARED)
+                        || subject.address().id().isEmpty()
+                        || subject.address().id().equals(id)));
     for (Step step : plan.steps()) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
         SortedSet<String> keys = new TreeSet<>(write.values().keySet());

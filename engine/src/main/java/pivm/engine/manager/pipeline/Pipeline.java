@@ -41,6 +41,7 @@ import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
+import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
@@ -67,19 +68,21 @@ public final class Pipeline {
    * @param approvals answers given in advance
    * @param named guests that the command names itself
    * @param reset guests that a user wants to reset to their entries
+   * @param declines the questions that users have declined
    */
   public record ReviewInput(
       List<Answer> given,
       List<Answer> approvals,
       SortedMap<Integer, Hold> holds,
       SortedSet<Integer> named,
-      SortedSet<Integer> reset) {
+      SortedSet<Integer> reset,
+      List<Answer> declines) {
     public ReviewInput(
         List<Answer> given,
         List<Answer> approvals,
         SortedMap<Integer, Hold> holds,
         SortedSet<Integer> named) {
-      this(given, approvals, holds, named, new TreeSet<>());
+      this(given, approvals, holds, named, new TreeSet<>(), List.of());
     }
 
     public static ReviewInput none() {
@@ -96,7 +99,11 @@ public final class Pipeline {
 
     /** Returns a copy that lists the guests to reset to their declared state. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, holds, named, guests);
+      return new ReviewInput(given, approvals, holds, named, guests, declines);
+    }
+
+    public ReviewInput declining(List<Answer> answers) {
+      return new ReviewInput(given, approvals, holds, named, reset, answers);
     }
   }
 
@@ -118,15 +125,18 @@ public final class Pipeline {
    * @param guests selected guests; empty for all
    * @param kinds the other kinds
    * @param fields the fields that may be changed
+   * @param asksRestarts true to plan the restarts that entries don't allow, so that they are asked
+   *     about
    */
   public record Scope(
       boolean withGuests,
       SortedSet<Integer> guests,
       List<KindObserver> kinds,
       RunOptions runOptions,
-      RequestedFields fields) {
+      RequestedFields fields,
+      boolean asksRestarts) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
-      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL);
+      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL, false);
     }
 
     public Scope {
@@ -159,8 +169,8 @@ public final class Pipeline {
   private PlanningResult plan(
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
-    PlanOptions options = options().with(scope.fields());
     DesiredState desired = all.only(scope.guests());
+    PlanOptions options = options().with(scope.fields()).asking(restarts(desired, scope, input));
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
     return planAndReview(
@@ -174,6 +184,24 @@ public final class Pipeline {
               .in(scope.guests().isEmpty() ? plan : plan.ofSome());
         },
         input);
+  }
+
+  /** A restart that was approved for the maintenance window is planned by whichever run comes. */
+  private SortedSet<Integer> restarts(DesiredState desired, Scope scope, ReviewInput input) {
+    var guests = new TreeSet<Integer>();
+    if (scope.asksRestarts()) {
+      desired.guests().forEach(guest -> guests.add(guest.vmid()));
+    }
+    for (Answer approval : input.approvals()) {
+      QuestionBinding guest = approval.question().binding();
+      if (guest != null
+          && approval.question().restart()
+          && approval.inWindow()
+          && approval.isValid(context.time().now())) {
+        guests.add(guest.vmid());
+      }
+    }
+    return guests;
   }
 
   /**
@@ -372,6 +400,7 @@ public final class Pipeline {
         .withHolds(input.holds())
         .withNamed(input.named())
         .withReset(input.reset())
+        .withDeclines(input.declines())
         .withWindow(context.window())
         .withShells(shells(plan))
         .withFormer(new FormerGuests(context).of(plan))

@@ -2,6 +2,8 @@ package pivm.engine.model.inventory;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -180,5 +182,25 @@ public record ObservedGuest(
         config,
         read,
         root);
+  }
+
+  /**
+   * Returns a field's value, or the one that it has after a restart if a change is pending.
+   *
+   * @param field a config key, {@code power}, {@code node}, {@code pool} or a part of {@code ha}
+   * @return null if it isn't set or isn't known
+   */
+  public @Nullable String value(String field) {
+    return switch (field) {
+      case "" -> null;
+      case "power" -> power.name().toLowerCase(Locale.ROOT);
+      case "node" -> node;
+      case "pool" -> pool;
+      case "ha.state" -> ha == null ? null : ha.state();
+      case "ha.failback" -> ha == null ? null : Objects.toString(ha.failback(), null);
+      case "ha.max_restart" -> ha == null ? null : Objects.toString(ha.maxRestart(), null);
+      case "ha.max_relocate" -> ha == null ? null : Objects.toString(ha.maxRelocate(), null);
+      default -> config == null ? null : config.next(field);
+    };
   }
 }

@@ -14,6 +14,8 @@ import pivm.engine.model.settings.RailPolicy;
  * @param before earlier declarations of the guests
  * @param setups guests that PIVM created and whose setup has not started
  * @param fields the fields that may be changed
+ * @param asked guests whose restart is planned, and then needs approval, although their entries
+ *     don't allow it
  */
 public record PlanOptions(
     RailPolicy policy,
@@ -22,7 +24,8 @@ public record PlanOptions(
     IncomingImages incoming,
     DeclaredBefore before,
     SortedSet<Integer> setups,
-    RequestedFields fields) {
+    RequestedFields fields,
+    SortedSet<Integer> asked) {
 
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
@@ -36,27 +39,33 @@ public record PlanOptions(
         IncomingImages.NOTHING,
         DeclaredBefore.UNKNOWN,
         new TreeSet<>(),
-        RequestedFields.ALL);
+        RequestedFields.ALL,
+        new TreeSet<>());
   }
 
   PlanOptions with(IncomingImages others) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, others, before, setups, fields);
+        policy, windowOpen, shutdownTimeoutSeconds, others, before, setups, fields, asked);
   }
 
   public PlanOptions with(DeclaredBefore known) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups, fields);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups, fields, asked);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due, fields);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due, fields, asked);
   }
 
   public PlanOptions with(RequestedFields only) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, only);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, only, asked);
+  }
+
+  public PlanOptions asking(SortedSet<Integer> restarts) {
+    return new PlanOptions(
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, fields, restarts);
   }
 
   public static PlanOptions defaults() {

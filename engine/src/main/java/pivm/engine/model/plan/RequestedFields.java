@@ -1,5 +1,6 @@
 package pivm.engine.model.plan;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * The fields that a request may change. Planners leave every other difference as it is, and mention
@@ -15,8 +17,13 @@ import java.util.function.BiFunction;
  *
  * @param kinds the fields by kind ({@link ObjectKind#word}) and object. A guest is identified by
  *     its VMID; {@link #OTHERS} stands for all objects of a kind
+ * @param commits the commits that ask for the fields, oldest first; empty if no commit does
  */
-public record RequestedFields(SortedMap<String, SortedMap<String, FieldSelection>> kinds) {
+public record RequestedFields(
+    SortedMap<String, SortedMap<String, FieldSelection>> kinds, List<CommitPart> commits) {
+
+  /** The fields that one commit touches. */
+  public record CommitPart(String commit, RequestedFields fields) {}
 
   private static final String OTHERS = "*";
 
@@ -30,6 +37,40 @@ public record RequestedFields(SortedMap<String, SortedMap<String, FieldSelection
     var copy = new TreeMap<>(kinds);
     copy.replaceAll((_, objects) -> Collections.unmodifiableSortedMap(new TreeMap<>(objects)));
     kinds = Collections.unmodifiableSortedMap(copy);
+    commits = List.copyOf(commits);
+  }
+
+  private RequestedFields(SortedMap<String, SortedMap<String, FieldSelection>> kinds) {
+    this(kinds, List.of());
+  }
+
+  /** Returns a copy that names the commits which ask for the fields, oldest first. */
+  public RequestedFields from(List<CommitPart> parts) {
+    return new RequestedFields(kinds, parts);
+  }
+
+  /** Returns a copy that names those commits of a larger request that concern its objects. */
+  public RequestedFields withCommitsOf(RequestedFields whole) {
+    List<CommitPart> parts = new ArrayList<>();
+    for (CommitPart part : whole.commits) {
+      var rest = new TreeMap<String, SortedMap<String, FieldSelection>>();
+      part.fields()
+          .kinds
+          .forEach((kind, objects) -> {
+            var own = new TreeMap<>(objects);
+            Map<String, FieldSelection> wanted =
+                kinds.getOrDefault(kind, Collections.emptySortedMap());
+            own.keySet()
+                .removeIf(id -> wanted.isEmpty() || !(id.equals(OTHERS) || wanted.containsKey(id)));
+            if (!own.isEmpty()) {
+              rest.put(kind, own);
+            }
+          });
+      if (!rest.isEmpty()) {
+        parts.add(new CommitPart(part.commit(), new RequestedFields(rest)));
+      }
+    }
+    return from(parts);
   }
 
   /** Returns the requested fields of an object. */
@@ -94,7 +135,8 @@ public record RequestedFields(SortedMap<String, SortedMap<String, FieldSelection
       objects.forEach((id, fields) -> both.merge(id, fields, FieldSelection::and));
       all.put(kind, both);
     });
-    return new RequestedFields(all);
+    return new RequestedFields(
+        all, Stream.concat(commits.stream(), later.commits.stream()).toList());
   }
 
   /** Returns the part that concerns these guests. */

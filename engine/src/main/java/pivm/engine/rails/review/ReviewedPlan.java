@@ -1,17 +1,22 @@
 package pivm.engine.rails.review;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
@@ -53,7 +58,7 @@ public final class ReviewedPlan {
     this.grant = grant;
     this.request = request;
     this.plan = plan;
-    this.verdicts = List.copyOf(verdicts);
+
     this.blockedSteps = Collections.unmodifiableSortedSet(new TreeSet<>(blockedSteps));
     this.open = List.copyOf(open);
     this.answered = List.copyOf(answered);
@@ -63,6 +68,47 @@ public final class ReviewedPlan {
     this.stopped =
         verdicts.stream()
             .anyMatch(one -> one.step() == null && one.stopsRun() && one.rail() != Rail.PLAN);
+    this.verdicts = withDeclines(verdicts);
+  }
+
+  /** Marks the steps whose questions were declined. They can still be approved. */
+  private List<Verdict> withDeclines(List<Verdict> all) {
+    List<Verdict> marked = new ArrayList<>(all);
+    for (Question question :
+        request.overrides().declines().isEmpty() ? List.<Question>of() : choices()) {
+      Answer decline = decline(question);
+      if (decline != null) {
+        Predicate<Verdict> asks =
+            one ->
+                one.result() == Verdict.Result.CONFIRM
+                    && one.step() != null
+                    && question.steps().contains(one.step());
+        if (marked.stream().noneMatch(asks)) {
+          marked.add(
+              Verdict.confirm(Rail.BLAST_RADIUS, question.steps().first(), question.question()));
+        }
+        marked.replaceAll(one -> asks.test(one) ? one.declined(decline) : one);
+      }
+    }
+    return List.copyOf(marked);
+  }
+
+  /** Returns the answer with which a user has declined a question; null if nobody has. */
+  public @Nullable Answer decline(Question question) {
+    return request.overrides().declines().stream()
+        .filter(one -> one.answers(question))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the {@link #choices} that nobody has declined. */
+  public List<Question> undecided() {
+    return choices().stream().filter(one -> decline(one) == null).toList();
+  }
+
+  /** Returns the answers with which users have declined {@link #choices}. */
+  public List<Answer> declined() {
+    return choices().stream().map(this::decline).filter(Objects::nonNull).toList();
   }
 
   ReviewRequest request() {

@@ -63,7 +63,8 @@ public final class DestructiveRail implements RailRule {
       return List.of(obstacle);
     }
     Question permission = standingPermission(step, actions, before);
-    List<String> unchecked = step.onGuest() ? unchecked(step, before) : List.of();
+    List<String> unchecked =
+        step.onGuest() ? unchecked(step, before, permission != null) : List.of();
     List<String> affected = step.onGuest() ? affected(step, before) : List.of();
     List<String> backup = backup(step, before.request());
     List<String> all = Stream.of(unchecked, affected, backup).flatMap(List::stream).toList();
@@ -156,7 +157,7 @@ public final class DestructiveRail implements RailRule {
   private static @Nullable String words(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     if (!actions.stream().allMatch(one -> one.kind().isCoveredByRestartAllowed())
-        || (step.onGuest() && !known(step.vmid(), before))) {
+        || (step.onGuest() && !known(step, before))) {
       return null;
     }
     if (step.operation() instanceof Work work) {
@@ -175,26 +176,27 @@ public final class DestructiveRail implements RailRule {
   }
 
   /**
-   * True if everything that must be shown to the user could be read. For a new guest, nothing has
-   * to be shown.
+   * True if the guest had its pre-flight check, or is new. An entry's {@code restart} also counts
+   * if the guest's services can't be read, which is the rule for containers without a shell on
+   * their node and for VMs without an agent.
    */
-  private static boolean known(int vmid, ProjectedCluster before) {
-    if (before.inventory().guest(vmid) == null) {
+  private static boolean known(Step step, ProjectedCluster before) {
+    if (before.inventory().guest(step.vmid()) == null) {
       return true;
     }
-    Preflight preflight = before.request().preflights().get(vmid);
-    return preflight != null && preflight.complete();
+    Preflight preflight = before.request().preflights().get(step.vmid());
+    return preflight != null && (preflight.complete() || !(step.operation() instanceof Work));
   }
 
   /** Reports a pre-flight check that is missing or incomplete. */
-  private static List<String> unchecked(Step step, ProjectedCluster before) {
+  private static List<String> unchecked(Step step, ProjectedCluster before, boolean allowed) {
     Preflight preflight = before.request().preflights().get(step.vmid());
     if (preflight == null) {
       return List.of("no pre-flight check was run, so this needs a person's approval");
     }
     return preflight.services() instanceof Preflight.Reading.Unreadable(String reason, _)
             && !preflight.complete()
-        ? List.of(reason + ", so this needs a person's approval")
+        ? List.of(allowed ? reason : reason + ", so this needs a person's approval")
         : List.of();
   }
 

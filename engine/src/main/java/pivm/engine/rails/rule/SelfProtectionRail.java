@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.DestructiveAction.Kind;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -58,6 +59,7 @@ public final class SelfProtectionRail implements RailRule {
     Actor actor = before.request().actor();
     // Users set up the scheduled updates themselves, and a git server needs updates too.
     return actor instanceof Actor.Human
+            || isAskedAbout(step, before)
             || (step.operation() instanceof Work work && work.has(Trait.MAINTENANCE))
         ? List.of()
         : blocked(
@@ -67,6 +69,16 @@ public final class SelfProtectionRail implements RailRule {
                 + ", so only a person may interrupt it: "
                 + (actor instanceof Actor.Commit ? "pivm gitops reset " : "pivm apply ")
                 + step.vmid());
+  }
+
+  /** True for a restart that only a person's approval can allow. */
+  private static boolean isAskedAbout(Step step, ProjectedCluster before) {
+    DesiredGuest entry = before.request().entry(step.vmid());
+    return !(before.request().actor() instanceof Actor.Assistant)
+        && entry != null
+        && entry.restart() == DesiredGuest.Restart.NEVER
+        && !(step.operation() instanceof Work)
+        && DestructiveActions.of(step, before).stream().allMatch(one -> one.kind() == Kind.RESTART);
   }
 
   private static List<Verdict> blocked(Step step, String why) {

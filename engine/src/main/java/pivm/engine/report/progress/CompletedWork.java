@@ -1,10 +1,12 @@
 package pivm.engine.report.progress;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.OwnSnapshot;
@@ -29,9 +31,31 @@ public final class CompletedWork {
     List<ChangeSummary> done = done(run, planned);
     int left = planned.size() - done.size();
     String changes = PastChanges.of(done);
-    String rest =
-        left == 0 ? "" : left + (leftOnlyUnapproved(run) ? " left for approval" : " not done");
-    return changes + (changes.isEmpty() || rest.isEmpty() ? "" : "; ") + rest;
+    int declined = Math.min(left, declined(run));
+    return Stream.of(
+            changes,
+            left == declined
+                ? ""
+                : (left - declined)
+                    + (leftOnlyUnapproved(run) ? " left for approval" : " not done"),
+            declined == 0 ? "" : declined + " declined")
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  /** Counts the objects whose changes a user had declined. */
+  private static int declined(Run run) {
+    Set<String> steps = new HashSet<>();
+    JournalRecord.RunStarted start = run.started();
+    if (start != null) {
+      start.verdicts().stream().filter(Verdict::isDeclined).forEach(one -> steps.add(one.step()));
+    }
+    return (int)
+        run.steps().stream()
+            .filter(step -> steps.contains(step.step()))
+            .map(step -> step.id().address())
+            .distinct()
+            .count();
   }
 
   /**

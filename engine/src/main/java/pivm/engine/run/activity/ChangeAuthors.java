@@ -1,70 +1,60 @@
 package pivm.engine.run.activity;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.ValueComparison;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
 
-/**
- * Finds the users who changed settings that differ from git, as far as Proxmox's records identify
- * those users.
- */
+/** Finds the users who changed settings that differ from git, by asking {@link LastChange}. */
 public final class ChangeAuthors {
-  private static final Duration BACK = Duration.ofDays(1);
-
-  private static final Set<ActivityType> POWER =
-      Set.of(
-          ActivityType.STARTED,
-          ActivityType.SHUT_DOWN,
-          ActivityType.POWERED_OFF,
-          ActivityType.SUSPENDED,
-          ActivityType.RESUMED);
-
-  private final ClusterAccess access;
+  private final Proxmox proxmox;
+  private final NodeShell shell;
   private final Store store;
 
-  /**
-   * Access to the cluster.
-   *
-   * @param self PIVM's own user, to recognise its own edits; null if unknown
-   */
-  public record ClusterAccess(Proxmox proxmox, NodeShell shell, @Nullable String self) {}
-
-  public ChangeAuthors(ClusterAccess access, Store store) {
-    this.access = access;
+  public ChangeAuthors(Proxmox proxmox, NodeShell shell, Store store) {
+    this.proxmox = proxmox;
+    this.shell = shell;
     this.store = store;
   }
 
   /**
-   * Looks up who changed each field, skipping fields that were already looked up.
+   * Looks up who changed each field in the {@link DriftLog}, and records the result there.
    *
-   * @param inventory provides the names of guests
+   * @param inventory has the guests' current values
    * @return the known users by field; a field is omitted if its user is unknown
    */
   public SortedMap<Field, String> of(Inventory inventory, Instant now) throws InterruptedException {
     var log = new DriftLog(store);
-    SortedSet<Field> open = log.unasked();
-    if (!open.isEmpty()) {
+    SortedMap<Field, Instant> since = log.since();
+    since
+        .keySet()
+        .removeIf(field -> {
+          ObservedGuest guest = inventory.guest(field.vmid());
+          return guest != null && guest.config() == null;
+        });
+    if (!since.isEmpty()) {
       try {
         ClusterActivity activity =
-            ClusterActivity.since(now.minus(BACK), access.proxmox(), access.shell(), inventory);
-        log.authors(open, found(open, activity.entries(), ownTasks(now.minus(BACK))));
+            ClusterActivity.since(now.minus(LastChange.RECENT), proxmox, shell, inventory);
+        log.authors(new TreeSet<>(since.keySet()), found(since, activity.entries(), inventory));
       } catch (ProxmoxException later) {
         // PIVM will search for the authors again next time.
       }
@@ -72,60 +62,54 @@ public final class ChangeAuthors {
     return log.authors();
   }
 
-  private Set<String> ownTasks(Instant since) {
-    var tasks = new HashSet<String>();
-    for (Run run : new History(store).latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(since)) {
-        break;
-      }
-      run.steps().forEach(step -> tasks.addAll(step.upids()));
-    }
-    return tasks;
-  }
-
-  /**
-   * @param entries newest first
-   */
   private SortedMap<Field, String> found(
-      SortedSet<Field> fields, List<ActivityEntry> entries, Set<String> ownTasks) {
+      SortedMap<Field, Instant> since, List<ActivityEntry> entries, Inventory inventory) {
+    Map<Integer, List<ActivityEntry>> byGuest =
+        entries.stream().collect(Collectors.groupingBy(ActivityEntry::vmid));
+    Map<Integer, List<OwnChange>> own = new HashMap<>();
+    var history = new History(store);
     var found = new TreeMap<Field, String>();
-    SortedMap<Field, DriftLog.ChangePeriod> changed = new DriftLog(store).changed();
-    for (Field field : fields) {
-      DriftLog.ChangePeriod when = changed.get(field);
-      var people = new TreeSet<String>();
-      for (ActivityEntry entry : entries) {
-        if (!entry.failed() && entry.vmid() == field.vmid()) {
-          boolean own = entry.by().equals(access.self()) || ownTasks.contains(entry.task());
-          if (own && concerns(entry, field)) {
-            // PIVM's own edit has corrected any older change, so stop searching here.
-            break;
-          }
-          // A change can't be the cause if it was made before the field was last seen to match git.
-          if (!own && when != null && when.covers(entry.at()) && concerns(entry, field)) {
-            people.add(entry.by());
-            if (isCertain(entry, field)) {
-              break;
-            }
-          }
-        }
+    since.forEach((field, first) -> {
+      ObservedGuest guest = inventory.guest(field.vmid());
+      List<ActivityEntry> logged = byGuest.get(field.vmid());
+      if (guest == null || logged == null) {
+        return;
       }
-      if (people.size() == 1) {
-        found.put(field, people.first());
+      String name = field.name(guest.type());
+      LastChange.Manual manual =
+          LastChange.of(
+                  guest,
+                  name,
+                  guest.value(name),
+                  own.computeIfAbsent(field.vmid(), vmid -> OwnChange.of(history, vmid)),
+                  logged)
+              .manual();
+      if (manual != null
+          && manual.by().size() == 1
+          && (name.equals(field.path()) || setPart(manual, guest, field, first))) {
+        found.put(field, manual.by().getFirst());
       }
-    }
+    });
     return found;
   }
 
-  private static boolean concerns(ActivityEntry entry, Field field) {
-    return field.path().equals("power")
-        ? entry.isAny(POWER)
-        : entry.type() == ActivityType.CONFIGURED || isCertain(entry, field);
+  /** An edit sends all parts of a value, including those that somebody else has set. */
+  private static boolean setPart(
+      LastChange.Manual manual, ObservedGuest guest, Field field, Instant first) {
+    String name = field.name(guest.type());
+    String before = manual.before();
+    return before == null
+        ? manual.at() != null && !manual.at().isAfter(first)
+        : !Objects.equals(
+            part(guest, name, before, field.path()),
+            part(guest, name, guest.value(name), field.path()));
   }
 
-  /** Some records name the changed setting, others only the changed object. */
-  private static boolean isCertain(ActivityEntry entry, Field field) {
-    String key = field.path().replaceFirst("\\..*", "");
-    return field.path().equals("power") || entry.keys().contains(key);
+  private static @Nullable String part(
+      ObservedGuest guest, String name, @Nullable String value, String path) {
+    GuestKey key = GuestKeys.of(guest.type()).find(name);
+    return key == null || value == null
+        ? value
+        : ValueComparison.normalParts(key, value).get(path.substring(path.indexOf('.') + 1));
   }
 }

@@ -22,6 +22,9 @@ import pivm.proxmox.config.RedactedValue;
  * @param manual a later change made outside PIVM; null if none is known
  */
 public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
+  /** How far back Proxmox's records are searched for a value that no run has set. */
+  public static final Duration RECENT = Duration.ofDays(30);
+
   /** The maximum time by which a node's clock is assumed to be behind. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
@@ -44,9 +47,13 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
    * A change that was made outside PIVM.
    *
    * @param at null if not recorded
-   * @param by the user; several if Proxmox's records fit more than one; empty if not recorded
+   * @param by the user who set the present value; empty unless a record shows that
+   * @param before the value in the previous record; null if there is none
+   * @param editors if the user isn't known: those who edited the guest since PIVM set the value, in
+   *     ways that Proxmox doesn't record
    */
-  public record Manual(@Nullable Instant at, List<String> by) {
+  public record Manual(
+      @Nullable Instant at, List<String> by, @Nullable String before, List<String> editors) {
     public Manual {
       by = List.copyOf(by);
     }
@@ -128,19 +135,37 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
               .toList();
       List<Edit> edits = manual(others);
       if (!edits.isEmpty()) {
-        Edit last = edits.getLast();
         return new LastChange(
             run,
-            !read || same(last.value(), now)
-                ? new Manual(last.entry().at(), List.of(last.entry().by()))
-                : new Manual(null, List.of()));
+            !read || same(edits.getLast().value(), now)
+                ? author(edits)
+                : new Manual(null, List.of(), null, List.of()));
       }
       FieldChange set = run == null ? null : run.of(field);
       return new LastChange(
           run, run == null || set == null || isNow(set) ? null : unnamed(run, others));
     }
 
-    /** Returns a manual change based on log entries that don't say which field was changed. */
+    /** A user who sends a value again, as Proxmox's forms do, hasn't changed it. */
+    private Manual author(List<Edit> edits) {
+      int first = edits.size() - 1;
+      while (first > 0
+          && !field.equals("node")
+          && Objects.equals(edits.get(first - 1).value(), edits.getLast().value())) {
+        first--;
+      }
+      ActivityEntry entry = edits.get(first).entry();
+      return new Manual(
+          entry.at(),
+          List.of(entry.by()),
+          first == 0 ? null : edits.get(first - 1).value(),
+          List.of());
+    }
+
+    /**
+     * Returns a manual change without an author. Log entries that don't say which field was changed
+     * prove nothing, because {@code pct set} leaves no record at all.
+     */
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
@@ -148,7 +173,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
                   activityEntry.isAny(ANY_SETTING) && !activityEntry.by().equals(user(run)))
               .toList();
       List<String> people = possible.stream().map(ActivityEntry::by).distinct().toList();
-      return new Manual(possible.size() == 1 ? possible.getFirst().at() : null, people);
+      return new Manual(null, List.of(), null, people);
     }
 
     private static @Nullable String user(OwnChange run) {

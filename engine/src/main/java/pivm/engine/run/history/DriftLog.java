@@ -2,9 +2,7 @@ package pivm.engine.run.history;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,6 +11,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -20,6 +20,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -28,7 +29,8 @@ import pivm.proxmox.json.Json;
  */
 public final class DriftLog {
   private static final String DOCUMENT = "drift";
-  private static final String CHECKS_DOCUMENT = "drift-looks";
+
+  private static final int DIGITS = 6;
   private static final Duration A_DAY = Duration.ofDays(1);
 
   /**
@@ -40,6 +42,11 @@ public final class DriftLog {
     static Field of(String text) {
       int space = text.indexOf(' ');
       return new Field(Integer.parseInt(text.substring(0, space)), text.substring(space + 1));
+    }
+
+    /** Returns the name under which the history knows it: {@code net0} for {@code net0.tag}. */
+    public String name(GuestType type) {
+      return DeclaredField.recorded(type, path);
     }
 
     @Override
@@ -59,13 +66,13 @@ public final class DriftLog {
    * @param since time at which a difference was first seen; null if there is no difference
    * @param corrected time at which PIVM reset it automatically; null if it never did
    * @param by the user who changed it; empty if unknown, null if not looked up yet
-   * @param good time at which it was last seen as declared; null if it was never checked before
+   * @param value a hash of the value that the user was looked up for; null if it isn't known
    */
   private record FieldHistory(
       @Nullable Instant since,
       @Nullable Instant corrected,
       @Nullable String by,
-      @Nullable Instant good) {}
+      @Nullable String value) {}
 
   private final Store store;
 
@@ -103,9 +110,9 @@ public final class DriftLog {
    * @return the time since which each field has differed
    */
   public SortedMap<Field, Instant> seen(
-      SortedSet<Field> differ, SortedSet<Integer> compared, Instant now) {
+      SortedSet<Field> differ, SortedSet<Integer> compared, Inventory inventory, Instant now) {
     var since = new TreeMap<Field, Instant>();
-    SortedMap<Integer, Instant> looked = checkTimes(store.read(CHECKS_DOCUMENT));
+
     change(known -> {
       var after = new TreeMap<>(known);
       known.forEach((field, one) -> {
@@ -121,53 +128,21 @@ public final class DriftLog {
         FieldHistory before = known.get(field);
         Instant first = before == null || before.since() == null ? now : before.since();
         Instant corrected = before == null ? null : before.corrected();
-        after.put(
-            field,
-            before == null || before.since() == null
-                ? new FieldHistory(now, corrected, null, looked.get(field.vmid()))
-                : new FieldHistory(first, corrected, before.by(), before.good()));
+        String value = value(field, inventory);
+        // Whoever set an earlier value isn't the author of this one.
+        String by = before != null && value.equals(before.value()) ? before.by() : null;
+        after.put(field, new FieldHistory(first, corrected, by, value));
         since.put(field, first);
       }
       return after;
     });
-    looked(compared, now);
     return Collections.unmodifiableSortedMap(since);
   }
 
-  /**
-   * Records that guests were compared. Fields without a recorded difference matched their
-   * declarations at that time.
-   */
-  public void looked(SortedSet<Integer> compared, Instant now) {
-    if (compared.isEmpty()) {
-      return;
-    }
-    store.change(
-        CHECKS_DOCUMENT,
-        before -> {
-          SortedMap<Integer, Instant> checkTimes = checkTimes(before);
-          compared.forEach(vmid -> checkTimes.put(vmid, now));
-          var together = new TreeMap<Instant, List<Integer>>();
-          checkTimes.forEach(
-              (vmid, at) -> together.computeIfAbsent(at, _ -> new ArrayList<>()).add(vmid));
-          return RecordCodec.COMMON.json(together);
-        });
-  }
-
-  /**
-   * Most guests are compared at the same moment, so each timestamp is stored only once, with a list
-   * of guests.
-   */
-  private static SortedMap<Integer, Instant> checkTimes(Json document) {
-    var times = new TreeMap<Integer, Instant>();
-    document
-        .asObject()
-        .members()
-        .forEach((at, guests) -> {
-          Instant time = Instant.parse(at);
-          RecordCodec.COMMON.set(Integer.class, guests).forEach(vmid -> times.put(vmid, time));
-        });
-    return times;
+  private static String value(Field field, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(field.vmid());
+    return TextDigest.of(
+        guest == null ? "" : String.valueOf(guest.value(field.name(guest.type()))), DIGITS);
   }
 
   /** Records the differences in a plan. All guests with a known configuration count as compared. */
@@ -178,47 +153,30 @@ public final class DriftLog {
         compared.add(guest.vmid());
       }
     }
-    return seen(fields(plan), compared, now);
+    return seen(fields(plan), compared, inventory, now);
   }
 
-  /**
-   * The period in which a field was changed.
-   *
-   * @param after time at which it was last seen as declared; null if unknown
-   * @param until time at which the difference was first seen
-   */
-  public record ChangePeriod(@Nullable Instant after, Instant until) {
-    /** True if an event at that time could have caused the change. */
-    public boolean covers(Instant moment) {
-      return after != null && moment.isAfter(after) && !moment.isAfter(until);
-    }
+  /** Returns the fields that differ from git. */
+  public SortedSet<Field> differing() {
+    return new TreeSet<>(since().keySet());
   }
 
-  /** Returns, for each field that differs, the period in which it was changed. */
-  public SortedMap<Field, ChangePeriod> changed() {
-    var changed = new TreeMap<Field, ChangePeriod>();
+  /** Returns the time at which each of these fields was first seen to differ. */
+  public SortedMap<Field, Instant> since() {
+    var since = new TreeMap<Field, Instant>();
     read(store.read(DOCUMENT))
         .forEach((field, one) -> {
           if (one.since() != null) {
-            changed.put(field, new ChangePeriod(one.good(), one.since()));
+            since.put(field, one.since());
           }
         });
-    return changed;
+    return since;
   }
 
-  /**
-   * Returns the fields that differ from git, leaving out those whose author PIVM has already looked
-   * up.
-   */
-  public SortedSet<Field> unasked() {
-    var unasked = new TreeSet<Field>();
-    read(store.read(DOCUMENT))
-        .forEach((field, one) -> {
-          if (one.since() != null && one.by() == null) {
-            unasked.add(field);
-          }
-        });
-    return unasked;
+  /** True if PIVM has yet to look up the author of a difference. */
+  public boolean hasUnasked() {
+    return read(store.read(DOCUMENT)).values().stream()
+        .anyMatch(one -> one.since() != null && one.by() == null);
   }
 
   /** Returns the users who caused the differences, if they are known. */
@@ -246,7 +204,7 @@ public final class DriftLog {
             field,
             (_, one) ->
                 new FieldHistory(
-                    one.since(), one.corrected(), found.getOrDefault(field, ""), one.good()));
+                    one.since(), one.corrected(), found.getOrDefault(field, ""), one.value()));
       }
       return after;
     });

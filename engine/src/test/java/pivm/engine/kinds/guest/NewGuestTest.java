@@ -244,7 +244,8 @@ class NewGuestTest {
             incoming,
             DeclaredBefore.UNKNOWN,
             new TreeSet<>(),
-            RequestedFields.ALL);
+            RequestedFields.ALL,
+            new TreeSet<>());
     String manifest = entry("lxc", "'storage': 'ceph:8'");
     return new GuestPlanner().plan(PlanningWorld.read(manifest), world.inventory(), options);
   }

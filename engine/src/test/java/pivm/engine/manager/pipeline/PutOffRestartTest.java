@@ -11,6 +11,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Actor;
@@ -26,7 +28,7 @@ class PutOffRestartTest {
   private static final String CHANGED =
       """
       [{"type": "vm", "vmid": 101, "hostname": "db", "template": "local:iso/EXISTING",
-        "memory": 2048, "restart": "allowed"}]
+        "memory": 2048}]
       """;
 
   @TempDir private Path folder;
@@ -43,6 +45,13 @@ class PutOffRestartTest {
         JudgedAgainTest.open(
             RailPolicy.defaults(),
             new RailPolicy.MaintenanceWindow("13:00 UTC", Duration.ofMinutes(30))));
+  }
+
+  private static PlanningResult asking(Manager manager) throws InterruptedException {
+    var scope =
+        new Pipeline.Scope(
+            true, new TreeSet<>(), List.of(), RunOptions.USUAL, RequestedFields.ALL, true);
+    return manager.pipeline.plan(Manager.read(CHANGED), scope, Pipeline.ReviewInput.none());
   }
 
   private static Question asked(PlanningResult planned) {
@@ -64,7 +73,7 @@ class PutOffRestartTest {
   @Test
   void aRestartThatIsPutOffHoldsUpNothingElse() throws Exception {
     Manager manager = manager();
-    PlanningResult planned = manager.plan(CHANGED);
+    PlanningResult planned = asking(manager);
     var later = Answer.later(asked(planned));
     PlanningResult answered = manager.pipeline.again(planned, List.of(later));
     assertThat(answered.reviewed().openConfirmations()).isEmpty();
@@ -74,7 +83,7 @@ class PutOffRestartTest {
   @Test
   void oneThatIsApprovedForTheWindowIsMadeByTheTimerOnceItIsOpen() throws Exception {
     Manager manager = manager();
-    PlanningResult planned = manager.plan(CHANGED);
+    PlanningResult planned = asking(manager);
     var eva = new Actor.Human("eva");
     List<Answer> approved =
         List.of(Answer.approval(asked(planned), eva, planned.request().now()).forWindow());
@@ -89,7 +98,7 @@ class PutOffRestartTest {
   @Test
   void whatElseIsAskedOfThatGuestDoesNotWaitForTheWindow() throws Exception {
     Manager manager = manager();
-    PlanningResult planned = manager.plan(CHANGED);
+    PlanningResult planned = asking(manager);
     List<Answer> approved =
         List.of(
             Answer.approval(asked(planned), new Actor.Human("eva"), planned.request().now())

@@ -152,7 +152,7 @@ public class DestructiveRailTest {
   }
 
   @Test
-  void whatCannotBeReadIsSaidAndThenOnlyAPersonCounts() {
+  void unreadableServicesAreMentionedAndDoNotOverrideTheEntry() {
     World world = with(new Operation.Reboot(GuestType.LXC, 210, 60));
     world.preflights.put(
         210,
@@ -161,8 +161,7 @@ public class DestructiveRailTest {
             Preflight.Reading.unreadable("services of lxc 210 can't be read: no shell on pve-01")));
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/it"))
         .isEqualTo(
-            "confirm: restart lxc 210 web (services of lxc 210 can't be read: no shell on pve-01,"
-                + " so this needs a person's approval)");
+            "allowed: restart lxc 210 web (services of lxc 210 can't be read: no shell on pve-01); its manifest says restart: allowed");
     world.preflights.clear();
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/it"))
         .contains("no pre-flight check was run, so this needs a person's approval");

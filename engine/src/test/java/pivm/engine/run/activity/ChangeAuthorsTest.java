@@ -7,10 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.inventory.Inventory;
@@ -29,9 +30,6 @@ import pivm.simulator.state.SimulatedTime;
 /** Changes that differ from git are attributed to a user only if Proxmox recorded the author. */
 class ChangeAuthorsTest {
   private static final Instant NOW = Instant.parse("2026-11-24T12:00:00Z");
-  private static final String EDIT =
-      "::ffff:10.0.0.9 - %s [24/11/2026:%s +0000]"
-          + " \"PUT /api2/json/nodes/pve-01/lxc/102/config HTTP/1.1\" 200 12\n";
 
   @TempDir Path folder;
 
@@ -64,33 +62,23 @@ class ChangeAuthorsTest {
     };
   }
 
-  /** Records that everything is in sync. */
-  @BeforeEach
-  void inSync() {
-    looked(Duration.ofHours(2));
-  }
-
-  private void looked(Duration ago) {
-    new DriftLog(new FileStore(folder))
-        .seen(new TreeSet<>(), new TreeSet<>(List.of(101, 102)), NOW.minus(ago));
-  }
-
   private SortedMap<Field, String> authors(NodeShell shell, Field... differ)
       throws InterruptedException {
     var store = new FileStore(folder);
-    Inventory seen = Observer.over(pivm).observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen =
+        Observer.over(pivm).observe(ObservationRequest.of(new TreeSet<>(List.of(101, 102))));
     var fields = new TreeSet<>(List.of(differ));
-    new DriftLog(store).seen(fields, new TreeSet<>(List.of(101, 102)), cluster.now());
-    return new ChangeAuthors(new ChangeAuthors.ClusterAccess(pivm, shell, "root@pam!pivm"), store)
-        .of(seen, cluster.now());
+    new DriftLog(store).seen(fields, new TreeSet<>(List.of(101, 102)), seen, cluster.now());
+    return new ChangeAuthors(pivm, shell, store).of(seen, cluster.now());
   }
 
   @Test
   void anEditOfAVmAndItsStartHaveNames() throws Exception {
     mara.call(ApiCall.put("/nodes/pve-01/qemu/101/config").with("memory", 2048));
-    pivm.call(ApiCall.put("/nodes/pve-01/qemu/101/config").with("cores", 2));
+    unlogged("cores", "2");
     cluster.advance(Duration.ofSeconds(2));
     mara.call(ApiCall.post("/nodes/pve-01/qemu/101/status/start"));
+    cluster.advance(Duration.ofMinutes(1));
     assertThat(
             authors(
                 NodeShell.none(),
@@ -101,30 +89,51 @@ class ChangeAuthorsTest {
         .containsValue("root@pam!mara");
   }
 
-  /** A node's log shows who changed a container, but not which setting. */
-  @Test
-  void ofAContainerOnlyWhoAloneCanHaveDoneIt() throws Exception {
-    var field = new Field(102, "memory");
-    assertThat(authors(log(EDIT.formatted("mara@pam", "11:00:00")), field))
-        .containsEntry(field, "mara@pam");
-    new DriftLog(new FileStore(folder)).seen(new TreeSet<>(), new TreeSet<>(List.of(102)), NOW);
-    String both = EDIT.formatted("mara@pam", "11:00:00") + EDIT.formatted("eva@pve", "11:30:00");
-    assertThat(authors(log(both), field)).isEmpty();
+  private void unlogged(String key, String value) {
+    cluster.change(all -> Objects.requireNonNull(all.findGuest(101)).config().put(key, value));
   }
 
-  /** Root's changes on the node are not logged, and the other user's change was made earlier. */
+  private void set(SimulatedProxmox user, String key, String value) {
+    cluster.advance(Duration.ofSeconds(2));
+    user.call(ApiCall.put("/nodes/pve-01/qemu/101/config").with(key, value));
+  }
+
+  /** A node's log doesn't show which setting was changed, and lacks what pct set did. */
   @Test
-  void whoeverWroteWhatWasGoodDidNotChangeIt() throws Exception {
-    looked(Duration.ofMinutes(20));
-    assertThat(authors(log(EDIT.formatted("mara@pam", "11:30:00")), new Field(102, "memory")))
-        .isEmpty();
+  void aLoggedEditOfAContainerProvesNoAuthor() throws Exception {
+    String edit =
+        "::ffff:10.0.0.9 - mara@pam [24/11/2026:11:00:00 +0000] \"PUT /api2/json/nodes/pve-01/lxc/102/config HTTP/1.1\" 200 12\n";
+
+    assertThat(authors(log(edit), new Field(102, "memory"))).isEmpty();
   }
 
   @Test
-  void whoCameAfterItWasSeenDidNotEither() throws Exception {
-    var field = new Field(102, "memory");
-    new DriftLog(new FileStore(folder))
-        .seen(new TreeSet<>(List.of(field)), new TreeSet<>(List.of(102)), NOW.minusSeconds(1800));
-    assertThat(authors(log(EDIT.formatted("mara@pam", "11:45:00")), field)).isEmpty();
+  void theAuthorOfAnEarlierValueIsForgotten() throws Exception {
+    var field = new Field(101, "cores");
+    set(mara, "cores", "4");
+    assertThat(authors(NodeShell.none(), field)).containsEntry(field, "root@pam!mara");
+
+    unlogged("cores", "6");
+
+    assertThat(authors(NodeShell.none(), field)).isEmpty();
+  }
+
+  @Test
+  void sendingAValueOrAPartAgainDoesNotMakeAUserItsAuthor() throws Exception {
+    String card = "virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=40";
+    set(mara, "cores", "4");
+    set(mara, "net0", card);
+    set(pivm, "cores", "4");
+    set(pivm, "net0", card + ",firewall=1");
+
+    assertThat(
+            authors(
+                NodeShell.none(),
+                new Field(101, "cores"),
+                new Field(101, "net0.tag"),
+                new Field(101, "net0.firewall")))
+        .containsOnly(
+            Map.entry(new Field(101, "cores"), "root@pam!mara"),
+            Map.entry(new Field(101, "net0.firewall"), "root@pam!pivm"));
   }
 }

@@ -86,7 +86,8 @@ public final class GuestChangePlanner {
     }
     var protection = new DiskProtection(desired, config);
     protection.problem(differences).ifPresent(obstacles::add);
-    var pinned = new PinnedNode(desired, observed, config, running && !stops(), inventory);
+    var pinned =
+        new PinnedNode(desired, observed, config, running && !stops(), isAsked(), inventory);
 
     if (!obstacles.isEmpty()) {
       return new GuestPlan(null, List.of(), obstacles, null);
@@ -100,7 +101,7 @@ public final class GuestChangePlanner {
     configure(first);
     var placing =
         new PlacementPlanner(desired, observed, running, inventory, chain, fields, obstacles);
-    placing.move();
+    placing.move(isAsked());
     handOverSetup();
     placing.keep();
     boolean restarts = configure(rest);
@@ -165,7 +166,10 @@ public final class GuestChangePlanner {
    */
   private boolean configure(List<KeyDifference> differences) {
     boolean restart =
-        running && powerKnown() && mayRestart() && differences.stream().anyMatch(this::waits);
+        running
+            && powerKnown()
+            && mayRestart(differences)
+            && differences.stream().anyMatch(this::waits);
     boolean stopNeeded =
         restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);
     if (stopNeeded) {
@@ -183,9 +187,17 @@ public final class GuestChangePlanner {
         || difference.fields().stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }
 
-  private boolean mayRestart() {
+  private boolean isAsked() {
+    return options.asked().contains(desired.vmid());
+  }
+
+  private boolean mayRestart(List<KeyDifference> differences) {
     return switch (desired.restart()) {
-      case NEVER -> false;
+      // A value that is already pending was put off, and isn't asked about again.
+      case NEVER ->
+          isAsked()
+              && differences.stream()
+                  .anyMatch(one -> waits(one) && !(one instanceof KeyDifference.Waiting));
       case ALLOWED -> true;
       case WINDOW -> options.windowOpen();
     };

@@ -28,6 +28,7 @@ final class PinnedNode {
   private final ObservedGuest observed;
   private final GuestConfig config;
   private final boolean running;
+  private final boolean asked;
   private final Inventory inventory;
 
   /**
@@ -38,11 +39,13 @@ final class PinnedNode {
       ObservedGuest observed,
       GuestConfig config,
       boolean running,
+      boolean asked,
       Inventory inventory) {
     this.desired = desired;
     this.observed = observed;
     this.config = config;
     this.running = running;
+    this.asked = asked;
     this.inventory = inventory;
   }
 
@@ -52,16 +55,17 @@ final class PinnedNode {
     return desired.pinned() && node != null && !node.equals(observed.node()) ? node : null;
   }
 
-  /** Migrating a running container restarts it, so its manifest must allow restarts. */
-  static boolean waits(DesiredGuest desired, boolean running) {
+  /** Migrating a running container restarts it, so that must be allowed or asked about. */
+  static boolean waits(DesiredGuest desired, boolean running, boolean asked) {
     return running
+        && !asked
         && !EffectRules.movesLive(desired.type())
         && desired.restart() != DesiredGuest.Restart.ALLOWED;
   }
 
   private List<MigrationObstacle> migrationObstacles() {
     String target = target(desired, observed);
-    return target == null || waits(desired, running)
+    return target == null || waits(desired, running, asked)
         ? List.of()
         : new MoveChecker(inventory)
             .check(observed.withConfig(config), running, target)

@@ -65,10 +65,14 @@ public final class PlacementPlanner {
     this.obstacles = obstacles;
   }
 
-  /** Plans the guest's node and pool. */
-  void move() {
+  /**
+   * Plans the guest's node and pool.
+   *
+   * @param asked true to plan a restart that the entry doesn't allow
+   */
+  void move(boolean asked) {
     if (observed != null) {
-      node(observed);
+      node(observed, asked);
       pool(observed);
     }
   }
@@ -98,7 +102,7 @@ public final class PlacementPlanner {
     }
   }
 
-  private void node(ObservedGuest observed) {
+  private void node(ObservedGuest observed, boolean asked) {
     String target = PinnedNode.target(desired, observed);
     if (target == null) {
       reportOtherNode(observed);
@@ -106,7 +110,7 @@ public final class PlacementPlanner {
     }
     boolean restarts = running && !EffectRules.movesLive(desired.type());
     // A node that is out of service is the reason to name, which the rail for maintenance does.
-    if (PinnedNode.waits(desired, running) && !inventory.cluster().isOutOfService(target)) {
+    if (PinnedNode.waits(desired, running, asked) && !inventory.cluster().isOutOfService(target)) {
       fields.add(
           new FieldChange(
               "node",

@@ -84,6 +84,20 @@ public final class GuestValues {
     return requested.within(keys);
   }
 
+  /** True if a planned change sets one of the requested fields. */
+  public static boolean causes(FieldSelection requested, Change change) {
+    return (change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY)
+        ? requested.has(POWER)
+        : change.fields().stream()
+            .anyMatch(field ->
+                field.effect() != ChangeEffect.REPORTED && covers(requested, field.path()));
+  }
+
+  /** True if a field of a plan is requested, as a whole or in part. */
+  public static boolean covers(FieldSelection requested, String path) {
+    return requested.has(field(path)) || !requested.parts(path).isEmpty();
+  }
+
   /** Translates a key in a plan to the field that causes the change. */
   static String field(String key) {
     return switch (key) {

@@ -1,0 +1,100 @@
+package pivm.gitops.agent;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManifestDifference;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.run.history.Run;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Finds what commits ask for, and turns it into requests. A commit asks for the fields that it
+ * touches; manual changes to other fields don't belong to any commit.
+ */
+public final class CommitWork {
+
+  private CommitWork() {}
+
+  /**
+   * Returns the fields in which a commit differs from an earlier one.
+   *
+   * @param was null if there is no earlier commit or it can't be read, so that everything is new
+   */
+  static RequestedFields between(
+      @Nullable CommitTree before, @Nullable DesiredState was, CommitTree next, DesiredState now) {
+    if (before != null && was != null) {
+      return ManifestDifference.between(before.workspace(), was, next.workspace(), now);
+    }
+    RequestedFields all =
+        RequestedFields.allOf(now.guests().stream().map(DesiredGuest::vmid).toList());
+    for (ResourceKind<?> kind : ResourceKinds.planned()) {
+      all = kind.equals(ResourceKinds.GUESTS) ? all : all.and(RequestedFields.allOf(kind.object()));
+    }
+    return all;
+  }
+
+  /**
+   * Returns the request that sets the fields. If commits ask for them, it asks about the restarts
+   * that entries don't allow; values that only correct manual changes stay pending instead.
+   */
+  static Request.Reconcile request(RequestedFields fields, Workspace settings) {
+    var kinds = new TreeSet<>(ResourceKinds.planned());
+    kinds.removeIf(kind -> !fields.has(kind.object()));
+    var request = Request.Reconcile.unattended(kinds, fields.guests(), settings).only(fields);
+    return fields.commits().isEmpty() ? request : request.askingRestarts();
+  }
+
+  /**
+   * Plans the part of the applied commit that is still to be done, except for networks, just as the
+   * agent will.
+   *
+   * @param manager reads the manifests of the applied commit
+   * @return null if nothing is left
+   */
+  public static @Nullable PreparedPlan open(ClusterManager manager) throws InterruptedException {
+    RequestedFields left = AgentState.of(manager.context().store()).requested();
+    RequestedFields usual = left.ofGuests(left.guests());
+    for (ResourceKind<?> kind : ResourceKinds.applied()) {
+      usual = kind.equals(ResourceKinds.GUESTS) ? usual : usual.and(left.ofKind(kind.object()));
+    }
+    return usual.isEmpty()
+        ? null
+        : manager.plan(request(usual.withCommitsOf(left), manager.workspace()));
+  }
+
+  /**
+   * Returns the power state of guests that a run shut down for a commit's change, and failed to
+   * start again. Unlike a guest that a person shut down, such a guest is started by the next
+   * attempt.
+   */
+  static RequestedFields leftStopped(Run run, RequestedFields requested) {
+    Set<Integer> down = new TreeSet<>();
+    for (Run.StepRecord step : run.steps()) {
+      Operation sent = step.intents().isEmpty() ? null : step.intents().getLast().operation();
+      if (sent instanceof Operation.Shutdown || sent instanceof Operation.Reboot) {
+        down.add(step.vmid());
+      }
+      if ((sent instanceof Operation.Start || sent instanceof Operation.Reboot)
+          && step.ended("done")) {
+        down.remove(step.vmid());
+      }
+    }
+    down.retainAll(requested.guests());
+    var power = new TreeMap<String, FieldSelection>();
+    down.forEach(vmid -> power.put(vmid.toString(), FieldSelection.of(List.of("power"))));
+    return RequestedFields.of(ObjectKind.GUESTS, power);
+  }
+}
