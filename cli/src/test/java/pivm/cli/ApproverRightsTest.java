@@ -59,11 +59,12 @@ class ApproverRightsTest {
     SafeFile.write(
         folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
         "[{\"type\": \"vm\", \"vmid\": 101, \"template\": \"local:iso/EXISTING\","
-            + " \"memory\": 4096, \"restart\": \"allowed\"}]");
+            + " \"memory\": 4096}]");
     try (ClusterManager manager = manager(new Actor.Human(MARA))) {
       manager
           .approvals()
-          .approve(manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)), List.of());
+          .approve(
+              manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).askingRestarts()), List.of());
       assertThat(manager.answers().approvals()).isNotEmpty();
     }
   }

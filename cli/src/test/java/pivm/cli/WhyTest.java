@@ -64,7 +64,7 @@ class WhyTest extends FollowedScene {
     assertThat(run(ExitCode.DONE, "why", "ct100", "memory").out())
         .startsWith("ct100: memory 768 MiB\n  Set to 768 MiB by run ")
         .contains(
-            " (commit " + git.head().substring(0, 7) + ")",
+            " (commit " + git.run("rev-parse", "HEAD^").substring(0, 7) + ")",
             "proxmox_dsc_state.json, line 3 (its entry)",
             "\"More memory\" by Anna, ",
             ", merged by Ben\n")

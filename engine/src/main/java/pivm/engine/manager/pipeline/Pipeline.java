@@ -186,7 +186,7 @@ public final class Pipeline {
         input);
   }
 
-  /** A restart that was approved for the maintenance window is planned by whichever run comes. */
+  /** A restart that a person has approved in advance is planned by whichever run comes. */
   private SortedSet<Integer> restarts(DesiredState desired, Scope scope, ReviewInput input) {
     var guests = new TreeSet<Integer>();
     if (scope.asksRestarts()) {
@@ -196,7 +196,7 @@ public final class Pipeline {
       QuestionBinding guest = approval.question().binding();
       if (guest != null
           && approval.question().restart()
-          && approval.inWindow()
+          && approval.isApproval()
           && approval.isValid(context.time().now())) {
         guests.add(guest.vmid());
       }
