@@ -151,8 +151,7 @@ final class ClusterParts {
                 PatchOperation.VM_KIND,
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
-                hostUpdate.worker(
-                    UpdateParts.continuation(workspace, "hosts"), policy, maintenance.parallel())));
+                hostUpdate.worker(UpdateParts.continuation(workspace, "hosts"), policy)));
     this.power =
         new ClusterPower(
             connection.proxmox(),
@@ -165,7 +164,14 @@ final class ClusterParts {
     workers.put(ReattachOperation.KIND, new ReattachWorker());
     workers.put(
         MaintenanceOperation.KIND,
-        maintenance.worker(declared::relations, caller.actor().displayName()));
+        maintenance.worker(
+            declared::relations,
+            caller.actor().displayName(),
+            node == null
+                ? null
+                : new NodeMaintenance.OwnNode(
+                    node.node(),
+                    UpdateParts.continuation(workspace, List.of("node", "reboot", node.node())))));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.context =
         new PipelineContext(
@@ -231,7 +237,6 @@ final class ClusterParts {
   WaitLimits limits(Request request, DeclaredResources declared) {
     int perNode =
         switch (request) {
-          case Request.UpdateHosts _ -> 1;
           case Request.ShutDownCluster _, Request.StartCluster _ -> ClusterPower.PARALLEL;
           case Request.UpdateContainers _, Request.UpdateVms _, Request.UpdateAll _
               when workspace.option("--parallel") == null ->
@@ -296,8 +301,7 @@ final class ClusterParts {
     var workers = new HashMap<>(context.services().workers().byKind());
     workers.put(
         HostOperation.KIND,
-        hostUpdate.worker(
-            UpdateParts.continuation(workspace, "all"), context.policy(), maintenance.parallel()));
+        hostUpdate.worker(UpdateParts.continuation(workspace, "all"), context.policy()));
     return context.withWorkers(new OperationWorkers(workers));
   }
 

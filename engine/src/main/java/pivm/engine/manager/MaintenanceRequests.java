@@ -7,6 +7,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.procedures.maintenance.NodeMaintenance;
@@ -29,16 +30,8 @@ public final class MaintenanceRequests {
   }
 
   public MaintenanceForecast forecast(Request.Maintenance request) throws InterruptedException {
-    PipelineContext context = parts.context();
-    var parameters =
-        new NodeMaintenance.Parameters(
-            request.node(),
-            declared.relations(),
-            request.staying(),
-            parts.held(),
-            request.window(),
-            context.window(),
-            context.time().now());
+    NodeMaintenance.Parameters parameters =
+        parameters(request.node(), request.staying(), request.window());
     return request.end()
         ? parts.maintenance().returning(parameters)
         : parts.maintenance().emptying(parameters, request.reason(), request.stopped() != null);
@@ -97,5 +90,27 @@ public final class MaintenanceRequests {
 
   public List<OutOfService> outOfService(Inventory inventory) {
     return parts.maintenance().outOfService(inventory);
+  }
+
+  Plan reboot(Request.RebootNode request) throws InterruptedException {
+    return parts
+        .maintenance()
+        .rebooting(
+            parameters(request.node(), request.staying(), false),
+            declared.of(ResourceKinds.HOST_UPDATES),
+            request.goesOn());
+  }
+
+  private NodeMaintenance.Parameters parameters(
+      String node, StayingGuests chosen, boolean windowed) {
+    PipelineContext context = parts.context();
+    return new NodeMaintenance.Parameters(
+        node,
+        declared.relations(),
+        chosen,
+        parts.held(),
+        windowed,
+        context.window(),
+        context.time().now());
   }
 }

@@ -44,7 +44,8 @@ public sealed interface Request {
           StartCluster _,
           UpdateHosts _,
           RevertNetwork _,
-          Maintenance _ ->
+          Maintenance _,
+          RebootNode _ ->
           false;
     };
   }
@@ -78,7 +79,7 @@ public sealed interface Request {
   /** True if the request must be carried out completely or not at all. */
   default boolean atomic() {
     return switch (this) {
-      case Recreate _, Restore _, Resume _, RevertNetwork _, Maintenance _ -> true;
+      case Recreate _, Restore _, Resume _, RevertNetwork _, Maintenance _, RebootNode _ -> true;
       case Reconcile _,
           Act _,
           BackUp _,
@@ -375,9 +376,7 @@ public sealed interface Request {
     public Maintenance {
       stopped = (Boolean.TRUE.equals(stopped) && !end) ? Boolean.TRUE : null;
       reason = reason.strip().replaceAll("\\s+", " ");
-      if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
-        throw new IllegalArgumentException("a node name may only contain letters, digits and -");
-      }
+      checkNodeName(node);
       if (reason.length() > LONGEST_REASON) {
         throw new IllegalArgumentException(
             "the reason can be at most " + LONGEST_REASON + " characters long");
@@ -411,6 +410,28 @@ public sealed interface Request {
     /** This variant is for callers that can't confirm a network change. */
     public static RevertNetwork unattended(String node, Workspace settings) {
       return new RevertNetwork(node, NetworkOptions.unattended(settings.settings()));
+    }
+  }
+
+  /**
+   * Empties a node, reboots it and brings its guests back. A node that is already out of service
+   * stays so. If an interrupted run has rebooted the node, only its guests are brought back.
+   *
+   * @param staying the guests to shut down instead of moving them
+   * @param goesOn true to only bring back the guests of an interrupted reboot, and never to reboot
+   */
+  record RebootNode(String node, StayingGuests staying, boolean goesOn) implements Request {
+    /**
+     * @throws IllegalArgumentException if the name can't be that of a node
+     */
+    public RebootNode {
+      checkNodeName(node);
+    }
+  }
+
+  private static void checkNodeName(String node) {
+    if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
+      throw new IllegalArgumentException("a node name may only contain letters, digits and -");
     }
   }
 }

@@ -84,6 +84,7 @@ final class RequestForm {
               Map.entry("update-vms", Request.UpdateVms.class),
               Map.entry("update-hosts", Request.UpdateHosts.class),
               Map.entry("maintenance", Request.Maintenance.class),
+              Map.entry("reboot-node", Request.RebootNode.class),
               Map.entry("revert-network", Request.RevertNetwork.class)));
 
   static Json.Obj write(Request request) {

@@ -100,6 +100,10 @@ final class RequestPlanner {
       case Request.StartCluster up ->
           power(up, answers, entries -> parts.power().start(entries, up.forget()));
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);
+      case Request.RebootNode reboot -> {
+        Plan plan = new MaintenanceRequests(parts, declared).reboot(reboot);
+        yield PreparedPlan.of(reboot, directly(new TreeSet<>(), answers, (_, _) -> plan));
+      }
       case Request.RevertNetwork revert -> PreparedPlan.of(revert, revert(revert, answers));
     };
   }

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
@@ -26,9 +27,14 @@ public final class UpdateParts {
 
   /** Returns the shell command that continues a host update after this node has restarted. */
   static String continuation(Workspace workspace, String subcommand) {
+    return continuation(workspace, List.of("update", subcommand));
+  }
+
+  /** Returns the shell command that runs a command with {@code --continue}. */
+  static String continuation(Workspace workspace, List<String> words) {
     Path launcher = workspace.home().resolve("pivm");
     String program = Files.isExecutable(launcher) ? launcher.toString() : "/usr/bin/pivm";
-    String updates = workspace.option("--updates");
+    String updates = words.getFirst().equals("update") ? workspace.option("--updates") : null;
     String state = StateFolder.of(workspace).toString();
     return "cd "
         + NodeCommand.quoted(workspace.manifests().toString())
@@ -36,8 +42,8 @@ public final class UpdateParts {
         + NodeCommand.quoted(state)
         + " exec "
         + NodeCommand.quoted(program)
-        + " update "
-        + subcommand
+        + " "
+        + String.join(" ", words)
         + " --continue --yes"
         + (updates == null
             ? ""

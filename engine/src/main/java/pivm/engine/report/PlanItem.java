@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Rail;
@@ -41,6 +42,11 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
       steps.computeIfAbsent(subject(line.step()), _ -> new ArrayList<>()).add(line);
     }
     SequencedMap<Integer, String> names = new LinkedHashMap<>();
+    for (StepLine line : report.steps()) {
+      if (line.step().operation() instanceof DrainOperation.OfGuest one && !one.name().isEmpty()) {
+        names.put(one.guest(), one.name());
+      }
+    }
     report.changes().stream()
         .filter(change -> change.vmid() != null)
         .forEach(change -> names.put(change.vmid(), change.about().name()));
@@ -62,8 +68,9 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
   }
 
   private static PlanSubject subject(Step step) {
-    if (step.onGuest()) {
-      return new PlanSubject("guest", step.vmid(), Integer.toString(step.vmid()), "");
+    int vmid = step.operation() instanceof DrainOperation.OfGuest one ? one.guest() : step.vmid();
+    if (vmid != 0) {
+      return new PlanSubject("guest", vmid, Integer.toString(vmid), "");
     }
     return switch (step.operation()) {
       case Work work when !work.kind().ofNode() -> PlanSubject.of(work.asSubject(), null);

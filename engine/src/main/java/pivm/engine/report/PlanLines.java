@@ -172,10 +172,14 @@ final class PlanLines {
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)
         || (isOfBackup(change) && category == Category.FREE)) {
+      List<String> lists =
+          change.notesWith(Mark.GUEST_LIST).stream().map(MarkedNote::text).toList();
       change.notesWithout(Mark.EMPTY).stream()
+          .filter(note -> !lists.contains(note))
           .map(LossText::sentence)
           .filter(note -> !notes.contains(note))
           .forEach(notes::add);
+      notes.addAll(DrainRows.of(steps, report, dates));
     }
     return notes;
   }

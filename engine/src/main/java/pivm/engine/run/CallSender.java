@@ -216,7 +216,10 @@ final class CallSender {
       case ProxmoxException.NotFound _ -> maybeMoved(pendingCall, text(refused), List.of());
       case ProxmoxException.AlreadyExists _ -> exists(pendingCall, text(refused));
       case ProxmoxException.TaskFailed task -> failed(pendingCall, text(task), log);
-      default -> advised(failed(pendingCall, text(refused), log), refused);
+      default -> {
+        StepAttempt attempt = failed(pendingCall, text(refused), log);
+        yield pendingCall.attempts().isPart() ? attempt : advised(attempt, refused);
+      }
     };
   }
 

@@ -14,13 +14,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
@@ -178,21 +178,31 @@ public final class Executor {
      */
     private void startAll() {
       while (true) {
-        Step step = schedule.next(next -> !mustEnd() || RestartSteps.ends(next));
+        Step step =
+            schedule.next(next ->
+                !mustEnd()
+                    || RestartSteps.ends(next)
+                    || (!context.stop().stopping() && next.has(WorkDescription.Trait.PART)));
         if (step == null) {
           return;
         }
+        List<StepResult> unmet =
+            step.despite().stream()
+                .sorted()
+                .map(results::get)
+                .filter(result -> result != null && !result.done())
+                .toList();
         if (context.limits().total() == 1) {
-          ended.add(new FinishedStep(step, steps.run(step), null));
+          ended.add(new FinishedStep(step, steps.run(step, unmet), null));
           return;
         }
-        WorkThreads.start(step.id(), () -> ended.add(runGuarded(step)));
+        WorkThreads.start(step.id(), () -> ended.add(runGuarded(step, unmet)));
       }
     }
 
-    private FinishedStep runGuarded(Step step) {
+    private FinishedStep runGuarded(Step step, List<StepResult> unmet) {
       try {
-        return new FinishedStep(step, steps.run(step), null);
+        return new FinishedStep(step, steps.run(step, unmet), null);
       } catch (Throwable broken) {
         return new FinishedStep(step, null, broken);
       }
@@ -223,10 +233,11 @@ public final class Executor {
         throw broken(end.broken());
       }
       results.put(result.step(), result);
+      // The step that closes a drain fails for all of its guests.
       boolean finding =
           result.status() == StepStatus.FAILED
-              && end.step().operation() instanceof Work work
-              && work.has(WorkDescription.Trait.ONLY_TESTS);
+              && (end.step().has(WorkDescription.Trait.ONLY_TESTS)
+                  || end.step().operation() instanceof DrainOperation.OfGuest);
       failures += result.counts() && !finding ? 1 : 0;
       openEnds |= result.status() == StepStatus.UNSETTLED;
       for (Step dependent : schedule.ended(end.step(), result.done())) {

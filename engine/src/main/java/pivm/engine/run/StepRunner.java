@@ -28,8 +28,12 @@ final class StepRunner {
     this.works = new WorkRunner(context, parts, recorder, parts.waits());
   }
 
-  /** Executes a step and records its start and end. */
-  StepResult run(Step step) {
+  /**
+   * Executes a step and records its start and end.
+   *
+   * @param unmet the results of the steps that it follows although they didn't succeed
+   */
+  StepResult run(Step step, List<StepResult> unmet) {
     Instant began = recorder.now();
     StepAttempt.End end;
     try {
@@ -38,7 +42,7 @@ final class StepRunner {
             case Operation.Call call ->
                 StepFailures.interpreted(
                     call, calls.run(new StepAttempts(step, naming(call), CallOptions.USUAL)));
-            case Work work -> works.run(step, work);
+            case Work work -> works.run(step, work, unmet);
           };
     } catch (RunWaits.Stopped stopped) {
       end = new StepAttempt.End(StepStatus.CANCELLED, "the run was stopped", List.of(), true);

@@ -134,29 +134,22 @@ final class StepSchedule {
     stages.computeIfPresent(step.stage(), (_, count) -> count == 1 ? null : count - 1);
     lanes(step).forEach(lane -> busyLanes.merge(lane, -1, Integer::sum));
     busyNodes.merge(step.node(), -1, Integer::sum);
-    if (!success) {
-      return removeDependents(step.id());
-    }
-    for (Step dependent : dependents.getOrDefault(step.id(), List.of())) {
-      if (missing.merge(dependent.id(), -1, Integer::sum) == 0
-          && waiting.containsKey(place(dependent))) {
-        makeReady(dependent);
-      }
-    }
-    return List.of();
-  }
-
-  private List<Step> removeDependents(String id) {
     SortedMap<Integer, Step> lost = new TreeMap<>();
-    collect(id, lost);
-    lost.values().forEach(step -> waiting.remove(place(step)));
+    release(step.id(), success, lost);
     return List.copyOf(lost.values());
   }
 
-  private void collect(String id, Map<Integer, Step> lost) {
+  private void release(String id, boolean success, Map<Integer, Step> lost) {
     for (Step dependent : dependents.getOrDefault(id, List.of())) {
-      if (waiting.containsKey(place(dependent)) && lost.put(place(dependent), dependent) == null) {
-        collect(dependent.id(), lost);
+      if (!waiting.containsKey(place(dependent))) {
+        continue;
+      }
+      if (!success && !dependent.despite().contains(id)) {
+        waiting.remove(place(dependent));
+        lost.put(place(dependent), dependent);
+        release(dependent.id(), false, lost);
+      } else if (missing.merge(dependent.id(), -1, Integer::sum) == 0) {
+        makeReady(dependent);
       }
     }
   }

@@ -6,10 +6,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.lock.LockedProxmox;
 import pivm.engine.run.progress.RunRecorder;
+import pivm.engine.run.progress.StepResult;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
@@ -32,8 +34,37 @@ final class WorkRunner {
     this.waits = waits;
   }
 
-  StepAttempt.End run(Step step, Work work) {
-    waits.checkNotStopping();
+  StepAttempt.End run(Step step, Work work, List<StepResult> unmet) {
+    int most = work.has(WorkDescription.Trait.REPEATABLE) ? context.limits().tries() : 1;
+    for (int tries = 1; ; tries++) {
+      switch (attempt(step, work, unmet, tries, tries >= most || waits.stopping())) {
+        case StepAttempt.End end -> {
+          return end;
+        }
+        case StepAttempt.Retry retry -> {
+          recorder.waiting(step, retry.reason() + "; trying again");
+          waits.whileRunning(retry.pause());
+        }
+      }
+    }
+  }
+
+  private StepAttempt again(ProxmoxException cause, int tries) {
+    return new StepAttempt.Retry(
+        String.valueOf(cause.getMessage()), context.limits().pauseAfter(tries));
+  }
+
+  private static boolean mayPass(ProxmoxException error) {
+    return error instanceof ProxmoxException.Unreachable
+        || error instanceof ProxmoxException.NodeUnreachable
+        || error instanceof ProxmoxException.NoQuorum;
+  }
+
+  private StepAttempt attempt(
+      Step step, Work work, List<StepResult> unmet, int tries, boolean last) {
+    if (tries == 1) {
+      waits.checkNotStopping();
+    }
     OperationWorker worker = context.services().workers().of(work);
     if (worker == null) {
       return StepAttempt.failed(
@@ -54,11 +85,27 @@ final class WorkRunner {
         return StepAttempt.refused(refused);
       }
     } catch (ProxmoxException checkFailure) {
-      return StepAttempt.failed(
-          "not started, because the current state can't be read: " + checkFailure.getMessage(),
-          List.of());
+      return !last && mayPass(checkFailure)
+          ? again(checkFailure, tries)
+          : StepAttempt.failed(
+              "not started, because the current state can't be read: " + checkFailure.getMessage(),
+              List.of());
     }
-    return work(step, worker, node);
+    recorder.intent(step, tries, node, null);
+    WorkContext around = CallRunner.workContext(step, unmet, context, parts, recorder);
+    try {
+      WorkEnd end = worker.work(step.on(node), around);
+      return new StepAttempt.End(
+          end.status(), end.message(), around.logged(), end.status() != StepStatus.UNSETTLED);
+    } catch (ProxmoxException error) {
+      if (!last && mayPass(error)) {
+        return again(error, tries);
+      }
+      return error instanceof ProxmoxException.Unreachable
+              || error instanceof ProxmoxException.NodeUnreachable
+          ? StepAttempt.unsettled(error.getMessage() + "; pivm resume checks the result")
+          : StepAttempt.failed(String.valueOf(error.getMessage()), around.logged());
+    }
   }
 
   private @Nullable String refused(Step step, String node, @Nullable ObservedGuest guest) {
@@ -71,19 +118,5 @@ final class WorkRunner {
       }
     }
     return null;
-  }
-
-  private StepAttempt.End work(Step step, OperationWorker worker, String node) {
-    recorder.intent(step, 1, node, null);
-    WorkContext around = CallRunner.workContext(step, List.of(), context, parts, recorder);
-    try {
-      WorkEnd end = worker.work(step.on(node), around);
-      boolean settled = end.status() != StepStatus.UNSETTLED;
-      return new StepAttempt.End(end.status(), end.message(), around.logged(), settled);
-    } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable away) {
-      return StepAttempt.unsettled(away.getMessage() + "; pivm resume checks the result");
-    } catch (ProxmoxException refused) {
-      return StepAttempt.failed(String.valueOf(refused.getMessage()), around.logged());
-    }
   }
 }

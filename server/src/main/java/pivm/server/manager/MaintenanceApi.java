@@ -11,6 +11,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -226,6 +227,7 @@ record MaintenanceApi(
           moving.containsAll(vmids(empty.targets()))
               && MaintenanceChoices.of(request.detail()).shutDown().containsAll(empty.shutDown());
       case MaintenanceOperation.BringBack back -> moving.containsAll(vmids(back.sources()));
+      case DrainOperation _ -> true;
       default -> false;
     };
   }

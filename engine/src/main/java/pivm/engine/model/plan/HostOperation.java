@@ -63,26 +63,26 @@ public sealed interface HostOperation extends Work {
               new UndoRemainder("node " + node(), "its packages stay updated", ""),
               Set.of());
       case Drain drain ->
-          switch (drain.mode()) {
-            case "shutdown" ->
-                description(
-                    "shutting down its guests", reboots("shut down the guests of"), null, Set.of());
-            case "none" -> description("moving its guests away", List.of(), null, Set.of());
-            default ->
-                description(
-                    "moving its guests away",
+          description(
+              "preparing to empty it",
+              switch (drain.mode()) {
+                case "shutdown" -> reboots("shut down the guests of");
+                case "none" -> List.of();
+                default ->
                     LostSnapshot.before(
-                        drain.loses(), reboots("move the guests away from").getFirst()),
-                    null,
-                    Set.of());
-          };
+                        drain.loses(), reboots("move the guests away from").getFirst());
+              },
+              null,
+              Set.of(Trait.REPEATABLE));
       case Reboot reboot ->
           description(
               "restarting if needed",
               reboots(reboot.always() ? "reboot" : "reboot if required"),
               null,
               Set.of(Trait.RESTARTS_NODE));
-      case Undrain _ -> description("taking its guests back", List.of(), null, Set.of());
+      case Undrain _ ->
+          description(
+              "preparing for its guests", List.of(), null, Set.of(Trait.REPEATABLE, Trait.PART));
     };
   }
 
@@ -158,7 +158,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Moves or shuts down the node's guests if the node has to be restarted.
+   * Opens the {@link DrainOperation}s that empty the node, if it has to be restarted.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param always true if the node restarts in any case
@@ -208,17 +208,7 @@ public sealed interface HostOperation extends Work {
 
     @Override
     public List<String> commands(String where) {
-      return switch (mode) {
-        case "ha-maintenance" ->
-            List.of("ha-manager crm-command node-maintenance enable " + where, migrateAll(where));
-        case "migrate" -> List.of(migrateAll(where));
-        case "shutdown" -> List.of("pvesh create /nodes/" + where + "/stopall");
-        default -> List.of();
-      };
-    }
-
-    private static String migrateAll(String where) {
-      return "pvesh create /nodes/" + where + "/migrateall --target NODE";
+      return List.of();
     }
   }
 
@@ -260,7 +250,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Brings the node's guests back once the node has restarted and is healthy.
+   * Opens the {@link DrainOperation}s that bring the guests back, once the node is healthy.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param healthChecks commands to run on the node; it is healthy if they exit with 0

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.WorkDescription.Trait;
 
 /** An operation that takes a node out of service, or brings it back. */
 public sealed interface MaintenanceOperation extends Work {
@@ -19,7 +19,15 @@ public sealed interface MaintenanceOperation extends Work {
 
   /** The names of the operations in journals. These names must never change. */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("empty-node", Empty.class, "bring-back-node", BringBack.class);
+      Map.of(
+          "empty-node",
+          Empty.class,
+          "bring-back-node",
+          BringBack.class,
+          "prepare-node-reboot",
+          PrepareReboot.class,
+          "reboot-empty-node",
+          Reboot.class);
 
   String node();
 
@@ -29,16 +37,24 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   /** True if the operation switches HA's maintenance mode, for which Proxmox has no API call. */
-  boolean ha();
+  default boolean ha() {
+    return false;
+  }
 
   /** True if the operation may change Ceph's flag {@code noout}. */
-  boolean ceph();
+  default boolean ceph() {
+    return false;
+  }
 
   /** Returns the containers that have to restart in order to be moved. */
-  List<Integer> restarts();
+  default List<Integer> restarts() {
+    return List.of();
+  }
 
   /** Returns the kept snapshots that the moves delete; null for none. */
-  @Nullable List<LostSnapshot> loses();
+  default @Nullable List<LostSnapshot> loses() {
+    return null;
+  }
 
   @Override
   default int vmid() {
@@ -78,6 +94,10 @@ public sealed interface MaintenanceOperation extends Work {
     if (ceph()) {
       all.add(RequiredPrivileges.on("/", "switch Ceph's flag noout", "Sys.Modify"));
     }
+    if (this instanceof Reboot) {
+      all.add(RequiredPrivileges.on("/nodes/" + node, "restart it", "Sys.PowerMgmt"));
+      all.add(RequiredPrivileges.on("/nodes/" + node, "see when it is back", "Sys.Audit"));
+    }
     if (ha() && byCommit) {
       all.add(RequiredPrivileges.on("/", "switch HA's maintenance mode", "Sys.Console"));
     }
@@ -91,7 +111,7 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   /**
-   * Marks the node as out of service, and moves or shuts down its guests.
+   * Marks the node as out of service, and opens the {@link DrainOperation}s that empty it.
    *
    * @param targets the node to which each guest is to be moved, by VMID
    * @param shutDown guests that are shut down until the node is back
@@ -131,7 +151,7 @@ public sealed interface MaintenanceOperation extends Work {
               + restarting(restarts)
               + "empty";
       return new WorkDescription(
-          "moving its guests away",
+          "going out of service",
           "taken out of service",
           LostSnapshot.before(loses, new DestructiveAction(DestructiveAction.Kind.SHUTDOWN, words)),
           new UndoRemainder(
@@ -139,38 +159,17 @@ public sealed interface MaintenanceOperation extends Work {
               "it stays out of service",
               "pivm node maintenance " + node + " --end",
               node),
-          Set.of());
+          Set.of(Trait.REPEATABLE));
     }
 
     @Override
     public List<String> commands(String where) {
-      List<String> commands = new ArrayList<>();
-      if (ceph) {
-        commands.add("ceph osd set noout");
-      }
-      if (!shutDown.isEmpty()) {
-        commands.add(
-            "pvesh create /nodes/" + node + "/stopall --force-stop 0 --vms " + vmids(shutDown));
-      }
-      if (ha) {
-        commands.add("ha-manager crm-command node-maintenance enable " + node);
-      }
-      targets.forEach((vmid, target) -> commands.add(migration(node, target, vmid)));
-      return commands;
+      return ceph ? List.of("ceph osd set noout") : List.of();
     }
   }
 
-  private static String vmids(List<Integer> vmids) {
-    return vmids.stream().map(String::valueOf).collect(Collectors.joining(","));
-  }
-
-  private static String migration(String from, String to, String vmid) {
-    return "pvesh create /nodes/%s/migrateall --target %s --with-local-disks 1 --vms %s"
-        .formatted(from, to, vmid);
-  }
-
   /**
-   * Brings back the guests that were moved off the node, and puts the node back into service.
+   * Opens the {@link DrainOperation}s that bring the guests back and put the node into service.
    *
    * @param sources the current node of each guest that returns, by VMID
    * @param start guests that are started again
@@ -198,8 +197,8 @@ public sealed interface MaintenanceOperation extends Work {
     @Override
     public WorkDescription description() {
       return new WorkDescription(
-          "taking its guests back",
-          "brought back",
+          "preparing for its guests",
+          "prepared for its guests",
           restarts.isEmpty() && loses == null
               ? List.of()
               : LostSnapshot.before(
@@ -207,7 +206,7 @@ public sealed interface MaintenanceOperation extends Work {
                   new DestructiveAction(
                       DestructiveAction.Kind.RESTART, restarting(restarts) + "bring back")),
           null,
-          Set.of());
+          Set.of(Trait.REPEATABLE, Trait.PART));
     }
 
     @Override
@@ -219,11 +218,60 @@ public sealed interface MaintenanceOperation extends Work {
       if (ha) {
         commands.add("ha-manager crm-command node-maintenance disable " + node);
       }
-      if (!start.isEmpty()) {
-        commands.add("pvesh create /nodes/" + node + "/startall --force 1 --vms " + vmids(start));
-      }
-      sources.forEach((vmid, source) -> commands.add(migration(source, node, vmid)));
+
       return commands;
+    }
+  }
+
+  /**
+   * Waits until Ceph can do without the node, and records that its maintenance is only for a
+   * reboot.
+   *
+   * @param timeout the time limit in minutes
+   */
+  record PrepareReboot(String node, int timeout) implements MaintenanceOperation {
+    @Override
+    public WorkDescription description() {
+      return new WorkDescription(
+          "preparing its reboot", "", List.of(), null, Set.of(Trait.REPEATABLE));
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return List.of();
+    }
+  }
+
+  /**
+   * Restarts a node that is empty, and waits until it is back. No manifest can approve this.
+   *
+   * @param healthChecks commands to run on the node; it is healthy if they exit with 0
+   * @param timeout the time limit in minutes
+   */
+  record Reboot(String node, List<String> healthChecks, int timeout)
+      implements MaintenanceOperation {
+    public Reboot {
+      healthChecks = List.copyOf(healthChecks);
+    }
+
+    @Override
+    public boolean needsShell() {
+      return !healthChecks.isEmpty();
+    }
+
+    @Override
+    public WorkDescription description() {
+      return new WorkDescription(
+          "rebooting",
+          "rebooted",
+          List.of(new DestructiveAction(DestructiveAction.Kind.REBOOT_NODE, "reboot")),
+          null,
+          Set.of(Trait.RESTARTS_NODE));
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return List.of("pvesh create /nodes/" + node + "/status --command reboot");
     }
   }
 }

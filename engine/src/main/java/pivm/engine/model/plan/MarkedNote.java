@@ -18,7 +18,9 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
     /** The note is shown even if the change is harmless. */
     PROMINENT,
     /** The note warns that the guest will lose a device at its next restart. */
-    DEVICE_LOSS
+    DEVICE_LOSS,
+    /** The note lists guests, for which reports show a row each instead. */
+    GUEST_LIST
   }
 
   public MarkedNote {

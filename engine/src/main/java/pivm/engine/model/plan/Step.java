@@ -16,18 +16,8 @@ import java.util.TreeSet;
  *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}
  * @param stage a step doesn't start while a step of an earlier stage is running or ready to start.
  *     Unlike with {@link #after}, it doesn't matter whether the earlier steps succeed
- */
-public record Step(
-    String id,
-    SortedSet<String> after,
-    Operation operation,
-    String node,
-    ChangeEffect effect,
-    long memory,
-    SortedSet<String> lanes,
-    int stage) {
-
-  public Step {
+  * @param despite those of the steps in {@code after} that only have to end, whether or not they succeed
+ */ public record Step(String id, SortedSet<String> after, Operation operation, String node, ChangeEffect effect, long memory, SortedSet<String> lanes, int stage, Set<String> despite) { public Step { despite = Set.copyOf(despite);
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
     lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
   }
@@ -41,8 +31,13 @@ public record Step(
       ChangeEffect effect,
       long memory,
       SortedSet<String> lanes) {
-    this(id, after, operation, node, effect, memory, lanes, 0);
-  }
+    this(id, after, operation, node, effect, memory, lanes, 0, Set.of()); }
+
+/** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
+public Step following(Collection<String> steps) { var all = new TreeSet<>(after); all.addAll(steps); var optional = new TreeSet<>(despite); optional.addAll(steps); return new Step(id, all, operation, node, effect, memory, lanes, stage, optional); }
+
+/** True if the step's operation is work with the given trait. */
+public boolean has(WorkDescription.Trait trait) { return operation instanceof Work work && work.has(trait); }
 
   /** Returns the id together with what the step acts on. */
   public StepId stepId() {
@@ -61,25 +56,25 @@ public record Step(
 
   /** Returns a copy that runs on the given node. */
   public Step on(String other) {
-    return new Step(id, after, operation, other, effect, memory, lanes, stage);
+    return new Step(id, after, operation, other, effect, memory, lanes, stage, despite);
   }
 
   /** Returns a copy with the operation replaced. */
   public Step with(Operation other) {
-    return new Step(id, after, other, node, effect, memory, lanes, stage);
+    return new Step(id, after, other, node, effect, memory, lanes, stage, despite);
   }
 
   /** Returns a copy that runs in the given stage. */
   public Step inStage(int other) {
-    return new Step(id, after, operation, node, effect, memory, lanes, other);
+    return new Step(id, after, operation, node, effect, memory, lanes, other, despite);
   }
 
   public Step withAfter(SortedSet<String> others) {
-    return new Step(id, others, operation, node, effect, memory, lanes, stage);
+    return new Step(id, others, operation, node, effect, memory, lanes, stage, despite);
   }
 
   public Step withEffect(ChangeEffect other) {
-    return new Step(id, after, operation, node, other, memory, lanes, stage);
+    return new Step(id, after, operation, node, other, memory, lanes, stage, despite);
   }
 
   /**

@@ -13,7 +13,8 @@ import pivm.proxmox.GuestType;
  * network with an automatic rollback, or upgrading packages. A worker executes the operation.
  */
 public sealed interface Work extends Operation
-    permits FileSystemGrowth,
+    permits DrainOperation,
+        FileSystemGrowth,
         HealthOperation,
         HostOperation,
         ImageOperation,
@@ -93,6 +94,7 @@ public sealed interface Work extends Operation
   /** Returns the operation types of all kinds, keyed by the names that journals use for them. */
   static Map<String, Class<? extends Record>> journalWords() {
     var words = new HashMap<String, Class<? extends Record>>();
+    words.putAll(DrainOperation.JOURNAL_WORDS);
     words.putAll(FileSystemGrowth.JOURNAL_WORDS);
     words.putAll(HealthOperation.JOURNAL_WORDS);
     words.putAll(HostOperation.JOURNAL_WORDS);

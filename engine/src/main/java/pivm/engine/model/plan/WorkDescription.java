@@ -40,6 +40,13 @@ public record WorkDescription(
     /** The manifest allows the work even if no snapshot or backup protects the guest. */
     UNPROTECTED,
     /** The work only tests something, so its failure doesn't stop the rest of the run. */
-    ONLY_TESTS
+    ONLY_TESTS,
+    /**
+     * The work continues what an earlier step has begun, whose approval covers it. It runs however
+     * many steps have failed.
+     */
+    PART,
+    /** The work checks what is left to do, so it is repeated after a lost connection. */
+    REPEATABLE
   }
 }

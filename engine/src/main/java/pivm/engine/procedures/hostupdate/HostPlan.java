@@ -16,6 +16,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.LostSnapshot;
@@ -24,9 +25,13 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
+import pivm.engine.procedures.maintenance.DrainRecord;
+import pivm.engine.procedures.maintenance.DrainSteps;
+import pivm.engine.procedures.maintenance.ReturningGuests;
 import pivm.engine.procedures.maintenance.StoppedGuests;
 import pivm.engine.procedures.node.HostFacts;
 import pivm.engine.procedures.node.HostReader;
+import pivm.engine.procedures.node.NodeRestart;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.EvacuationPlanner;
@@ -61,6 +66,7 @@ final class HostPlan {
    * @param told the nodes' system information, by node
    * @param evacuations the evacuation of each node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
+   * @param drained what an interrupted update has done to the guests of each node
    */
   record Observation(
       Inventory inventory,
@@ -70,7 +76,8 @@ final class HostPlan {
       WindowState window,
       SortedMap<String, Evacuation> evacuations,
       GuestRelations declared,
-      KeptSnapshots kept) {}
+      KeptSnapshots kept,
+      SortedMap<String, DrainRecord> drained) {}
 
   /**
    * Creates the plan.
@@ -138,12 +145,55 @@ final class HostPlan {
             "asked",
             List.of(),
             List.of("it has restarted: once it is healthy, its guests are brought back")));
-    add(node, "undrain", undrain(node), ChangeEffect.NONE);
+    undrain(node, List.of(), null);
   }
 
-  private HostOperation undrain(String node) {
-    return new HostOperation.Undrain(
-        node, manifest.drain().word(), manifest.healthChecks(), manifest.timeout());
+  private DrainSteps drainSteps(String node) {
+    boolean certain =
+        manifest.reboot() == HostUpdates.Reboot.ALWAYS || observation.restarted().contains(node);
+    return new DrainSteps(
+        node,
+        certain ? DrainOperation.Purpose.UPDATE : DrainOperation.Purpose.UPDATE_IF_NEEDED,
+        observation.inventory(),
+        observation.declared());
+  }
+
+  /** What happens to the node's guests before it restarts. */
+  private List<Evacuation.GuestMove> leaving(String node) {
+    Evacuation evacuation = observation.evacuations().get(node);
+    return evacuation != null
+        ? evacuation.fates()
+        : EvacuationPlanner.active(node, observation.inventory()).stream()
+            .map(guest ->
+                new Evacuation.GuestMove(guest, Evacuation.MoveMethod.SHUT_DOWN, "", "", 0))
+            .toList();
+  }
+
+  /**
+   * Adds the steps that bring guests back, including those that an interrupted update has moved.
+   *
+   * @param drain the step that opens the node's drain; null for none. Once it has succeeded, the
+   *     guests return even if the node can't be emptied or restarted
+   */
+  private void undrain(String node, List<Evacuation.GuestMove> leaving, @Nullable String drain) {
+    List<String> reboot = drain == null || before == null ? List.of() : List.of(before);
+    before = drain == null ? before : drain;
+    String opening =
+        add(
+            node,
+            "undrain",
+            new HostOperation.Undrain(
+                node, manifest.drain().word(), manifest.healthChecks(), manifest.timeout()),
+            ChangeEffect.NONE);
+    steps.add(steps.removeLast().following(reboot));
+    steps.addAll(
+        drainSteps(node)
+            .back(
+                opening,
+                ReturningGuests.after(
+                    node, leaving, observation.drained().get(node), observation.inventory())));
+    steps.add(steps.removeLast().following(reboot));
+    before = steps.getLast().id();
   }
 
   private void obstacle(String node, String reason) {
@@ -208,19 +258,10 @@ final class HostPlan {
     if (!restarts(node)) {
       return;
     }
-    if (facts.pendingNetwork()) {
-      obstacle(
-          node,
-          "it has pending network changes that a restart would activate; apply or revert them"
-              + " first");
-    }
     HostPreflight preflight = observation.preflights().get(node);
-    if (preflight != null && !preflight.keepsQuorum()) {
-      obstacle(
-          node,
-          "the cluster would lose quorum while it restarts: "
-              + preflight.quorum()
-              + "; add a QDevice, or set reboot: never");
+    if (preflight != null) {
+      NodeRestart.obstacles(preflight, "set reboot: never")
+          .forEach(reason -> obstacle(node, reason));
     }
     obstacles.addAll(stopped(node).losses(node));
     stranded(node);
@@ -277,18 +318,25 @@ final class HostPlan {
         new HostOperation.Upgrade(
             node, manifest.securityOnly(), manifest.hold(), manifest.minFreeMib(), timeout),
         ChangeEffect.LIVE);
+    String opening = null;
     if (restarts(node)) {
       String permission = rebootPermission(node);
       if (manifest.drain() != HostUpdates.Drain.NONE) {
         List<Integer> shutDown = shutDown(node).stream().map(ObservedGuest::vmid).toList();
         Evacuation moves = observation.evacuations().get(node);
         List<LostSnapshot> lost = moves == null ? null : observation.kept().lostBy(moves);
-        add(
-            node,
-            "drain",
-            new HostOperation.Drain(
-                node, drain, always, permission, timeout, manifest.window(), shutDown, lost),
-            ChangeEffect.LIVE);
+        opening =
+            add(
+                node,
+                "drain",
+                new HostOperation.Drain(
+                    node, drain, always, permission, timeout, manifest.window(), shutDown, lost),
+                ChangeEffect.LIVE);
+        boolean ha =
+            manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE
+                && observation.inventory().guests().values().stream().anyMatch(ObservedGuest::byHa);
+        steps.addAll(drainSteps(node).away(opening, leaving(node), ha));
+        before = steps.getLast().id();
       }
       add(
           node,
@@ -302,10 +350,10 @@ final class HostPlan {
               manifest.window() && manifest.drain() == HostUpdates.Drain.NONE),
           ChangeEffect.RESTART);
     }
-    add(node, "undrain", undrain(node), ChangeEffect.NONE);
+    undrain(node, opening == null ? List.of() : leaving(node), opening);
   }
 
-  private void add(String node, String word, HostOperation operation, ChangeEffect effect) {
+  private String add(String node, String word, HostOperation operation, ChangeEffect effect) {
     var after = new TreeSet<String>();
     if (before != null) {
       after.add(before);
@@ -313,6 +361,7 @@ final class HostPlan {
     String id = "node/" + node + "/" + word;
     steps.add(new Step(id, after, operation, node, effect, 0, new TreeSet<>()));
     before = id;
+    return id;
   }
 
   private static void note(List<String> notes, String heading, List<ObservedGuest> guests) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.procedures.guestupdate.PatchResult;
 import pivm.engine.procedures.maintenance.DrainLog;
 import pivm.engine.procedures.maintenance.DrainRecord;
-import pivm.engine.procedures.node.HostFacts;
+import pivm.engine.procedures.node.NodeRestart;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
@@ -34,7 +34,12 @@ final class HostRecords {
    * @param restartedFrom its boot id; null or empty if no restart is in progress
    * @param failedBefore services that had already failed
    */
-  private record Restart(@Nullable String restartedFrom, List<String> failedBefore) {}
+  private record Restart(
+      @Nullable String restartedFrom,
+      List<String> failedBefore,
+      @Nullable Instant restartedAt,
+      List<String> servicesBefore,
+      List<String> storagesBefore) {}
 
   /**
    * A node's latest upgrade.
@@ -68,25 +73,33 @@ final class HostRecords {
     this.store = store;
   }
 
-  /** The boot id that the node had before its restart; null if no restart is in progress. */
-  @Nullable String restartedFrom(String node) {
-    String boot = read(node, Restart.class).restartedFrom();
-    return boot == null || boot.isEmpty() ? null : boot;
-  }
-
-  /** Services that had already failed before the restart. */
-  List<String> failedBefore(String node) {
-    return read(node, Restart.class).failedBefore();
+  /** The node's state before its restart; null if no restart is in progress. */
+  NodeRestart.@Nullable Before restart(String node) {
+    Restart known = read(node, Restart.class);
+    String boot = known.restartedFrom();
+    return boot == null || boot.isEmpty()
+        ? null
+        : new NodeRestart.Before(
+            boot,
+            known.restartedAt(),
+            known.failedBefore(),
+            known.servicesBefore(),
+            known.storagesBefore());
   }
 
   /** Records that the node is about to restart. */
-  void restarting(String node, HostFacts before) {
-    change(node, Restart.class, _ -> new Restart(before.boot(), List.copyOf(before.failed())));
+  void restarting(String node, NodeRestart.Before before) {
+    change(
+        node,
+        Restart.class,
+        _ ->
+            new Restart(
+                before.boot(), before.failed(), before.at(), before.services(), before.storages()));
   }
 
   /** Records that the restart has finished or didn't take place. */
   void restarted(String node) {
-    change(node, Restart.class, _ -> new Restart("", List.of()));
+    change(node, Restart.class, _ -> new Restart("", List.of(), null, List.of(), List.of()));
   }
 
   void upgraded(String node, PatchResult result, Instant since, Instant now) {

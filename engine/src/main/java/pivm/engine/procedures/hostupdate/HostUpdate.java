@@ -33,6 +33,7 @@ import pivm.engine.procedures.maintenance.FreeMemory;
 import pivm.engine.procedures.node.HostFacts;
 import pivm.engine.procedures.node.HostReader;
 import pivm.engine.procedures.node.HostScript;
+import pivm.engine.procedures.node.NodeRestart;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.EvacuationPlanner;
@@ -91,16 +92,15 @@ public final class HostUpdate {
    *
    * @param goOn the command that resumes the run after this node has restarted
    * @param policy limits the memory used by guests on other nodes
-   * @param parallel the number of guests that move at the same time
    */
-  public OperationWorker worker(String goOn, RailPolicy policy, int parallel) {
+  public OperationWorker worker(String goOn, RailPolicy policy) {
     var room = new FreeMemory(policy);
     return new HostWorker(
         new HostScript(shell),
         records,
         local,
         goOn,
-        () -> new DrainSettings(room, declared.get(), parallel, List.of()));
+        () -> new DrainSettings(room, declared.get(), List.of()));
   }
 
   /**
@@ -202,7 +202,8 @@ public final class HostUpdate {
             window,
             evacuations(inventory, manifest, nodes, policy),
             declared.get(),
-            kept);
+            kept,
+            records.drained());
     Plan plan = HostPlan.of(manifest, nodes, observation);
     var lost = new TreeMap<String, List<LostSnapshot>>();
     observation.evacuations().forEach((node, moves) -> lost.put(node, kept.lostIfUpdated(moves)));
@@ -246,8 +247,8 @@ public final class HostUpdate {
 
   private boolean hasRestarted(String node, HostReader.@Nullable Report report) {
     HostFacts facts = report == null ? null : report.facts();
-    String from = records.restartedFrom(node);
-    return from != null && facts != null && !from.equals(facts.boot());
+    NodeRestart.Before from = records.restart(node);
+    return from != null && facts != null && !from.boot().equals(facts.boot());
   }
 
   /**
@@ -255,7 +256,7 @@ public final class HostUpdate {
    * plan can then show whether the guests can be migrated, and which pending changes would be
    * applied if the guests were stopped.
    */
-  private static Inventory inventory(Observer observer, HostUpdates manifest) {
+  private Inventory inventory(Observer observer, HostUpdates manifest) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     if (manifest.reboot() == HostUpdates.Reboot.NEVER) {
       return seen;
@@ -264,6 +265,7 @@ public final class HostUpdate {
     seen.guests().values().stream()
         .filter(guest -> guest.power() != PowerState.STOPPED)
         .forEach(guest -> running.add(guest.vmid()));
+    records.drained().values().forEach(drain -> running.addAll(drain.stopped()));
     Inventory detailed = observer.observe(ObservationRequest.of(running));
     if (!HostPlan.moves(manifest)) {
       return detailed;

@@ -12,8 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
@@ -21,10 +23,11 @@ import pivm.engine.procedures.guestupdate.PatchResult;
 import pivm.engine.procedures.maintenance.CephNode;
 import pivm.engine.procedures.maintenance.DrainSettings;
 import pivm.engine.procedures.maintenance.NodeDrain;
+import pivm.engine.procedures.maintenance.NodeDrains;
 import pivm.engine.procedures.maintenance.NodeReturn;
 import pivm.engine.procedures.node.HostScript;
 import pivm.engine.procedures.node.NodeRestart;
-import pivm.engine.procedures.node.NodeUpdate;
+import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -32,7 +35,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /** Executes the steps of a host update. */
-final class HostWorker implements OperationWorker {
+final class HostWorker implements OperationWorker, NodeDrains.Ends {
   private static final String ID = "upgrade ";
   private static final String AGAIN = "pivm update hosts --continue";
 
@@ -47,6 +50,7 @@ final class HostWorker implements OperationWorker {
   private final @Nullable String local;
   private final String goOn;
   private final Supplier<DrainSettings> settings;
+  private final NodeDrains drains = new NodeDrains();
 
   /**
    * @param local the node that PIVM runs on; null if it doesn't run on a node
@@ -67,17 +71,16 @@ final class HostWorker implements OperationWorker {
 
   @Override
   public WorkEnd work(Step step, WorkContext context) {
-    if (!(step.operation() instanceof HostOperation host)) {
-      return WorkEnd.failed("not a host update");
-    }
-    var node = new NodeUpdate(script, context, host.node());
+    var node = new NodeSession(script, context, step.node());
     try {
-      return switch (host) {
+      return switch (step.operation()) {
         case HostOperation.Archive archive -> archive(node, archive);
         case HostOperation.Upgrade upgrade -> upgrade(node, upgrade);
         case HostOperation.Drain drain -> drain(node, drain);
         case HostOperation.Reboot reboot -> reboot(node, reboot);
         case HostOperation.Undrain undrain -> undrain(node, undrain);
+        case DrainOperation part -> drains.work(node, part, this);
+        default -> WorkEnd.failed("not a host update");
       };
     } catch (IOException failed) {
       return WorkEnd.failed(node.name() + ": " + failed.getMessage());
@@ -87,7 +90,7 @@ final class HostWorker implements OperationWorker {
     }
   }
 
-  private WorkEnd archive(NodeUpdate node, HostOperation.Archive archive)
+  private WorkEnd archive(NodeSession node, HostOperation.Archive archive)
       throws IOException, InterruptedException {
     // From here on, the run can be resumed after a restart of PIVM's own node.
     records.open(archive.ahead());
@@ -106,7 +109,7 @@ final class HostWorker implements OperationWorker {
             + node.name());
   }
 
-  private WorkEnd upgrade(NodeUpdate node, HostOperation.Upgrade upgrade)
+  private WorkEnd upgrade(NodeSession node, HostOperation.Upgrade upgrade)
       throws IOException, InterruptedException {
     Instant since = node.context().now();
     String id = node.name() + "-" + since.getEpochSecond();
@@ -154,7 +157,7 @@ final class HostWorker implements OperationWorker {
    * Removes older archives. A snapshot of the root file system retains all data that is deleted
    * after it was taken, so one snapshot per update is enough.
    */
-  private static void tidy(NodeUpdate node) throws InterruptedException {
+  private static void tidy(NodeSession node) throws InterruptedException {
     try {
       node.once(ARCHIVING, "tidy").lines().forEach(node.context()::log);
     } catch (IOException failed) {
@@ -162,13 +165,14 @@ final class HostWorker implements OperationWorker {
     }
   }
 
-  private boolean required(NodeUpdate node, boolean always)
+  private boolean required(NodeSession node, boolean always)
       throws IOException, InterruptedException {
     return always || records.needsRestart(node.name()) || node.readFacts().reboot() != null;
   }
 
-  private WorkEnd drain(NodeUpdate node, HostOperation.Drain drain)
+  private WorkEnd drain(NodeSession node, HostOperation.Drain drain)
       throws IOException, InterruptedException {
+    drains.open(node.name(), null);
     if (!required(node, drain.always())) {
       return WorkEnd.done("no restart is needed, so its guests stay on it");
     }
@@ -178,42 +182,47 @@ final class HostWorker implements OperationWorker {
     }
     boolean all = drain.mode().equals(HostUpdates.Drain.SHUTDOWN.word());
     List<Integer> shutDown = Objects.requireNonNullElse(drain.shutDown(), List.of());
-    boolean ha = drain.mode().equals(HostUpdates.Drain.HA_MAINTENANCE.word());
-    List<String> problems =
+    var parameters =
+        new NodeDrain.Parameters(
+            vmid -> all || shutDown.contains(vmid),
+            ObservedGuest::running,
+            Map.of(),
+            List.of(),
+            false);
+    drains.open(
+        node.name(),
         new NodeDrain(
-                node,
-                records.drainLog(node.name()),
-                settings.get().losing(drain.loses()),
-                deadline(node, drain.timeout()))
-            .drain(
-                new NodeDrain.Parameters(
-                    vmid -> all || shutDown.contains(vmid),
-                    NodeUpdate.Guest::active,
-                    Map.of(),
-                    List.of(),
-                    ha,
-                    false));
-    if (problems.isEmpty()) {
-      return WorkEnd.done("no guests are running on " + node.name());
-    }
-    problems.add("it is not restarted");
-    problems.addAll(revert(node, drain.timeout()));
-    return WorkEnd.failed(String.join("; ", problems));
+            node,
+            records.drainLog(node.name()),
+            settings.get().losing(drain.loses()),
+            parameters,
+            deadline(node, drain.timeout())));
+    return WorkEnd.done(node.name() + " needs a restart, so it is emptied");
   }
 
-  private static Instant deadline(NodeUpdate node, int minutes) {
+  @Override
+  public WorkEnd emptied(NodeSession node, NodeDrain drain) {
+    List<String> problems = drain.finish(node);
+    return problems.isEmpty()
+        ? WorkEnd.done("no guests are running on " + node.name())
+        : WorkEnd.failed(String.join("; ", problems) + "; it is not restarted");
+  }
+
+  private static Instant deadline(NodeSession node, int minutes) {
     return node.context().now().plus(Duration.ofMinutes(minutes));
   }
 
-  private List<String> revert(NodeUpdate node, int minutes)
-      throws IOException, InterruptedException {
-    return new NodeReturn(
-            node, records.drainLog(node.name()), settings.get(), deadline(node, minutes))
-        .revert(_ -> true, _ -> true);
+  private static NodeRestart restart(NodeSession node, List<String> healthChecks, int minutes) {
+    return new NodeRestart(
+        node,
+        healthChecks,
+        minutes,
+        "the other nodes are not updated. Once the node is healthy, bring its guests back with: "
+            + AGAIN);
   }
 
   /** Returns why the node must stay up; null if it may restart. */
-  private static @Nullable String awaitCeph(NodeUpdate node, int minutes) {
+  private static @Nullable String awaitCeph(NodeSession node, int minutes) {
     String problem = new CephNode(node).awaitRecovery(minutes);
     return problem == null
         ? null
@@ -224,7 +233,7 @@ final class HostWorker implements OperationWorker {
             + AGAIN;
   }
 
-  private WorkEnd reboot(NodeUpdate node, HostOperation.Reboot reboot)
+  private WorkEnd reboot(NodeSession node, HostOperation.Reboot reboot)
       throws IOException, InterruptedException {
     if (!required(node, reboot.always())) {
       return WorkEnd.done("no restart is needed");
@@ -236,7 +245,7 @@ final class HostWorker implements OperationWorker {
     new CephNode(node).preventRebalancing(records.drainLog(node.name()));
     String own = node.name().equals(local) ? goOn : null;
     WorkEnd end =
-        new NodeRestart(node, reboot.healthChecks(), reboot.timeout())
+        restart(node, reboot.healthChecks(), reboot.timeout())
             .run(own, before -> records.restarting(node.name(), before));
     if (end.status() == StepStatus.DONE) {
       records.clearRestartReason(node.name());
@@ -244,13 +253,14 @@ final class HostWorker implements OperationWorker {
     return end;
   }
 
-  private WorkEnd undrain(NodeUpdate node, HostOperation.Undrain undrain)
+  private WorkEnd undrain(NodeSession node, HostOperation.Undrain undrain)
       throws IOException, InterruptedException {
-    String boot = records.restartedFrom(node.name());
-    if (boot != null) {
-      WorkEnd back =
-          new NodeRestart(node, undrain.healthChecks(), undrain.timeout())
-              .back(boot, records.failedBefore(node.name()));
+    NodeRestart.Before before = records.restart(node.name());
+    if (before != null) {
+      if (!node.context().unmet().isEmpty()) {
+        return WorkEnd.skipped("its guests stay away until it is back: " + AGAIN);
+      }
+      WorkEnd back = restart(node, undrain.healthChecks(), undrain.timeout()).back(before);
       if (back.status() != StepStatus.DONE) {
         return back;
       }
@@ -259,9 +269,27 @@ final class HostWorker implements OperationWorker {
     if (records.drainLog(node.name()).read().noout()) {
       new CephNode(node).awaitOsds();
     }
-    List<String> problems = revert(node, undrain.timeout());
+    drains.openReturn(
+        node.name(),
+        new NodeReturn(
+            node,
+            records.drainLog(node.name()),
+            settings.get(),
+            _ -> true,
+            deadline(node, undrain.timeout())));
+    return WorkEnd.done(node.name() + " is ready for its guests");
+  }
+
+  @Override
+  public WorkEnd returned(NodeSession node, NodeReturn back)
+      throws IOException, InterruptedException {
+    List<String> problems = back.finish(node, true);
     if (!problems.isEmpty()) {
       return WorkEnd.failed(String.join("; ", problems) + "; to retry: " + AGAIN);
+    }
+    if (!node.context().unmet().isEmpty()) {
+      return WorkEnd.skipped(
+          node.name() + " was not restarted, and its guests are back; to retry: " + AGAIN);
     }
     records.restarted(node.name());
     records.done(node.name());
@@ -273,10 +301,13 @@ final class HostWorker implements OperationWorker {
 
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
+    if (cutOff.work() instanceof DrainOperation part) {
+      return NodeDrains.settle(part, context, "To resume: " + AGAIN);
+    }
     if (!(cutOff.work() instanceof HostOperation host)) {
       return new CallSettlement.Unclear("not a host update");
     }
-    var node = new NodeUpdate(script, context, host.node());
+    var node = new NodeSession(script, context, host.node());
     try {
       return switch (host) {
         case HostOperation.Archive _ ->
@@ -305,7 +336,7 @@ final class HostWorker implements OperationWorker {
     return found;
   }
 
-  private CallSettlement upgraded(NodeUpdate node, HostOperation.Upgrade upgrade, CutOff cutOff)
+  private CallSettlement upgraded(NodeSession node, HostOperation.Upgrade upgrade, CutOff cutOff)
       throws IOException, InterruptedException {
     String id = marked(cutOff, ID);
     if (id == null) {
@@ -329,20 +360,15 @@ final class HostWorker implements OperationWorker {
     };
   }
 
-  private CallSettlement rebooted(NodeUpdate node, HostOperation.Reboot reboot, CutOff cutOff)
+  private CallSettlement rebooted(NodeSession node, HostOperation.Reboot reboot, CutOff cutOff)
       throws IOException, InterruptedException {
+    NodeRestart.Before before = records.restart(node.name());
     String boot = marked(cutOff, NodeRestart.BOOT);
-    if (boot == null) {
-      return new CallSettlement.NotDone("it was not restarted");
+    // A manager on another node has the journal, but not the record.
+    if (before == null && boot != null) {
+      before = new NodeRestart.Before(boot, null, List.of(), List.of(), List.of());
     }
-    var restarting = new NodeRestart(node, reboot.healthChecks(), reboot.timeout());
-    if (!restarting.isGoingDown(boot)) {
-      records.restarted(node.name());
-      return new CallSettlement.NotDone(node.name() + " was not restarted");
-    }
-    WorkEnd end = restarting.back(boot, records.failedBefore(node.name()));
-    return end.status() == StepStatus.DONE
-        ? new CallSettlement.Done(end.message(), List.of())
-        : new CallSettlement.Failed(end.message(), "not back", List.of());
+    return restart(node, reboot.healthChecks(), reboot.timeout())
+        .settle(before, () -> records.restarted(node.name()));
   }
 }

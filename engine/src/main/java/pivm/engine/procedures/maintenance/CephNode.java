@@ -8,18 +8,19 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephDaemons;
 import pivm.engine.procedures.node.CephHealth;
-import pivm.engine.procedures.node.NodeUpdate;
+import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.Proxmox;
 
 /** Prepares Ceph for a node's downtime, and undoes the preparations afterwards. */
-public record CephNode(NodeUpdate node) {
+public record CephNode(NodeSession node) {
 
   static final String OUT_OF_REACH =
       "warning: PIVM can't set Ceph's noout, because the node that it is connected to has no Ceph; before you switch the node off, run: ceph osd set noout";
 
   private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Wait AGAIN = Wait.upTo(PAUSE).every(PAUSE);
 
   /** The time that OSDs are given to come up after their node is back online. */
   private static final Duration STARTING = Duration.ofMinutes(5);
@@ -61,7 +62,11 @@ public record CephNode(NodeUpdate node) {
     if (daemons().osds().isEmpty()) {
       return;
     }
-    switch (ceph().state().noout()) {
+    switch (node.context()
+        .await(
+            AGAIN,
+            () -> ceph().state().noout(),
+            flag -> flag == CephCluster.Noout.UNREADABLE ? "" : null)) {
       case UNSET -> {
         drainLog.change(drain -> drain.withNoout(true));
         noout(true);
@@ -122,7 +127,8 @@ public record CephNode(NodeUpdate node) {
 
   private void noout(boolean set) throws IOException, InterruptedException {
     String state = set ? "set" : "unset";
-    String problem = ceph().noout(set);
+    // Setting the flag again does no harm, so a lost answer needn't end the step.
+    String problem = node.context().await(AGAIN, () -> ceph().noout(set));
     if (problem != null) {
       throw new IOException("Ceph's noout could not be " + state + ": " + problem);
     }

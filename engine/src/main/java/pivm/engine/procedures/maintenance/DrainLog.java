@@ -17,18 +17,18 @@ public record DrainLog(Supplier<DrainRecord> reader, Consumer<UnaryOperator<Drai
     return reader.get();
   }
 
-  public void change(UnaryOperator<DrainRecord> change) {
+  public synchronized void change(UnaryOperator<DrainRecord> change) {
     writer.accept(change);
   }
 
-  void add(GuestList list, Collection<Integer> more) {
+  synchronized void add(GuestList list, Collection<Integer> more) {
     var all = new TreeSet<>(read().guests(list));
     if (all.addAll(more)) {
       change(record -> record.with(list, all));
     }
   }
 
-  public void remove(GuestList list, Collection<Integer> some) {
+  synchronized void remove(GuestList list, Collection<Integer> some) {
     var all = new TreeSet<>(read().guests(list));
     if (all.removeAll(some)) {
       change(record -> record.with(list, all));

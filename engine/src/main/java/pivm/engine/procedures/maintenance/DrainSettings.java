@@ -14,13 +14,11 @@ import pivm.engine.run.work.WorkContext;
 /**
  * The rules for moving guests off a node and back.
  *
- * @param parallel the number of guests that move at the same time
  * @param loses the kept snapshots whose deletion was approved
  */
-public record DrainSettings(
-    FreeMemory room, GuestRelations declared, int parallel, List<LostSnapshot> loses) {
+public record DrainSettings(FreeMemory room, GuestRelations declared, List<LostSnapshot> loses) {
   public DrainSettings losing(@Nullable List<LostSnapshot> approved) {
-    return new DrainSettings(room, declared, parallel, approved == null ? List.of() : approved);
+    return new DrainSettings(room, declared, approved == null ? List.of() : approved);
   }
 
   /** Returns the order of some guests, including the storages that they serve to each other. */

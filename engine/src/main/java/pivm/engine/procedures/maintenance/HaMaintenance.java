@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
-import pivm.engine.procedures.node.NodeUpdate;
+import pivm.engine.procedures.node.NodeSession;
+import pivm.engine.run.work.Wait;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -20,7 +21,7 @@ import pivm.proxmox.json.Json;
  * turned off, HA moves the guests back (pve-ha-manager, src/PVE/HA/Manager.pm {@code
  * select_service_node}).
  */
-record HaMaintenance(NodeUpdate node, DrainLog drainLog) {
+record HaMaintenance(NodeSession node, DrainLog drainLog) {
   private static final String MODE = "maintenance";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -28,10 +29,10 @@ record HaMaintenance(NodeUpdate node, DrainLog drainLog) {
    * HA makes its decisions every ten seconds. If it hasn't moved any guest for this long, PIVM
    * assumes that it won't move any.
    */
-  private static final Duration STUCK = Duration.ofMinutes(5);
+  static final Duration STUCK = Duration.ofMinutes(5);
 
   /** If no migration starts for this long, HA has finished moving guests back. */
-  private static final Duration SETTLED = Duration.ofSeconds(60);
+  static final Duration SETTLED = Duration.ofSeconds(60);
 
   /**
    * True if HA manages any guest. If it doesn't, no HA manager is running, so maintenance mode
@@ -42,92 +43,91 @@ record HaMaintenance(NodeUpdate node, DrainLog drainLog) {
   }
 
   /**
-   * Turns the mode on, and waits until the HA-managed guests have left.
+   * Turns the mode on; returns the problem, or null.
    *
    * @param stay guests that HA may not move
-   * @return the problem; null if there is none
    */
-  @Nullable String enable(Collection<Integer> stay, Instant deadline)
-      throws IOException, InterruptedException {
-    SortedSet<Integer> left = leaving(stay);
-    drainLog.add(GuestList.MOVED_BY_HA, left);
-    if (!isOn()) {
+  @Nullable String enable(Collection<Integer> stay) {
+    drainLog.add(GuestList.MOVED_BY_HA, leaving(stay));
+    if (isOn()) {
       // If an administrator had already turned maintenance mode on, PIVM leaves it on afterwards.
-      drainLog.change(drain -> drain.withMaintenance(true));
-      command("enable");
+      return null;
     }
-    Duration idle = Duration.ZERO;
-    while (!left.isEmpty() || !isOn()) {
-      if (idle.compareTo(STUCK) >= 0 || !node.context().now().isBefore(deadline)) {
-        return left.isEmpty()
-            ? "HA has not put " + node.name() + " into maintenance mode; see ha-manager status"
-            : "HA has not moved "
-                + node.subjects(left)
-                + " away from "
-                + node.name()
-                + "; see ha-manager status";
-      }
-      node.context()
-          .waiting(
-              left.isEmpty()
-                  ? "HA puts " + node.name() + " into maintenance mode"
-                  : "HA moves " + node.subjects(left) + " away");
-      node.context().pause(PAUSE);
-      SortedSet<Integer> now = leaving(stay);
-      idle =
-          now.size() < left.size()
-              ? Duration.ZERO
-              : node.anyMigrates(now) ? idle : idle.plus(PAUSE);
-      left = now;
+    drainLog.change(drain -> drain.withMaintenance(true));
+    String problem = command("enable");
+    if (problem != null) {
+      return "HA maintenance mode could not be enabled: " + problem;
     }
-    return null;
+    return node.context()
+                .await(
+                    Wait.upTo(STUCK).every(PAUSE),
+                    () -> isOn() ? null : "HA puts " + node.name() + " into maintenance mode")
+            == null
+        ? null
+        : "HA has not put " + node.name() + " into maintenance mode; see ha-manager status";
   }
 
   /** Turns the mode off if PIVM has turned it on; returns the problem, or null. */
-  @Nullable String disable() throws IOException, InterruptedException {
+  @Nullable String disable() throws IOException {
     if (!drainLog.read().maintenance()) {
       return null;
     }
-    command("disable");
-    Instant until = node.context().now().plus(STUCK);
-    while (isOn() && inUse()) {
-      if (!node.context().now().isBefore(until)) {
-        return node.name() + " is still in HA maintenance mode; see ha-manager status";
-      }
-      node.context().waiting("HA takes " + node.name() + " out of maintenance mode");
-      node.context().pause(PAUSE);
+    String problem = command("disable");
+    if (problem != null) {
+      throw new IOException(problem);
+    }
+    if (node.context()
+            .await(
+                Wait.upTo(STUCK).every(PAUSE),
+                () ->
+                    isOn() && inUse()
+                        ? "HA takes " + node.name() + " out of maintenance mode"
+                        : null)
+        != null) {
+      return node.name() + " is still in HA maintenance mode; see ha-manager status";
     }
     drainLog.change(drain -> drain.withMaintenance(false));
     return null;
   }
 
+  /** Returns a wait for HA that only counts the time in which no guest is migrating. */
+  Wait patience(Duration idle, Instant deadline) {
+    return Wait.upTo(idle)
+        .every(PAUSE)
+        .extendedWhile(() ->
+            node.context().now().isBefore(deadline)
+                && node.context().observer().listed().stream()
+                    .anyMatch(guest ->
+                        guest.migrates() && drainLog.read().movedByHa().contains(guest.vmid())));
+  }
+
+  /** True if HA keeps the guest running, but doesn't have it running on this node yet. */
+  boolean isAway(int vmid) {
+    return services()
+        .anyMatch(one ->
+            vmid(one) == vmid
+                && runs(one)
+                && !(node.name().equals(one.text("node")) && "started".equals(one.text("state"))));
+  }
+
   /**
-   * Waits while HA moves its guests back. HA skips any guest that was moved again in the meantime.
+   * Repeating the command does no harm, so it is sent again if it fails; returns the last error.
    */
-  void awaitReturn(Instant deadline) {
-    SortedSet<Integer> expected = drainLog.read().movedByHa();
-    Duration idle = Duration.ZERO;
-    while (idle.compareTo(SETTLED) < 0 && node.context().now().isBefore(deadline)) {
-      var away = new TreeSet<Integer>();
-      services()
-          .filter(one -> expected.contains(vmid(one)) && runs(one))
-          .filter(
-              one -> !node.name().equals(one.text("node")) || !"started".equals(one.text("state")))
-          .forEach(one -> away.add(vmid(one)));
-      if (away.isEmpty()) {
-        return;
-      }
-      node.context().waiting("HA brings " + node.subjects(away) + " back");
-      node.context().pause(PAUSE);
-      idle = node.anyMigrates(away) ? Duration.ZERO : idle.plus(PAUSE);
-    }
+  private @Nullable String command(String verb) {
+    return node.context()
+        .await(
+            Wait.upTo(PAUSE).every(PAUSE),
+            () -> {
+              try {
+                node.once(Duration.ofSeconds(30), "maintenance", verb, node.name());
+                return null;
+              } catch (IOException failed) {
+                return String.valueOf(failed.getMessage());
+              }
+            });
   }
 
-  private void command(String verb) throws IOException, InterruptedException {
-    node.once(Duration.ofSeconds(30), "maintenance", verb, node.name());
-  }
-
-  private SortedSet<Integer> leaving(Collection<Integer> stay) {
+  SortedSet<Integer> leaving(Collection<Integer> stay) {
     return services()
         .filter(one -> node.name().equals(one.text("node")) && runs(one))
         .map(HaMaintenance::vmid)

@@ -12,8 +12,10 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
@@ -21,11 +23,12 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.Evacuation.MoveMethod;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.KeptSnapshots;
 
 /**
- * Builds a single-step plan from the decisions about what happens to each guest on a node. Free of
- * side effects.
+ * Builds the plan from the decisions about what happens to each guest on a node. Free of side
+ * effects.
  */
 final class MaintenancePlan {
   private final Inventory inventory;
@@ -36,7 +39,11 @@ final class MaintenancePlan {
   private final List<String> remarks = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
 
-  MaintenancePlan(Inventory inventory, Evacuation guests) {
+  private final List<MarkedNote> marked = new ArrayList<>();
+  private final GuestRelations declared;
+
+  MaintenancePlan(Inventory inventory, Evacuation guests, GuestRelations declared) {
+    this.declared = declared;
     this.inventory = inventory;
     this.guests = guests;
     this.node = guests.node();
@@ -162,10 +169,14 @@ final class MaintenancePlan {
   }
 
   private void list(String heading, Predicate<GuestMove> which) {
+    boolean rows = guests.of(MoveMethod.STAYS).stream().noneMatch(which);
     List<String> names =
         guests.fates().stream().filter(which).map(move -> move.guest().subject()).toList();
     if (!names.isEmpty()) {
       notes.add(heading + ": " + String.join(", ", names));
+      if (rows) {
+        marked.add(MarkedNote.of(notes.getLast(), MarkedNote.Mark.GUEST_LIST));
+      }
     }
   }
 
@@ -188,7 +199,8 @@ final class MaintenancePlan {
                 List.of(
                     new FieldChange(
                         "state", begun ? "out of service, but not empty" : from, to, effect, "")),
-                notes)
+                notes,
+                marked)
             .withFacts(facts)
             .withMomentary(snapshots);
     for (String note : guests.notes(inventory)) {
@@ -203,9 +215,15 @@ final class MaintenancePlan {
             effect,
             0,
             new TreeSet<>());
+    var drain = new DrainSteps(node, DrainOperation.Purpose.MAINTENANCE, inventory, declared);
+    List<Step> steps = new ArrayList<>(List.of(step));
+    steps.addAll(
+        operation instanceof MaintenanceOperation.Empty
+            ? drain.away(step.id(), guests.fates(), operation.ha())
+            : drain.back(step.id(), guests.fates()));
     // If the user still has to decide what happens to a guest, the plan has no step. Otherwise, the
     // plan could be approved without covering that guest.
-    return obstacles.isEmpty() ? assemble(List.of(change), List.of(step)) : withoutStep();
+    return obstacles.isEmpty() ? assemble(List.of(change), steps) : withoutStep();
   }
 
   private Plan assemble(List<Change> changes, List<Step> steps) {

@@ -3,6 +3,7 @@ package pivm.engine.procedures.maintenance;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.procedures.node.NodeRestart;
 
 /**
  * The stored state of a node that is out of service.
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param osds true if the node stores Ceph data
  * @param emptied true if the last run emptied the node, and no later run has started bringing the
  *     node back
+ * @param forReboot true if the node only went out of service in order to reboot
+ * @param restart its state before that reboot; null until the reboot is requested
  */
 record MaintenanceRecord(
     @Nullable Instant since,
@@ -24,14 +27,23 @@ record MaintenanceRecord(
     List<Integer> stay,
     boolean osds,
     boolean emptied,
-    DrainRecord drain) {
+    DrainRecord drain,
+    boolean forReboot,
+    NodeRestart.@Nullable Before restart) {
+
+  MaintenanceRecord withReboot(boolean only, NodeRestart.@Nullable Before before) {
+    return new MaintenanceRecord(
+        since, by, reason, shutDown, stay, osds, emptied, drain, only, before);
+  }
 
   MaintenanceRecord withEmptied(boolean done) {
-    return new MaintenanceRecord(since, by, reason, shutDown, stay, osds, done, drain);
+    return new MaintenanceRecord(
+        since, by, reason, shutDown, stay, osds, done, drain, forReboot, restart);
   }
 
   MaintenanceRecord withDrain(DrainRecord changed) {
-    return new MaintenanceRecord(since, by, reason, shutDown, stay, osds, emptied, changed);
+    return new MaintenanceRecord(
+        since, by, reason, shutDown, stay, osds, emptied, changed, forReboot, restart);
   }
 
   /**

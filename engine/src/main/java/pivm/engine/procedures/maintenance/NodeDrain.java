@@ -1,132 +1,94 @@
 package pivm.engine.procedures.maintenance;
 
-import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
-import pivm.engine.procedures.node.NodeUpdate;
-import pivm.engine.procedures.node.NodeUpdate.Guest;
+import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.GuestGroups;
-import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.progress.StepResult;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
+import pivm.engine.run.work.WorkEnd;
 
 /**
- * Migrates or shuts down the guests of a node, for maintenance or for an update. {@link NodeReturn}
- * reverts these changes.
+ * Carries out the steps that empty a node, for maintenance or for an update, and holds what they
+ * share. {@link NodeReturn} reverts their changes. Thread-safe.
  */
 public final class NodeDrain {
-  private final NodeUpdate node;
   private final DrainLog drainLog;
   private final DrainSettings settings;
-  private final StartOrder order;
+  private final Parameters parameters;
   private final Instant deadline;
-  private final GuestMoves moves;
+  private final StartOrder order;
+  private final GuestGroups groups;
+
+  /** The guests that still have to move. */
+  private final Set<Integer> pending = ConcurrentHashMap.newKeySet();
+
+  /** The guests that were on the node at first; their moves belong to this run. */
+  private final Set<Integer> present = new HashSet<>();
+
+  private final AtomicInteger moving = new AtomicInteger();
+  private @Nullable Map<Integer, String> assigned;
+  private volatile boolean byHa;
+  private volatile boolean haIsStuck;
+  private volatile boolean failed;
 
   /**
-   * The parameters of a drain.
+   * What may happen to the node's guests.
    *
    * @param shutDown selects the guests to shut down
-   * @param moves selects which of the remaining guests to migrate
+   * @param moves selects which of the remaining guests may be migrated in their current state
    * @param targets planned nodes by VMID; another node is chosen if the planned one no longer has
    *     room
    * @param stay guests that keep running on the node
-   * @param ha true to use HA's maintenance mode
    * @param persists true to continue with the other guests after a problem
    */
   public record Parameters(
       Predicate<Integer> shutDown,
-      Predicate<Guest> moves,
+      Predicate<ObservedGuest> moves,
       Map<String, String> targets,
       List<Integer> stay,
-      boolean ha,
       boolean persists) {}
 
-  public NodeDrain(NodeUpdate node, DrainLog drainLog, DrainSettings settings, Instant deadline) {
-    this.node = node;
+  /** Begins the drain, and records the node's memory for the way back. */
+  public NodeDrain(
+      NodeSession node,
+      DrainLog drainLog,
+      DrainSettings settings,
+      Parameters parameters,
+      Instant deadline) {
     this.drainLog = drainLog;
     this.settings = settings;
-    this.order = settings.order(node.running().stream().map(Guest::vmid).toList(), node.context());
+    this.parameters = parameters;
     this.deadline = deadline;
-    this.moves = new GuestMoves(node, settings, deadline);
-  }
-
-  /** Empties the node; returns the problems. */
-  public List<String> drain(Parameters parameters) throws InterruptedException {
-    recordMemory();
-    Set<Integer> early = shutDownEarly(parameters);
-    List<String> problems = shutDown(guest -> early.contains(guest.vmid()), parameters);
-    if (problems.isEmpty() && parameters.ha()) {
-      List<Integer> managed =
-          node.running().stream()
-              .filter(guest -> guest.ha() && parameters.moves().test(guest))
-              .map(Guest::vmid)
-              .toList();
-      List<Integer> steered =
-          settings.room().notForHa(managed, settings.declared(), node.context());
-      problems.addAll(migrate(guest -> steered.contains(guest.vmid()), parameters));
-    }
-    if (problems.isEmpty() && parameters.ha()) {
-      problems.addAll(leaveToHa(parameters));
-    }
-    if (problems.isEmpty() || parameters.persists()) {
-      problems.addAll(
-          migrate(guest -> !(parameters.ha() && guest.ha() && guest.active()), parameters));
-    }
-    if (problems.isEmpty()) {
-      problems.addAll(shutDown(guest -> parameters.shutDown().test(guest.vmid()), parameters));
-    }
-    if (problems.isEmpty()) {
-      node.present().stream().filter(Guest::migrates).forEach(moves::unlocked);
-      List<String> left =
-          node.present().stream()
-              .filter(guest -> guest.active() && !parameters.stay().contains(guest.vmid()))
-              .map(Guest::subject)
-              .toList();
-      if (!left.isEmpty()) {
-        problems.add(
-            "these guests are still running on " + node.name() + ": " + String.join(", ", left));
-      }
-    }
-    return problems;
-  }
-
-  /**
-   * Finds the guests that must be shut down before any migration: those that HA would keep trying
-   * to move, and those that depend on a guest that will be stopped during the migrations. All other
-   * guests are shut down later, to keep their downtime short.
-   */
-  private Set<Integer> shutDownEarly(Parameters parameters) {
-    var early = new TreeSet<Integer>();
-    var needsInterrupted = new TreeSet<Integer>();
-    for (Guest guest : node.running()) {
-      int vmid = guest.vmid();
-      boolean off = parameters.shutDown().test(vmid);
-      if (off && guest.ha()) {
-        early.add(vmid);
-      }
-      if (off ? guest.ha() : !guest.vm() && parameters.moves().test(guest)) {
-        needsInterrupted.addAll(order.neededBy(vmid));
-      }
-    }
-    needsInterrupted.stream().filter(parameters.shutDown()).forEach(early::add);
-    return early;
-  }
-
-  private void recordMemory() {
+    Set<Integer> running = node.running();
+    this.order = settings.order(running, node.context());
+    this.groups = settings.groups(node.context());
+    node.listed().forEach(guest -> present.add(guest.vmid()));
+    present.stream()
+        .filter(vmid ->
+            !parameters.shutDown().test(vmid)
+                && (parameters.targets().containsKey(vmid.toString())
+                    || (running.contains(vmid) && !parameters.stay().contains(vmid))))
+        .forEach(pending::add);
     NodeMemory.Known memory =
         drainLog.read().memory() > 0 ? null : settings.room().of(node.name(), node.context());
     if (memory != null) {
@@ -134,130 +96,246 @@ public final class NodeDrain {
     }
   }
 
-  private List<String> leaveToHa(Parameters parameters) throws InterruptedException {
-    var ha = new HaMaintenance(node, drainLog);
-    List<Guest> ran = node.running();
+  /** Carries out the step of one guest. */
+  public WorkEnd work(NodeSession node, DrainOperation.OfGuest step) throws InterruptedException {
+    if (failed && !parameters.persists()) {
+      return WorkEnd.skipped(step.guestSubject() + " stays, because another guest could not leave");
+    }
+    WorkEnd end =
+        step.action() == DrainOperation.Action.SHUT_DOWN
+            ? shutDown(node, step.guest())
+            : step.action() == DrainOperation.Action.LEAVE_BY_HA && byHa
+                ? followHa(node, step.guest())
+                : migrate(node, step.guest(), true);
+    pending.remove(step.guest());
+    if (end.status() != StepStatus.DONE) {
+      failed = true;
+    } else if (step.restarts()) {
+      moves(node).awaitNeeded(step.guest(), pending, order);
+    }
+    return end;
+  }
+
+  private GuestMoves moves(NodeSession node) {
+    return new GuestMoves(node, settings, deadline);
+  }
+
+  /**
+   * @param own true in the guest's own step
+   */
+  private WorkEnd migrate(NodeSession node, int vmid, boolean own) {
+    GuestMoves moves = moves(node);
+    ObservedGuest guest = moves.unlocked(vmid);
+    if (guest == null) {
+      return WorkEnd.done("it no longer exists");
+    }
+    if (!guest.node().equals(node.name())) {
+      return own ? left(node, guest) : WorkEnd.done("");
+    }
+    if (guest.lock() != null) {
+      return WorkEnd.failed(guest.subject() + " is locked (" + guest.lock() + ")");
+    }
+    if (!parameters.moves().test(guest)) {
+      return guest.running()
+          ? WorkEnd.refused(
+              guest.subject()
+                  + " has been started since the plan was made, and moving it would restart it")
+          : WorkEnd.done("it is stopped, and stays on " + node.name());
+    }
+    FreeMemory.Placement placement =
+        moves.place(
+            again ->
+                settings
+                    .room()
+                    .away(vmid, target(vmid, again, node.context()), again, groups, node.context()),
+            () -> moving.get() > 0);
+    moving.incrementAndGet();
     try {
-      String problem = ha.inUse() ? ha.enable(parameters.stay(), deadline) : null;
-      SortedSet<Integer> moved = drainLog.read().movedByHa();
-      moves.awaitListed(moved);
-      return problem != null
-          ? List.of(problem)
-          : ran.stream()
-              .filter(guest -> moved.contains(guest.vmid()))
-              .map(moves::runsAgain)
-              .filter(Objects::nonNull)
-              .toList();
-    } catch (IOException failed) {
-      return List.of("HA maintenance mode could not be enabled: " + failed.getMessage());
+      String problem =
+          moves.migrate(guest, placement, vmids -> drainLog.add(GuestList.MOVED, vmids));
+      return problem == null
+          ? WorkEnd.done("moved to " + placement.node())
+          : WorkEnd.failed(problem);
+    } finally {
+      moving.decrementAndGet();
     }
   }
 
-  /** Large guests move first, but a container only moves after the containers it depends on. */
-  private List<String> migrate(Predicate<Guest> which, Parameters parameters)
-      throws InterruptedException {
-    List<Guest> guests =
-        node.present().stream()
-            .filter(guest ->
-                parameters.moves().test(guest) && !parameters.shutDown().test(guest.vmid()))
-            .filter(which)
-            .sorted(Comparator.comparingLong(guest -> -guest.memory()))
-            .toList();
-    if (guests.isEmpty()) {
-      return List.of();
+  /** Reports a guest that HA has moved, by itself or along with another guest. */
+  private WorkEnd left(NodeSession node, ObservedGuest guest) {
+    if (present.contains(guest.vmid()) && drainLog.read().away().contains(guest.vmid())) {
+      moves(node).changing("node", node.name(), guest.node());
+    }
+    return WorkEnd.done("it is on " + guest.node());
+  }
+
+  /**
+   * Nodes are assigned to all remaining guests at once, so that none takes the room of a later one.
+   */
+  private synchronized @Nullable String target(int vmid, boolean anew, WorkContext context) {
+    if (assigned == null || anew) {
+      pending.add(vmid);
+      List<Integer> largestFirst =
+          context.observer().listed().stream()
+              .filter(guest -> pending.contains(guest.vmid()))
+              .sorted(Comparator.comparingLong(guest -> -guest.maxMemory()))
+              .map(ObservedGuest::vmid)
+              .toList();
+      assigned =
+          settings.room().assign(largestFirst, parameters.targets(), settings.declared(), context);
+    }
+    return assigned.get(vmid);
+  }
+
+  /**
+   * Turns HA's maintenance mode on, after moving the guests for which HA might choose a node that
+   * doesn't work.
+   */
+  public WorkEnd leaveToHa(NodeSession node) {
+    var ha = new HaMaintenance(node, drainLog);
+    if (!ha.inUse()) {
+      return WorkEnd.done("HA manages no guests");
+    }
+    List<Integer> managed =
+        ha.leaving(parameters.stay()).stream().filter(pending::contains).toList();
+    for (int vmid : settings.room().notForHa(managed, settings.declared(), node.context())) {
+      WorkEnd end = migrate(node, vmid, false);
+      if (end.status() != StepStatus.DONE) {
+        failed = true;
+        return end;
+      }
+    }
+    String problem = ha.enable(parameters.stay());
+    synchronized (this) {
+      assigned = null;
+    }
+    byHa = problem == null;
+    if (problem != null) {
+      failed = true;
+    }
+    return problem == null
+        ? WorkEnd.done(node.name() + " is in HA's maintenance mode")
+        : WorkEnd.failed(problem);
+  }
+
+  /** Waits until HA has moved a guest, and the cluster counts its memory on the new node. */
+  private WorkEnd followHa(NodeSession node, int vmid) {
+    if (!drainLog.read().movedByHa().contains(vmid)) {
+      return migrate(node, vmid, true);
     }
     WorkContext context = node.context();
-    FreeMemory room = settings.room();
-    Map<Integer, String> assigned =
-        room.assign(
-            guests.stream().map(Guest::vmid).toList(),
-            parameters.targets(),
-            settings.declared(),
-            context);
-    GuestGroups groups = settings.groups(context);
-    List<Integer> stopped =
-        guests.stream().filter(guest -> !guest.active()).map(Guest::vmid).toList();
-    var route =
-        new MigrationQueue.Route() {
-          @Override
-          public FreeMemory.@Nullable Placement find(Guest guest, boolean last) {
-            boolean started =
-                stopped.contains(guest.vmid())
-                    && !guest.vm()
-                    && guest.node().equals(node.name())
-                    && node.runs(guest);
-            // Moving a container that has just been started would restart it without approval.
-            return guest.node().equals(node.name()) && !started
-                ? room.away(guest.vmid(), assigned.get(guest.vmid()), last, groups, context)
-                : null;
-          }
-
-          @Override
-          public void begins(List<Integer> vmids) {
-            drainLog.add(GuestList.MOVED, vmids);
-          }
-        };
-    var queue = new MigrationQueue(context, moves, settings, groups, route, guests.size());
-    List<String> problems = new ArrayList<>();
-    var later =
-        new TreeSet<>(guests.stream().filter(guest -> !guest.vm()).map(Guest::vmid).toList());
-    for (StartWave wave : StartWave.of(guests, List.of(), order)) {
-      if (problems.isEmpty() || parameters.persists()) {
-        problems.addAll(queue.migrate(wave.moving(), parameters.persists()));
-        later.removeAll(wave.restarted());
-        moves.awaitNeeded(wave.restarted(), later, order);
-      }
+    ObservedGuest guest =
+        context.<@Nullable ObservedGuest, RuntimeException>await(
+            new HaMaintenance(node, drainLog)
+                .patience(haIsStuck ? Duration.ZERO : HaMaintenance.STUCK, deadline),
+            () -> context.observer().guest(vmid),
+            now ->
+                now == null || (!now.node().equals(node.name()) && now.running() && !now.migrates())
+                    ? null
+                    : "HA moves " + now.subject() + " away");
+    if (guest == null) {
+      return WorkEnd.done("it no longer exists");
     }
-    return problems;
+    if (guest.node().equals(node.name())) {
+      haIsStuck = true;
+      return WorkEnd.failed(
+          "HA has not moved "
+              + guest.subject()
+              + " away from "
+              + node.name()
+              + "; see ha-manager status");
+    }
+    WorkEnd end = left(node, guest);
+    if (!guest.running()) {
+      return WorkEnd.failed(
+          guest.subject()
+              + " was moved to "
+              + guest.node()
+              + ", but did not start there; start it with: pivm guest start "
+              + vmid);
+    }
+    context.await(
+        Wait.upTo(GuestMoves.DELAYED),
+        () ->
+            context.observer().listed().stream()
+                    .anyMatch(one -> one.vmid() == vmid && !one.running())
+                ? ""
+                : null);
+    return end;
   }
 
-  private List<String> shutDown(Predicate<Guest> which, Parameters parameters) {
-    List<String> problems = new ArrayList<>();
-    var guests = new TreeMap<Integer, Guest>();
-    node.running().stream().filter(which).forEach(guest -> guests.put(guest.vmid(), guest));
-    List<Guest> ordered =
-        order.waves(guests.keySet()).reversed().stream()
-            .flatMap(wave -> guests.values().stream().filter(guest -> wave.contains(guest.vmid())))
-            .toList();
-    for (Guest guest : ordered) {
-      if (node.context().stopping()) {
-        problems.add("the run was stopped before " + guest.subject() + " was shut down");
-        break;
+  private WorkEnd shutDown(NodeSession node, int vmid) {
+    ObservedGuest guest = moves(node).unlocked(vmid);
+    if (guest == null || !guest.node().equals(node.name()) || !guest.running()) {
+      return WorkEnd.done("it no longer runs on " + node.name());
+    }
+    String problem =
+        moves(node).shutDown(guest, () -> drainLog.add(GuestList.STOPPED, List.of(vmid)));
+    return problem == null ? WorkEnd.done("shut down") : WorkEnd.failed(problem);
+  }
+
+  /**
+   * Deals with the guests that have come to the node since the plan was made, as far as the
+   * parameters allow.
+   *
+   * @return why the node isn't empty
+   */
+  public List<String> finish(NodeSession node) {
+    List<String> problems = problems(node.context());
+    for (ObservedGuest guest : node.listed()) {
+      if (guest.migrates()) {
+        moves(node).unlocked(guest.vmid());
       }
-      String problem =
-          moves.shutDown(guest, () -> drainLog.add(GuestList.STOPPED, List.of(guest.vmid())));
-      if (problem != null) {
-        problems.add(problem);
-        if (!parameters.persists()) {
-          break;
+    }
+    for (int vmid :
+        problems.isEmpty() && !parameters.persists() ? node.running() : Set.<Integer>of()) {
+      if (problems.isEmpty() && !node.context().stopping()) {
+        WorkEnd end =
+            parameters.shutDown().test(vmid) ? shutDown(node, vmid) : migrate(node, vmid, false);
+        if (end.status() != StepStatus.DONE) {
+          problems.add(end.message());
         }
       }
     }
+    Set<Integer> left = node.running();
+    parameters.stay().forEach(left::remove);
+    if (!left.isEmpty()) {
+      problems.add("these guests are still running on " + node.name() + ": " + node.subjects(left));
+    }
     return problems;
+  }
+
+  /** Returns the reasons why earlier steps have failed. */
+  static List<String> problems(WorkContext context) {
+    return context.unmet().stream()
+        .filter(result -> result.status() != StepStatus.SKIPPED)
+        .map(StepResult::message)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /**
    * Turns off {@code onboot} for the stopped guests, so that the node stays empty when it starts.
    * Proxmox has no setting that does this for a whole node.
-   *
-   * @return the guests that will start anyway, with the reason
    */
-  List<String> holdAutostart() {
-    List<String> problems = new ArrayList<>();
-    for (Guest guest : node.present()) {
-      if (guest.active() || guest.ha()) {
-        continue;
-      }
-      ApiCall read = ApiCall.get(guest.path() + "/config");
-      Json.Obj config = node.context().proxmox().call(read).asObject();
-      if (config.flag("onboot")) {
+  void holdAutostart(NodeSession node) {
+    Set<Integer> running = node.running();
+    for (ObservedGuest listed : node.listed()) {
+      ObservedGuest guest =
+          running.contains(listed.vmid())
+              ? null
+              : node.context()
+                  .observer()
+                  .guest(new GuestLocation(listed.type(), listed.vmid(), listed.node()));
+      if (guest != null
+          && guest.node().equals(node.name())
+          && !guest.byHa()
+          && GuestMoves.startsAtBoot(guest)) {
         drainLog.add(GuestList.AUTOSTART, List.of(guest.vmid()));
-        TaskEnd end = moves.tried(ApiCall.put(read.path()).with("onboot", false));
-        if (!end.ok()) {
-          problems.add(guest.subject() + " is still set to start at boot: " + end.exitStatus());
+        String problem = moves(node).setAutostart(guest, false);
+        if (problem != null) {
+          node.context().remark(guest.subject() + " is still set to start at boot: " + problem);
         }
       }
     }
-    return problems;
   }
 }

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
@@ -69,9 +70,41 @@ public record NodeMaintenance(
 
   /**
    * @param actor the user's name, for the record
+   * @param local null if PIVM doesn't run on a node
    */
-  public OperationWorker worker(Supplier<GuestRelations> declared, String actor) {
-    return new MaintenanceWorker(shell, policy, declared, actor);
+  public OperationWorker worker(
+      Supplier<GuestRelations> declared, String actor, @Nullable OwnNode local) {
+    return new MaintenanceWorker(shell, policy, declared, actor, local);
+  }
+
+  /**
+   * The node that PIVM runs on.
+   *
+   * @param goOn the command that brings its guests back after its reboot
+   */
+  public record OwnNode(String name, String goOn) {}
+
+  /**
+   * Plans how to empty a node, reboot it and bring its guests back, or the rest of an earlier
+   * attempt to do so.
+   *
+   * @param manifest provides the time limit and the health checks
+   * @param goesOn true to only bring the guests back
+   */
+  public Plan rebooting(Parameters parameters, HostUpdates manifest, boolean goesOn)
+      throws InterruptedException {
+    return new RebootPlan(this, parameters).plan(manifest, goesOn);
+  }
+
+  /**
+   * Leaves out the other nodes that are out of service, since they may be switched off at any time.
+   */
+  static Inventory inService(Inventory inventory, String node) {
+    var others = new TreeMap<>(inventory.nodes());
+    others
+        .keySet()
+        .removeIf(name -> !name.equals(node) && inventory.cluster().isOutOfService(name));
+    return inventory.withNodes(others);
   }
 
   /**
@@ -114,7 +147,7 @@ public record NodeMaintenance(
             out != null || stopped);
     if (!inventory.online(node)) {
       var emptyEvacuation = new Evacuation(node, List.of());
-      var plan = new MaintenancePlan(inventory, emptyEvacuation);
+      var plan = new MaintenancePlan(inventory, emptyEvacuation, parameters.declared());
       if (out == null) {
         plan.obstacle(absent(node, inventory));
       }
@@ -132,7 +165,7 @@ public record NodeMaintenance(
             bound(parameters, inventory));
     var unmoved = new ArrayList<String>();
     Evacuation guests = stopped ? planner.planWithStopped(node, unmoved::add) : planner.plan(node);
-    var plan = new MaintenancePlan(inventory, guests);
+    var plan = new MaintenancePlan(inventory, guests, parameters.declared());
     unmoved.forEach(plan::note);
     checkNamed(parameters, plan, inventory, out);
     plan.held(parameters.held());
@@ -280,12 +313,8 @@ public record NodeMaintenance(
     if (!inventory.rights().has("/vms", "VM.Audit")) {
       risks.add("it may be running guests that PIVM can't see");
     }
-    var others = new TreeMap<>(inventory.nodes());
-    others
-        .keySet()
-        .removeIf(name -> !name.equals(node) && inventory.cluster().isOutOfService(name));
     HostPreflight votes =
-        new HostReader(proxmox, shell).read(node, inventory.withNodes(others), now);
+        new HostReader(proxmox, shell).read(node, inService(inventory, node), now);
     if (!votes.keepsQuorum()) {
       risks.add("the cluster would lose quorum: " + votes.quorum());
     }
@@ -321,7 +350,7 @@ public record NodeMaintenance(
                         node, parameters.chosen(), bound(parameters, inventory), inventory)
                     .moves(known.drain())
                 : List.of());
-    var plan = new MaintenancePlan(inventory, guests);
+    var plan = new MaintenancePlan(inventory, guests, parameters.declared());
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
     }

@@ -1,196 +1,246 @@
 package pivm.engine.procedures.maintenance;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
-import pivm.engine.procedures.node.NodeUpdate;
-import pivm.engine.procedures.node.NodeUpdate.Guest;
-import pivm.engine.run.follow.TaskEnd;
-import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.ApiCall;
+import pivm.engine.procedures.node.NodeSession;
+import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.GuestType;
 
 /**
- * Reverts the changes that {@link NodeDrain} has recorded. Each guest is removed from the record
- * once it is back on the node.
+ * Carries out the steps that revert what {@link NodeDrain} has recorded, and holds what they share.
+ * Thread-safe.
  */
 public final class NodeReturn {
-  private final NodeUpdate node;
   private final DrainLog drainLog;
   private final DrainSettings settings;
-  private final FreeMemory room;
-  private final StartOrder order;
   private final Instant deadline;
-  private final GuestMoves moves;
+  private final Predicate<Integer> returns;
+  private final DrainRecord known;
+  private final StartOrder order;
   private final List<String> problems = new ArrayList<>();
-  private final SortedSet<Integer> notStarted = new TreeSet<>();
 
-  public NodeReturn(NodeUpdate node, DrainLog drainLog, DrainSettings settings, Instant deadline) {
-    this.node = node;
-    this.drainLog = drainLog;
-    this.settings = settings;
-    this.room = settings.room();
-    SortedSet<Integer> involved = drainLog.read().away();
-    involved.addAll(drainLog.read().stopped());
-    this.order = settings.order(involved, node.context());
-    this.deadline = deadline;
-    this.moves = new GuestMoves(node, settings, deadline);
-  }
+  /** False if the memory rail doesn't apply, because the guests fit as they did before. */
+  private final boolean checked;
+
+  /** True if the node stays in HA's maintenance mode, so that HA's guests can't return. */
+  private final boolean barred;
+
+  /** The guests that no step has dealt with yet. */
+  private final Set<Integer> pending = ConcurrentHashMap.newKeySet();
+
+  private final Set<Integer> notStarted = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger moving = new AtomicInteger();
+  private volatile boolean haIsDone;
 
   /**
-   * Brings the guests back.
+   * Begins the return: reverts the changes to Ceph, to HA and to the start at boot.
    *
    * @param returns selects the guests that return; the others are left where they are
-   * @param restarts selects the containers that may be restarted in order to return
-   * @return the changes that could not be reverted
    */
-  public List<String> revert(Predicate<Integer> returns, Predicate<Integer> restarts)
+  public NodeReturn(
+      NodeSession node,
+      DrainLog drainLog,
+      DrainSettings settings,
+      Predicate<Integer> returns,
+      Instant deadline)
       throws IOException, InterruptedException {
+    this.drainLog = drainLog;
+    this.settings = settings;
+    this.deadline = deadline;
     new CephNode(node).allowRebalancing(drainLog);
-    DrainRecord known = drainLog.read();
-    known.autostart().forEach(this::autostart);
-    moves.prepareForHa(known.movedByHa().stream().filter(returns).toList());
+    this.known = drainLog.read();
+    // HA may have moved a guest away after the plan was made.
+    this.returns = returns.or(Set.copyOf(known.movedByHa())::contains);
+    pending.addAll(known.away());
+    pending.addAll(known.stopped());
+    this.order = settings.order(pending, node.context());
+    var moves = new GuestMoves(node, settings, deadline);
+    for (int vmid : known.autostart()) {
+      ObservedGuest guest = node.context().observer().guest(vmid);
+      String problem =
+          guest == null || GuestMoves.startsAtBoot(guest) ? null : moves.setAutostart(guest, true);
+      if (problem == null) {
+        drainLog.remove(GuestList.AUTOSTART, List.of(vmid));
+      } else {
+        problems.add("start at boot is still disabled for guest " + vmid + ": " + problem);
+      }
+    }
+    known.movedByHa().forEach(moves::prepareForHa);
     var ha = new HaMaintenance(node, drainLog);
     String stuck = ha.disable();
     if (stuck != null) {
       problems.add(stuck);
     }
-    SortedSet<Integer> stopped = known.stopped();
-    SortedSet<Integer> away = known.away();
-    boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
-    // Guests without dependencies on the other guests don't have to wait for HA.
-    var waiting = new TreeSet<>(stopped);
-    var involved = new TreeSet<>(away);
-    involved.addAll(stopped);
-    List<Integer> first =
-        stopped.stream()
-            .filter(
-                vmid -> !away.contains(vmid) && Collections.disjoint(order.needs(vmid), involved))
-            .toList();
-    first.forEach(vmid -> start(vmid, checked));
-    first.forEach(waiting::remove);
-    boolean barred = !known.movedByHa().isEmpty() && ha.isOn();
-    if (!barred) {
-      ha.awaitReturn(deadline);
-    }
-    List<Guest> guests =
-        node.find(away).stream()
-            .filter(guest -> returns.test(guest.vmid()) && !(barred && guest.ha()))
-            .toList();
-    WorkContext context = node.context();
-    MigrationQueue.Route home = (guest, _) -> home(guest, checked, restarts);
-    var queue =
-        new MigrationQueue(context, moves, settings, settings.groups(context), home, guests.size());
-    List<StartWave> waves = StartWave.of(guests, waiting, order);
-    var later = new TreeSet<Integer>();
-    waves.forEach(wave -> later.addAll(wave.restarted()));
-    moves.awaitNeeded(first, later, order);
-    for (StartWave wave : waves) {
-      wave.starting().stream()
-          .filter(vmid -> !away.contains(vmid))
-          .forEach(vmid -> start(vmid, checked));
-      problems.addAll(queue.migrate(wave.moving(), true));
-      // A guest that was shut down on another node is only started once it has been moved back.
-      node.find(wave.starting()).stream()
-          .filter(guest -> away.contains(guest.vmid()) && guest.node().equals(node.name()))
-          .forEach(guest -> start(guest.vmid(), checked));
-      later.removeAll(wave.restarted());
-      moves.awaitNeeded(wave.restarted(), later, order);
-    }
-    forget(away);
-    return problems;
+    this.barred = !known.movedByHa().isEmpty() && ha.isOn();
+    this.checked = !settings.room().fitsAsBefore(node.name(), known, node.context());
   }
 
-  private FreeMemory.@Nullable Placement home(
-      Guest guest, boolean checked, Predicate<Integer> restarts) {
-    if (guest.node().equals(node.name())) {
-      return null;
-    }
-    if (!guest.vm() && !restarts.test(guest.vmid()) && node.runs(guest)) {
-      problems.add(
-          guest.subject()
-              + " has been started since the plan was made, and moving it would restart it");
-      return null;
-    }
-    return room.home(guest.vmid(), node.name(), checked, node.context());
+  /** Carries out the step of one guest. */
+  public WorkEnd work(NodeSession node, DrainOperation.OfGuest step) throws InterruptedException {
+    return bringBack(
+        node,
+        step.guest(),
+        step.restarts() || step.purpose() != DrainOperation.Purpose.MAINTENANCE);
   }
 
   /**
-   * Removes guests from the record, keeping only those that a later attempt still has to bring
-   * back.
+   * @param mayRestart true if the guest may restart in order to return
    */
-  private void forget(SortedSet<Integer> away) {
-    if (problems.isEmpty()) {
+  private WorkEnd bringBack(NodeSession node, int vmid, boolean mayRestart)
+      throws InterruptedException {
+    var moves = new GuestMoves(node, settings, deadline);
+    WorkEnd end =
+        known.away().contains(vmid) && returns.test(vmid)
+            ? migrate(moves, vmid, mayRestart)
+            : WorkEnd.done("it has not left " + node.name());
+    // A guest that was shut down on another node is only started once it has been moved back.
+    if (known.stopped().contains(vmid)) {
+      end = end.status() == StepStatus.DONE ? start(moves, vmid) : end;
+      if (end.status() == StepStatus.DONE) {
+        drainLog.remove(GuestList.STOPPED, List.of(vmid));
+      } else {
+        notStarted.add(vmid);
+      }
+    }
+    if (pending.remove(vmid) && end.status() == StepStatus.DONE) {
+      moves.awaitNeeded(vmid, pending, order);
+    }
+    return end;
+  }
+
+  private WorkEnd migrate(GuestMoves moves, int vmid, boolean mayRestart) {
+    NodeSession node = moves.node();
+    boolean byHa = known.movedByHa().contains(vmid) && !barred;
+    GuestLocation at = node.context().observer().locate(vmid);
+    String from = at == null ? node.name() : at.node();
+    if (byHa) {
+      followHa(node, vmid);
+    }
+    ObservedGuest guest = moves.unlocked(vmid);
+    if (guest == null) {
+      return WorkEnd.done("it no longer exists");
+    }
+    if (guest.node().equals(node.name()) && !guest.migrates()) {
+      if (byHa || !from.equals(node.name())) {
+        moves.changing("node", from.equals(node.name()) ? null : from, node.name());
+      }
+      return WorkEnd.done("it is on " + node.name());
+    }
+    if (barred && guest.byHa()) {
+      return WorkEnd.done("it stays on " + guest.node() + " until HA's maintenance mode ends");
+    }
+    if (guest.lock() != null) {
+      return WorkEnd.failed(guest.subject() + " is locked (" + guest.lock() + ")");
+    }
+    if (guest.type() == GuestType.LXC && guest.running() && !mayRestart) {
+      return WorkEnd.refused(
+          guest.subject()
+              + " has been started since the plan was made, and moving it would restart it");
+    }
+    FreeMemory.Placement placement =
+        moves.place(
+            _ -> settings.room().home(vmid, node.name(), checked, node.context()),
+            () -> moving.get() > 0);
+    moving.incrementAndGet();
+    try {
+      String problem = moves.migrate(guest, placement, _ -> {});
+      return problem == null
+          ? WorkEnd.done("moved back from " + guest.node())
+          : WorkEnd.failed(problem);
+    } finally {
+      moving.decrementAndGet();
+    }
+  }
+
+  /** Waits while HA moves a guest back. HA skips any guest that was moved again in the meantime. */
+  private void followHa(NodeSession node, int vmid) {
+    var ha = new HaMaintenance(node, drainLog);
+    if (node.context()
+            .await(
+                ha.patience(haIsDone ? Duration.ZERO : HaMaintenance.SETTLED, deadline),
+                () -> ha.isAway(vmid) ? "HA brings it back" : null)
+        != null) {
+      haIsDone = true;
+    }
+  }
+
+  private WorkEnd start(GuestMoves moves, int vmid) {
+    NodeSession node = moves.node();
+    ObservedGuest guest = moves.afterShutdown(vmid);
+    if (guest == null || guest.running()) {
+      return WorkEnd.done(guest == null ? "it no longer exists" : "it is running");
+    }
+    if (!Collections.disjoint(order.needs(vmid), notStarted)) {
+      return WorkEnd.refused(
+          guest.subject() + " was not started, because a guest it depends on hasn't started");
+    }
+    FreeMemory.Placement placement =
+        moves.place(
+            _ ->
+                settings
+                    .room()
+                    .home(
+                        vmid,
+                        guest.node(),
+                        checked || !guest.node().equals(node.name()),
+                        node.context()),
+            () -> moving.get() > 0);
+    String problem =
+        placement.node() == null
+            ? guest.subject() + " was not started again: " + placement.reason()
+            : moves.start(guest);
+    return problem == null ? WorkEnd.done("started again") : WorkEnd.failed(problem);
+  }
+
+  /**
+   * Deals with the recorded guests that had no step, and removes the guests that are back from the
+   * record.
+   *
+   * @param mayRestart true if those guests may restart in order to return
+   * @return the changes that could not be reverted
+   */
+  public List<String> finish(NodeSession node, boolean mayRestart) throws InterruptedException {
+    List<String> all = new ArrayList<>(problems);
+    all.addAll(NodeDrain.problems(node.context()));
+    for (SortedSet<Integer> wave : order.waves(List.copyOf(pending))) {
+      for (int vmid : wave) {
+        boolean stays = known.away().contains(vmid) && !returns.test(vmid);
+        WorkEnd end = stays ? null : bringBack(node, vmid, mayRestart);
+        if (end != null && end.status() != StepStatus.DONE) {
+          all.add(end.message());
+        }
+      }
+    }
+    if (all.isEmpty()) {
       drainLog.change(drain ->
           drain
               .with(GuestList.MOVED, List.of())
               .with(GuestList.MOVED_BY_HA, List.of())
               .withMemory(0, 0));
-      return;
-    }
-    List<Integer> home =
-        node.find(away).stream()
-            .filter(guest -> guest.node().equals(node.name()) && !guest.migrates())
-            .map(Guest::vmid)
-            .toList();
-    drainLog.remove(GuestList.MOVED, home);
-    drainLog.remove(GuestList.MOVED_BY_HA, home);
-  }
-
-  private void autostart(int vmid) {
-    Guest guest = node.find(vmid);
-    if (guest != null) {
-      String path = guest.path() + "/config";
-      if (!node.context().proxmox().call(ApiCall.get(path)).asObject().flag("onboot")) {
-        TaskEnd end = moves.tried(ApiCall.put(path).with("onboot", true));
-        if (!end.ok()) {
-          problems.add(
-              "start at boot is still disabled for " + guest.subject() + ": " + end.exitStatus());
-          return;
-        }
-      }
-    }
-    drainLog.remove(GuestList.AUTOSTART, List.of(vmid));
-  }
-
-  private void start(int vmid, boolean checked) {
-    Guest guest = node.find(vmid);
-    if (guest != null && !Collections.disjoint(order.needs(vmid), notStarted)) {
-      problems.add(
-          guest.subject() + " was not started, because a guest it depends on hasn't started");
-      return;
-    }
-    String problem = null;
-    if (guest != null) {
-      moves.awaitShutdown(guest);
-    }
-    // HA may not yet have carried out the request to shut the guest down.
-    if (guest != null && (guest.ha() || !node.runs(guest))) {
-      FreeMemory.Placement placement =
-          room.home(
-              vmid, guest.node(), checked || !guest.node().equals(node.name()), node.context());
-      problem =
-          placement.node() == null
-              ? guest.subject() + " was not started again: " + placement.reason()
-              : moves.start(guest);
-      if (problem == null) {
-        room.done(vmid, node.context().now());
-      } else {
-        room.release(vmid);
-      }
-    }
-    if (problem == null) {
-      drainLog.remove(GuestList.STOPPED, List.of(vmid));
     } else {
-      notStarted.add(vmid);
-      problems.add(problem);
+      List<Integer> home =
+          node.listed().stream()
+              .filter(guest -> !guest.migrates())
+              .map(ObservedGuest::vmid)
+              .toList();
+      drainLog.remove(GuestList.MOVED, home);
+      drainLog.remove(GuestList.MOVED_BY_HA, home);
     }
+    return all;
   }
 }

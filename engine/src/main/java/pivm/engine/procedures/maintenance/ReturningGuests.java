@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.move.Evacuation;
@@ -19,7 +21,7 @@ import pivm.proxmox.GuestType;
  * @param chosen the guests that the user has chosen to leave where they are
  * @param noRestart the guests that must not be restarted at the moment, each with the reason
  */
-record ReturningGuests(
+public record ReturningGuests(
     String node, StayingGuests chosen, Map<Integer, String> noRestart, Inventory inventory) {
 
   List<GuestMove> moves(DrainRecord drain) {
@@ -27,7 +29,7 @@ record ReturningGuests(
     SortedSet<Integer> away = drain.away();
     for (ObservedGuest guest : inventory.guests().values()) {
       int vmid = guest.vmid();
-      if (away.contains(vmid) && (!guest.node().equals(node) || "migrate".equals(guest.lock()))) {
+      if (away.contains(vmid) && (!guest.node().equals(node) || guest.migrates())) {
         moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa()));
       } else if (drain.stopped().contains(vmid) && !guest.running()) {
         moves.add(new GuestMove(guest, MoveMethod.SHUT_DOWN, "", "", 0));
@@ -71,5 +73,28 @@ record ReturningGuests(
         "",
         String.join(". Also, ", found),
         0);
+  }
+
+  /**
+   * Returns the guests that come back at the end of a run that empties the node too.
+   *
+   * @param leaving the guests that this run moves or shuts down
+   * @param earlier what an interrupted run has done; null if nothing
+   */
+  public static List<GuestMove> after(
+      String node, List<GuestMove> leaving, @Nullable DrainRecord earlier, Inventory inventory) {
+    var all = new TreeMap<Integer, GuestMove>();
+    for (ObservedGuest guest : inventory.guests().values()) {
+      int vmid = guest.vmid();
+      if (earlier != null && (earlier.away().contains(vmid) || earlier.stopped().contains(vmid))) {
+        MoveMethod way =
+            earlier.movedByHa().contains(vmid)
+                ? MoveMethod.BY_HA
+                : earlier.moved().contains(vmid) ? MoveMethod.MOVES : MoveMethod.SHUT_DOWN;
+        all.put(vmid, new GuestMove(guest, way, node, "", 0));
+      }
+    }
+    leaving.forEach(move -> all.put(move.guest().vmid(), move));
+    return List.copyOf(all.values());
   }
 }

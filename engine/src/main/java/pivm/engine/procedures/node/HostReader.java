@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
@@ -124,5 +125,49 @@ public final class HostReader {
             .filter(name -> !name.equals(node) && inventory.online(name))
             .toList();
     return others.isEmpty() ? "nowhere" : String.join(" or ", others);
+  }
+
+  static Duration uptime(Proxmox proxmox, String node) {
+    return Duration.ofSeconds(
+        proxmox
+            .call(ApiCall.get("/nodes/" + node + "/status"))
+            .asObject()
+            .integer("uptime", Integer.MAX_VALUE));
+  }
+
+  /** Returns those of Proxmox's services that are running. */
+  static List<String> services(Proxmox proxmox, String node) {
+    return proxmox.call(ApiCall.get("/nodes/" + node + "/services")).objects().stream()
+        .filter(one -> "running".equals(one.text("state")))
+        .map(one -> one.text("name", ""))
+        .toList();
+  }
+
+  /** Like {@link #read}, but without a shell the API provides what it knows. */
+  public HostPreflight readAnyway(String node, Inventory inventory, Instant now)
+      throws InterruptedException {
+    HostPreflight read = read(node, inventory, now);
+    return read.complete()
+        ? read
+        : new HostPreflight(
+            node,
+            now,
+            reading(() -> uptime(proxmox, node)),
+            reading(() -> services(proxmox, node)),
+            read.guests(),
+            read.failover(),
+            read.quorum(),
+            read.keepsQuorum(),
+            Reading.of(List.of()),
+            reading(() ->
+                proxmox.answer(ApiCall.get("/nodes/" + node + "/network")).whole().has("changes")));
+  }
+
+  private static <T> Reading<T> reading(Supplier<T> read) {
+    try {
+      return Reading.of(read.get());
+    } catch (ProxmoxException unread) {
+      return Reading.unreadable(String.valueOf(unread.getMessage()));
+    }
   }
 }

@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.GuestAttachment;
 import pivm.engine.model.plan.HealthOperation;
@@ -181,6 +182,8 @@ public final class PredictedState {
               work.vmid(), guest -> reattach.attachments().forEach(one -> reattached(guest, one)));
       case ImageOperation image -> filesChanged(image.storage());
       case SetupHandOver setup -> filesChanged(setup.storage());
+      // The step that opens a drain stands for its parts.
+      case DrainOperation _, MaintenanceOperation _ -> Set.of();
       // These act inside guests or nodes, or leave the guests as they found them.
       case FileSystemGrowth _,
           HealthOperation _,

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
@@ -75,6 +76,11 @@ public final class Rails {
           && !DestructiveActions.of(step, situation).isEmpty()
           && request.inventory().guest(step.vmid()) != null) {
         vmids.add(step.vmid());
+      }
+      if (step.operation() instanceof DrainOperation.OfGuest one
+          && one.interrupts()
+          && one.purpose() != DrainOperation.Purpose.UPDATE_IF_NEEDED) {
+        vmids.add(one.guest());
       }
       situation.apply(step);
     }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -31,7 +32,8 @@ record ShownContent(List<Step> steps, List<Change> changes) {
         plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
     return new ShownContent(
         plan.steps().stream()
-            .filter(step -> ids.contains(step.id()))
+            .filter(
+                step -> ids.contains(step.id()) && !(step.operation() instanceof DrainOperation))
             .filter(step -> askedSteps.stream().anyMatch(one -> sameObject(one, step)))
             .toList(),
         plan.changes().stream()

@@ -102,7 +102,9 @@ final class OwnEdits {
   private static boolean isListed(Work work) {
     return work instanceof PatchOperation.Upgrading
         || work instanceof HostOperation.Upgrade
-        || work instanceof MaintenanceOperation
+        || work instanceof MaintenanceOperation.Empty
+        || work instanceof MaintenanceOperation.Reboot
+        || work instanceof MaintenanceOperation.BringBack
         || work instanceof ObjectOperation;
   }
 }

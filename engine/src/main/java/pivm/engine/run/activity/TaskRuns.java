@@ -21,6 +21,9 @@ public final class TaskRuns {
   /** The time in a UPID has a resolution of one second. */
   private static final Duration SLACK = Duration.ofSeconds(2);
 
+  /** The time that a command on a node may take to start its task. */
+  private static final Duration SENDING = Duration.ofMinutes(1);
+
   private final Map<String, Run> byTask = new HashMap<>();
   private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
 
@@ -42,6 +45,14 @@ public final class TaskRuns {
       }
       byTask.put(run.id(), run);
       run.steps().forEach(step -> add(run, step));
+      for (JournalRecord.CallSent sent : run.calls()) {
+        if (sent.operation() instanceof Operation.Migrate move) {
+          moves
+              .computeIfAbsent(Integer.toString(move.vmid()), _ -> new ArrayList<>())
+              .add(
+                  new LocalCall(run, sent.node(), sent.at().minus(SLACK), sent.at().plus(SENDING)));
+        }
+      }
     }
   }
 
@@ -60,7 +71,9 @@ public final class TaskRuns {
             .forEach((vmid, node) ->
                 moves
                     .computeIfAbsent(vmid, _ -> new ArrayList<>())
-                    .add(new LocalCall(run, node, sent.at().minus(SLACK), outcome.at())));
+                    .add(
+                        new LocalCall(
+                            run, node, sent.at().minus(SLACK), run.records().getLast().at())));
       }
     }
   }

@@ -9,9 +9,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.progress.RunResult;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.state.SimulatedTime;
 
@@ -89,9 +91,36 @@ class HostUpdateGuestsTest extends HostUpdateScene {
 
     RunResult result = run(planned, null);
 
-    assertThat(step(result, "node/pve-01/drain").message()).contains("detach scsi0");
+    assertThat(step(result, "node/pve-01/emptied").message()).contains("detach scsi0");
     boolean running =
         cluster.with(state -> Objects.requireNonNull(state.findGuest(201)).isRunning());
     assertThat(running).isTrue();
+  }
+
+  @Test
+  void ifAGuestCannotLeaveTheOthersReturnAndTheUpdateEnds() throws InterruptedException {
+    var builder =
+        SimulatedCluster.builder()
+            .seed(1)
+            .time(SimulatedTime.manual(Instant.parse("2026-11-24T04:00:00Z")))
+            .nodes("pve-01", "pve-02", "pve-03")
+            .hardware(16, 64L << 30);
+    List.of(201, 202, 203).forEach(vmid -> guest(builder, vmid, "pve-01"));
+    use(builder.build());
+    cluster.advance(Duration.ofSeconds(15));
+    cluster.intercept((request, answer) ->
+        request.method().equals("POST") && request.path().endsWith("/202/migrate")
+            ? new SimResponse(500, "tunnel failed", null, SimResponse.Outcome.ANSWERED)
+            : answer.apply(request));
+
+    RunResult result = run(AGREED, null);
+
+    assertThat(step(result, "node/pve-01/emptied").message())
+        .contains("tunnel failed", "it is not restarted");
+    assertThat(step(result, "203/leave-pve-01").status()).isEqualTo(StepStatus.SKIPPED);
+    assertThat(step(result, "201/return-pve-01").message()).startsWith("moved back");
+    assertThat(step(result, "node/pve-02/archive").status()).isEqualTo(StepStatus.SKIPPED);
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(1));
+    assertThat(update(null).open()).contains("pve-01");
   }
 }

@@ -23,6 +23,8 @@ import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.GuestRelations;
@@ -122,13 +124,10 @@ abstract class HostUpdateScene {
             reference -> "",
             GuestUnlocker.none(),
             new OperationWorkers(
-                Map.of(
-                    HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4)))),
+                Map.of(HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults())))),
         proxmox,
         new FileStore(folder.resolve("state")),
-        (guest, _) -> {
-          throw new IllegalStateException("no guest is destroyed: " + guest.subject());
-        },
+        new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
         ClusterLock.none(),
         nodes);
   }

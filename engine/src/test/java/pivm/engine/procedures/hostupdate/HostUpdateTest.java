@@ -28,10 +28,19 @@ class HostUpdateTest extends HostUpdateScene {
             "node/pve-02/archive",
             "node/pve-02/upgrade",
             "node/pve-02/drain",
+            "node/pve-02/emptied",
             "node/pve-02/reboot",
             "node/pve-02/undrain",
+            "node/pve-02/returned",
             "node/pve-03/archive")
-        .endsWith("node/pve-01/undrain");
+        .endsWith(
+            "node/pve-01/drain",
+            "201/leave-pve-01",
+            "node/pve-01/emptied",
+            "node/pve-01/reboot",
+            "node/pve-01/undrain",
+            "201/return-pve-01",
+            "node/pve-01/returned");
     assertThat(planned.reviewed().openConfirmations()).isEmpty();
     assertThat(planned.plan().changes().getFirst().notes().toString())
         .contains("services: cron, dbus, ssh", "2 of 3 votes are left without pve-02");
@@ -145,7 +154,9 @@ class HostUpdateTest extends HostUpdateScene {
           });
     }
     PlanningResult rest = plan(AGREED, "pve-01", true, update("pve-01").open());
-    assertThat(rest.plan().steps()).extracting(Step::id).containsExactly("node/pve-01/undrain");
+    assertThat(rest.plan().steps())
+        .extracting(Step::id)
+        .containsExactly("node/pve-01/undrain", "201/return-pve-01", "node/pve-01/returned");
     assertThat(rest.reviewed().openConfirmations()).isEmpty();
     assertThat(run(rest, "pve-01").succeeded()).isTrue();
     node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));

@@ -28,6 +28,8 @@ import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
 import pivm.engine.run.RunConnection;
@@ -163,12 +165,12 @@ class KilledHostUpdateTest {
                   new OperationWorkers(
                       Map.of(
                           HostOperation.KIND,
-                          update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4)))),
+                          update.worker("/usr/bin/pivm", RailPolicy.defaults())))),
               world.proxmox,
               new FileStore(state),
-              (guest, _) -> {
-                throw new IllegalStateException("no guest is destroyed: " + guest.subject());
-              },
+              new PreflightReader(
+                      world.proxmox, ContainerShell.over(NodeShell.none()), world.proxmox)
+                  ::read,
               ClusterLock.none(),
               dying);
     }

@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.StepStatus;
@@ -205,6 +206,18 @@ public final class MaintainedCluster {
     return maintenance().returning(terms(node, chosen));
   }
 
+  Plan rebooting(String node, StayingGuests chosen, boolean goesOn) throws InterruptedException {
+    return maintenance()
+        .rebooting(terms(node, chosen), UpdateReader.hosts("manifest", "{}").value(), goesOn);
+  }
+
+  long tasks(int vmid, String types) {
+    return cluster.with(all ->
+        all.tasks().all().stream()
+            .filter(task -> task.type().matches(types) && task.id().equals(Integer.toString(vmid)))
+            .count());
+  }
+
   StepResult empty(String node, StayingGuests chosen) throws InterruptedException {
     return run(emptying(node, chosen).plan());
   }
@@ -225,7 +238,9 @@ public final class MaintainedCluster {
             _ -> "",
             GuestUnlocker.none(),
             new OperationWorkers(
-                Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara")))),
+                Map.of(
+                    MaintenanceOperation.KIND,
+                    maintenance().worker(this::relations, "mara", null)))),
         proxmox,
         new FileStore(state),
         new PreflightReader(connection, ContainerShell.over(shell), proxmox)::read,
@@ -238,7 +253,7 @@ public final class MaintainedCluster {
         .planDirectly(declared, new TreeSet<>(), (_, _) -> plan, Pipeline.ReviewInput.none());
   }
 
-  /** Approves a plan and runs its only step. */
+  /** Approves and runs a plan. Returns the last step that has failed, or else the last step. */
   StepResult run(Plan plan) throws InterruptedException {
     return run(review(plan));
   }
@@ -255,7 +270,11 @@ public final class MaintainedCluster {
       application
           .settle(new StopSignal())
           .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());
-      return application.run(approved, new StopSignal(), this::note).steps().getFirst();
+      List<StepResult> results = application.run(approved, new StopSignal(), this::note).steps();
+      return results.reversed().stream()
+          .filter(one -> !one.done() && one.status() != StepStatus.SKIPPED)
+          .findFirst()
+          .orElse(results.getLast());
     }
   }
 

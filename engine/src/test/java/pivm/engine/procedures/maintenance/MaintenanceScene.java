@@ -28,6 +28,10 @@ abstract class MaintenanceScene {
 
   /** A VM, a container, an HA guest, a VM with a device of its node, and a stopped VM. */
   MaintainedCluster usual() {
+    return usual(state);
+  }
+
+  static MaintainedCluster usual(Path state) {
     var world =
         new MaintainedCluster(
             three()

@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
-import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
 /** The state of one node during its update or its maintenance. */
-public final class NodeUpdate {
+public final class NodeSession {
   /**
    * An upgrade may restart the node's SSH server and API, so the node may not respond for some
    * time.
@@ -35,7 +35,7 @@ public final class NodeUpdate {
   private final WorkContext context;
   private final String node;
 
-  public NodeUpdate(HostScript script, WorkContext context, String node) {
+  public NodeSession(HostScript script, WorkContext context, String node) {
     this.script = script;
     this.context = context;
     this.node = node;
@@ -117,120 +117,35 @@ public final class NodeUpdate {
         answer -> answer.state() == ScriptAnswer.State.RUNNING ? "" : null);
   }
 
-  public TaskEnd task(ApiCall call) {
-    return follow(Upid.parse(context.proxmox().call(call).asText()));
-  }
-
-  /**
-   * @param upid null if the call has ended without a task
-   */
-  public TaskEnd follow(@Nullable Upid upid) {
-    return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid);
-  }
-
-  /**
-   * A guest as it appears in the cluster's or a node's guest list.
-   *
-   * @param active false if it is known to be stopped
-   * @param lock the guest's lock; null if not locked
-   * @param ha true if HA manages it
-   * @param memory the guest's memory in bytes
-   */
-  public record Guest(
-      int vmid,
-      boolean vm,
-      String name,
-      String node,
-      boolean active,
-      @Nullable String lock,
-      boolean ha,
-      long memory) {
-    static Guest of(Json.Obj one) {
-      return new Guest(
-          (int) one.integer("vmid", 0),
-          "qemu".equals(one.text("type")),
-          one.text("name", ""),
-          one.text("node", ""),
-          !"stopped".equals(one.text("status")),
-          one.text("lock"),
-          !one.text("hastate", "ignored").equals("ignored"),
-          one.integer("maxmem", 0));
-    }
-
-    public String path() {
-      return "/nodes/" + node + "/" + (vm ? "qemu" : "lxc") + "/" + vmid;
-    }
-
-    public String subject() {
-      return (vm ? "vm " : "lxc ") + vmid;
-    }
-
-    public boolean migrates() {
-      return "migrate".equals(lock);
-    }
-  }
-
-  private Stream<Json.Obj> listed() {
-    return context
-        .proxmox()
-        .call(ApiCall.get("/cluster/resources").with("type", "vm"))
-        .objects()
-        .stream();
-  }
-
-  /**
-   * Returns the guests on the node, excluding templates. The power states come from the node
-   * itself, since the cluster's resource list can be up to ten seconds old.
-   */
-  public List<Guest> present() {
-    var states = new HashMap<Long, String>();
-    for (String type : List.of("qemu", "lxc")) {
-      for (Json.Obj one :
-          context.proxmox().call(ApiCall.get("/nodes/" + node + "/" + type)).objects()) {
-        states.put(one.integer("vmid", 0), one.text("status", ""));
-      }
-    }
-    return listed()
-        .filter(one -> node.equals(one.text("node")) && !one.flag("template"))
-        .map(one ->
-            Guest.of(
-                one.with(
-                    "status", Json.of(states.getOrDefault(one.integer("vmid", 0), "unknown")))))
+  /** Returns the node's guests without its templates, from the cluster's resource list. */
+  public List<ObservedGuest> listed() {
+    return context.observer().listed().stream()
+        .filter(guest -> guest.node().equals(node) && !guest.template())
         .toList();
   }
 
-  /** The guests running on the node. */
-  public List<Guest> running() {
-    return present().stream().filter(Guest::active).toList();
-  }
-
-  /** Asks the guest's node whether the guest is running. */
-  public boolean runs(Guest guest) {
-    return "running"
-        .equals(
-            context
-                .proxmox()
-                .call(ApiCall.get(guest.path() + "/status/current"))
-                .asObject()
-                .text("status"));
-  }
-
-  /** Finds a guest in the cluster; returns null if it doesn't exist. */
-  public @Nullable Guest find(int vmid) {
-    return find(List.of(vmid)).stream().findFirst().orElse(null);
-  }
-
-  /** Returns those of the given guests that exist. */
-  public List<Guest> find(Collection<Integer> vmids) {
-    return listed().map(Guest::of).filter(one -> vmids.contains(one.vmid())).toList();
-  }
-
-  public boolean anyMigrates(Collection<Integer> vmids) {
-    return find(vmids).stream().anyMatch(Guest::migrates);
+  /**
+   * Asks the node itself which guests aren't stopped, since the resource list can be ten seconds
+   * old.
+   */
+  public SortedSet<Integer> running() {
+    var running = new TreeSet<Integer>();
+    for (GuestType type : GuestType.values()) {
+      for (Json.Obj one :
+          context.proxmox().call(ApiCall.get("/nodes/" + node + "/" + type.apiName())).objects()) {
+        if (!"stopped".equals(one.text("status")) && !one.flag("template")) {
+          running.add((int) one.integer("vmid", 0));
+        }
+      }
+    }
+    return running;
   }
 
   public String subjects(Collection<Integer> vmids) {
-    return find(vmids).stream().map(Guest::subject).collect(Collectors.joining(", "));
+    return context.observer().listed().stream()
+        .filter(guest -> vmids.contains(guest.vmid()))
+        .map(ObservedGuest::subject)
+        .collect(Collectors.joining(", "));
   }
 
   /** True if the cluster has a node with this name. */
