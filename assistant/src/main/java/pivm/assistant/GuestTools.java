@@ -215,7 +215,7 @@ record GuestTools(ToolContext context) {
       JournalRecord.RunEnded end = run.ended();
       if (start != null && lines.size() < MOST_RUNS) {
         Collection<String> guestChanges =
-            start.summaries().stream()
+            run.changes().stream()
                 .filter(change -> change.vmid() == vmid)
                 .map(ChangeSummary::sentence)
                 .toList();

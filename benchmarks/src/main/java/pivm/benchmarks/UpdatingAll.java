@@ -136,7 +136,7 @@ final class UpdatingAll {
                         PatchOperation.VM_KIND,
                         guests,
                         HostOperation.KIND,
-                        whole.hosts().worker("", RailPolicy.defaults(), AT_ONCE))))
+                        whole.hosts().worker("", RailPolicy.defaults()))))
             .withShell(nodes);
     ContainerPatching.Prepared prepared =
         patching.prepare(

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -225,5 +228,48 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("pivm.engine.procedures..")
         .check(ALL);
+  }
+
+  /** Workers pass their calls about guests to {@code WorkContext.run}. */
+  @Test
+  void onlyOneClassSendsCallsThatChangeGuests() {
+    assertThat(
+            callers(
+                call ->
+                    call.getTargetOwner().getSimpleName().equals("OperationCalls")
+                        && call.getName().equals("of"),
+                "pivm."))
+        .as("StepCommand only prints the calls")
+        .containsExactly("CallSender", "StepCommand");
+    assertThat(
+            callers(
+                call ->
+                    call.getTargetOwner().getSimpleName().equals("ApiCall")
+                        && Set.of("post", "put", "delete").contains(call.getName()),
+                "pivm.engine.procedures.",
+                "pivm.engine.kinds.script",
+                "pivm.engine.kinds.firstboot"))
+        .containsExactlyInAnyOrder(
+            // These switch nodes, HA and Ceph, or keep the record of a maintenance.
+            "NodeRestart",
+            "NodesPowerOff",
+            "ClusterSwitches",
+            "CephCluster",
+            "MaintenancePools",
+            // These ping the guest agent, or describe PIVM's own snapshot.
+            "GuestSession",
+            "InsideCheck",
+            "RunSnapshot");
+  }
+
+  private static Set<String> callers(Predicate<JavaMethodCall> which, String... packages) {
+    Set<String> names = new TreeSet<>();
+    for (JavaClass one : ALL) {
+      if (Stream.of(packages).anyMatch(one.getName()::startsWith)
+          && one.getMethodCallsFromSelf().stream().anyMatch(which)) {
+        names.add(one.getName().replaceAll(".*\\.|\\$.*", ""));
+      }
+    }
+    return names;
   }
 }

@@ -23,6 +23,7 @@ import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
 
 /** Empties a node from the page, and brings it back. */
@@ -169,6 +170,34 @@ class MaintenancePageTest {
         return !node(site, 100).equals("pve-1");
       });
       assertThat(schedule.all()).isEmpty();
+    }
+  }
+
+  @Test
+  void aDrainThatEndsHalfWayShowsEachGuestAndOffersBothWays() throws Exception {
+    try (var site = new Site(folder, "")) {
+      site.simulation
+          .cluster()
+          .intercept((request, answer) ->
+              request.method().equals("POST") && request.path().endsWith("/103/migrate")
+                  ? new SimResponse(500, "tunnel failed", null, SimResponse.Outcome.ANSWERED)
+                  : answer.apply(request));
+      Visitor root = site.root();
+
+      assertThat(root.post(EMPTY, root.form(EMPTY) + "&moving=100,103").statusCode())
+          .isEqualTo(303);
+
+      site.await(() -> root.get("/run").body().contains("Bring the guests back"));
+      assertThat(root.get("/run").body())
+          .contains(
+              "1 guest done",
+              "1 failed",
+              "href=\"/guests/100\"",
+              "href=\"/guests/103\"",
+              "tunnel failed",
+              "href=\"" + EMPTY + "\">Go on");
+      assertThat(root.get("/guests/100").body()).contains("moved: node pve-1 → " + node(site, 100));
+      assertThat(root.get("/guests/103").body()).doesNotContain("moved: node");
     }
   }
 }

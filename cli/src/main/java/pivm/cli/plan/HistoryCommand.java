@@ -108,7 +108,7 @@ public final class HistoryCommand implements Command {
     JournalRecord.RunStarted start = run.started();
     return start == null
         ? List.of()
-        : start.summaries().stream()
+        : run.changes().stream()
             .filter(change -> guest == null || PastChanges.concerns(change, guest))
             .toList();
   }

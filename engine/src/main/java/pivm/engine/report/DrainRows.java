@@ -39,7 +39,7 @@ final class DrainRows {
     List<String> sentences =
         new ArrayList<>(
             List.of(
-                PrintableText.line(one.guestSubject())
+                PrintableText.line(one.guestSubject().text())
                     + ": "
                     + what
                     + (unsure ? " if needed." : ".")));

@@ -68,7 +68,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
   }
 
   private static PlanSubject subject(Step step) {
-    int vmid = step.operation() instanceof DrainOperation.OfGuest one ? one.guest() : step.vmid();
+    int vmid = step.operation().address().vmid();
     if (vmid != 0) {
       return new PlanSubject("guest", vmid, Integer.toString(vmid), "");
     }

@@ -185,7 +185,9 @@ final class PageRequests {
       case Request.Undo _ -> {
         // The run's record lists the guests; see PastRuns.checkUndo.
       }
-      case Request.UpdateAll _, Request.RebootNode _, Request.ShutDownCluster _,
+      case Request.UpdateAll _,
+          Request.RebootNode _,
+          Request.ShutDownCluster _,
           Request.StartCluster _,
           Request.ChangeOnce _,
           Request.Recreate _,

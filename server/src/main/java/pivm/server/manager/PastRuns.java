@@ -9,7 +9,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
@@ -24,6 +26,7 @@ import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.engine.store.Store;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.PageRequest;
 import pivm.server.service.RunLine;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.Note;
@@ -96,7 +99,7 @@ final class PastRuns {
       }
     }
     RunLine.Result result = RunIndex.result(end);
-    String summary = RunIndex.summary(run, start.summaries());
+    String summary = RunIndex.summary(run, run.changes());
     // For a partly completed run, the summary counts the remaining changes.
     String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
@@ -206,4 +209,29 @@ final class PastRuns {
   }
 
   private PastRuns() {}
+
+  /**
+   * Returns the maintenance that a run didn't finish, if its node is still out of service and the
+   * user may go on with it.
+   */
+  static RunView.@Nullable OpenDrain openDrain(Run run, Inventory seen, AccessRights rights) {
+    boolean finished =
+        run.ended() != null
+            && run.steps().stream().allMatch(step -> step.ended(StepStatus.DONE.word()));
+    return finished
+        ? null
+        : run.steps().stream()
+            .flatMap(step -> step.intents().stream())
+            .map(JournalRecord.Intent::operation)
+            .filter(MaintenanceOperation.class::isInstance)
+            .map(MaintenanceOperation.class::cast)
+            .findFirst()
+            .filter(first ->
+                seen.cluster().isOutOfService(first.node())
+                    && PageRequests.may(
+                        new PageRequest(PageRequest.Verb.EMPTY_NODE, first.node(), ""), rights))
+            .map(first ->
+                new RunView.OpenDrain(first.node(), !(first instanceof MaintenanceOperation.Empty)))
+            .orElse(null);
+  }
 }

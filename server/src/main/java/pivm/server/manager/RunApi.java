@@ -107,7 +107,8 @@ record RunApi(
             : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
         new PlanRecords(view.store()).approvers(run, 0),
         undoneBy == null && PastRuns.mayUndo(run, rights),
-        undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)));
+        undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)),
+        PastRuns.openDrain(run, view.planned().inventory(), rights));
   }
 
   @Override

@@ -79,7 +79,7 @@ record RunIndex(List<Entry> entries) {
       return null;
     }
     List<ChangeSummary> changes =
-        start.summaries().stream().filter(one -> vmid == 0 || one.vmid() == vmid).toList();
+        run.changes().stream().filter(one -> vmid == 0 || one.vmid() == vmid).toList();
     if (vmid != 0 && changes.isEmpty()) {
       return null;
     }

@@ -38,7 +38,7 @@ public final class RunPage {
         run.title(),
         start(run.start()),
         run.running() ? "The run continues if you close this page." : "",
-        undo(run),
+        actions(run),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.all(run.notes().stream().map(RunPage::note).toList()),
         run.running() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
@@ -73,8 +73,18 @@ public final class RunPage {
             : "; approved by " + String.join(", ", start.approvedBy()));
   }
 
-  private static Html undo(RunView run) {
+  /** Returns the buttons that lead on from a run. */
+  private static Html actions(RunView run) {
     RunView.Start start = run.start();
+    if (start != null && start.drain() != null && !run.running()) {
+      String node = start.drain().node();
+      return Html.of(
+          "<p class=\"with-note\">{}<a class=\"button\" href=\"/nodes/{}/back\">Bring the guests back</a></p>",
+          Html.when(
+              !start.drain().returns(),
+              Html.of("<a class=\"button\" href=\"/nodes/{}/empty\">Go on</a> ", node)),
+          node);
+    }
     if (start != null && start.undoneBy() != null) {
       return Html.of(
           "<p>Undone by <a href=\"/run/{}\">run {}</a></p>",

@@ -32,6 +32,7 @@ public record RunView(
    * @param commit the commit that the run applies; null if there is none
    * @param undoable true if the user may undo it
    * @param undoneBy the run that undid it completely; null if there is none
+   * @param drain null unless the user may go on with a maintenance that this run didn't finish
    */
   public record Start(
       Instant at,
@@ -39,7 +40,15 @@ public record RunView(
       @Nullable CommitLine commit,
       List<String> approvedBy,
       boolean undoable,
-      @Nullable Undo undoneBy) {}
+      @Nullable Undo undoneBy,
+      @Nullable OpenDrain drain) {}
+
+  /**
+   * A node that a run has left half empty.
+   *
+   * @param returns true if the run was bringing the guests back
+   */
+  public record OpenDrain(String node, boolean returns) {}
 
   /** Adds the details that are only available in the run's record. */
   public RunView with(Start recorded, List<Note> more) {

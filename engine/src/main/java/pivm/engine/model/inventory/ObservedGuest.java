@@ -184,7 +184,6 @@ public record ObservedGuest(
         root);
   }
 
-<<<<<<< HEAD
   /**
    * Returns a field's value, or the one that it has after a restart if a change is pending.
    *
@@ -203,10 +202,10 @@ public record ObservedGuest(
       case "ha.max_relocate" -> ha == null ? null : Objects.toString(ha.maxRelocate(), null);
       default -> config == null ? null : config.next(field);
     };
-=======
+  }
+
   /** True if a migration holds the guest's lock. */
   public boolean migrates() {
     return "migrate".equals(lock);
->>>>>>> e4ec00b6 (Empty a node with a step for each guest, and plan its reboot)
   }
 }

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.GuestSubject;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
@@ -51,8 +52,8 @@ public sealed interface DrainOperation extends Work {
   }
 
   @Override
-  default String subject() {
-    return "node " + node();
+  default Subject asSubject() {
+    return Subject.node(node());
   }
 
   @Override
@@ -122,8 +123,13 @@ public sealed interface DrainOperation extends Work {
       return restarts || action == Action.SHUT_DOWN;
     }
 
-    public String guestSubject() {
-      return new GuestSubject(type, guest, name).text();
+    public Subject guestSubject() {
+      return Subject.guest(type, guest, name);
+    }
+
+    @Override
+    public Address address() {
+      return Address.guest(guest);
     }
 
     @Override

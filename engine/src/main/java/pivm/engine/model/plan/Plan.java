@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -81,6 +82,15 @@ public record Plan(
    */
   public Plan without(Collection<String> leftOut, Collection<Integer> others) {
     var gone = new HashSet<>(leftOut);
+    // The parts of a node's work are chosen with the step that opens it.
+    Set<String> begun =
+        steps.stream()
+            .filter(step -> !step.onGuest() && !gone.contains(step.id()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    steps.stream()
+        .filter(step -> step.has(WorkDescription.Trait.PART) && begun.contains(step.unit()))
+        .forEach(step -> gone.remove(step.id()));
     var guests = new HashSet<>(others);
     SortedMap<Integer, String> first = new TreeMap<>();
     steps.stream()

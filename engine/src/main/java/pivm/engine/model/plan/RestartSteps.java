@@ -1,6 +1,7 @@
 package pivm.engine.model.plan;
 
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** The two steps that restart a container: a shutdown and a start. */
@@ -24,7 +25,8 @@ public final class RestartSteps {
             ChangeEffect.NONE,
             0,
             step.lanes(),
-            step.stage()));
+            step.stage(),
+            Set.of()));
   }
 
   /** Returns the id of the step that starts the container again. */

@@ -1,6 +1,8 @@
 package pivm.engine.model.plan;
 
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -16,8 +18,21 @@ import java.util.TreeSet;
  *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}
  * @param stage a step doesn't start while a step of an earlier stage is running or ready to start.
  *     Unlike with {@link #after}, it doesn't matter whether the earlier steps succeed
-  * @param despite those of the steps in {@code after} that only have to end, whether or not they succeed
- */ public record Step(String id, SortedSet<String> after, Operation operation, String node, ChangeEffect effect, long memory, SortedSet<String> lanes, int stage, Set<String> despite) { public Step { despite = Set.copyOf(despite);
+ * @param despite those of the steps in {@code after} that only have to end, whether or not they
+ *     succeed
+ */
+public record Step(
+    String id,
+    SortedSet<String> after,
+    Operation operation,
+    String node,
+    ChangeEffect effect,
+    long memory,
+    SortedSet<String> lanes,
+    int stage,
+    Set<String> despite) {
+  public Step {
+    despite = Set.copyOf(despite);
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
     lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
   }
@@ -31,13 +46,22 @@ import java.util.TreeSet;
       ChangeEffect effect,
       long memory,
       SortedSet<String> lanes) {
-    this(id, after, operation, node, effect, memory, lanes, 0, Set.of()); }
+    this(id, after, operation, node, effect, memory, lanes, 0, Set.of());
+  }
 
-/** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
-public Step following(Collection<String> steps) { var all = new TreeSet<>(after); all.addAll(steps); var optional = new TreeSet<>(despite); optional.addAll(steps); return new Step(id, all, operation, node, effect, memory, lanes, stage, optional); }
+  /** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
+  public Step following(Collection<String> steps) {
+    var all = new TreeSet<>(after);
+    all.addAll(steps);
+    var optional = new TreeSet<>(despite);
+    optional.addAll(steps);
+    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional);
+  }
 
-/** True if the step's operation is work with the given trait. */
-public boolean has(WorkDescription.Trait trait) { return operation instanceof Work work && work.has(trait); }
+  /** True if the step's operation is work with the given trait. */
+  public boolean has(WorkDescription.Trait trait) {
+    return operation instanceof Work work && work.has(trait);
+  }
 
   /** Returns the id together with what the step acts on. */
   public StepId stepId() {

@@ -127,9 +127,7 @@ public final class FreeMemory {
    *
    * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
    */
-  Placement home(int vmid, String node, boolean checked, WorkContext context) {
-    Instant begun = context.now();
-    Inventory seen = observe(List.of(vmid), context);
+  Placement home(int vmid, String node, boolean checked, WorkContext context) { Instant begun = context.now(); Inventory seen = observe(List.of(vmid), node::equals, context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return new Placement(null, "it is gone", null, seen);
@@ -152,7 +150,7 @@ public final class FreeMemory {
 
   /** The memory of a node; null if it is unknown. */
   public NodeMemory.@Nullable Known of(String node, WorkContext context) {
-    return NodeMemory.of(observe(List.of(), context), node).known();
+    return NodeMemory.of(observe(List.of(), node::equals, context), node).known();
   }
 
   /**
@@ -166,7 +164,7 @@ public final class FreeMemory {
     if (vmids.isEmpty()) {
       return true;
     }
-    Inventory seen = observe(List.of(), context);
+    Inventory seen = observe(List.of(), node::equals, context);
     NodeMemory.Known memory = NodeMemory.of(seen, node).known();
     if (memory == null) {
       return false;
@@ -183,11 +181,14 @@ public final class FreeMemory {
         && after <= record.allocated();
   }
 
-  private static Inventory observe(List<Integer> vmids, WorkContext context) {
+  private static Inventory observe(List<Integer> vmids, WorkContext context) { return observe(vmids, _ -> true, context); }
+
+/** @param targets selects the nodes whose memory and load matter */
+private static Inventory observe(List<Integer> vmids, Predicate<String> targets, WorkContext context) {
     var named = new TreeSet<>(vmids);
     Inventory seen = context.observer().observe(ObservationRequest.of(named));
     var nodes = new TreeSet<>(seen.nodes().keySet());
-    var needs = new PlanningNeeds(named, named, new TreeMap<>(), nodes);
+    var needs = new PlanningNeeds(named, named, new TreeMap<>(), new TreeSet<>(nodes.stream().filter(targets).toList()));
     return MoveReading.forGuests(
         context.observer(), context.observer().details(seen, needs), named, nodes);
   }

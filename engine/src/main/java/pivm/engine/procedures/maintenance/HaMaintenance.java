@@ -72,6 +72,9 @@ record HaMaintenance(NodeSession node, DrainLog drainLog) {
     if (!drainLog.read().maintenance()) {
       return null;
     }
+    // HA may not yet have carried out the command of an interrupted run.
+    node.context()
+        .await(Wait.upTo(GuestMoves.DELAYED).every(PAUSE), () -> isOn() || !inUse() ? null : "");
     String problem = command("disable");
     if (problem != null) {
       throw new IOException(problem);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Change;
@@ -174,8 +175,7 @@ final class RebootPlan {
             : "it stays out of service afterwards");
     return new Change(
         MaintenanceOperation.KIND,
-        "node " + node,
-        null,
+        Subject.node(node),
         node,
         ChangeAction.RESTART,
         "asked",
@@ -195,7 +195,7 @@ final class RebootPlan {
   }
 
   private void obstacle(String reason) {
-    obstacles.add(new Obstacle(null, "node " + node, reason));
+    obstacles.add(new Obstacle(Subject.node(node), reason));
   }
 
   private Plan assemble(List<Change> changes, List<UnreadPart> unknown) {

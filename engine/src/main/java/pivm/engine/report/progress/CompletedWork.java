@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
@@ -69,6 +71,7 @@ public final class CompletedWork {
   private static List<ChangeSummary> done(Run run, List<ChangeSummary> planned) {
     var touched = new TreeSet<Integer>();
     var unfinished = new TreeSet<Integer>();
+    var halfDrained = new HashSet<Address>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       String result = outcome == null ? "" : outcome.result();
@@ -77,6 +80,11 @@ public final class CompletedWork {
       }
       if (result.equals("done")) {
         touched.add(step.vmid());
+      } else if (DrainOperation.JOURNAL_WORDS.containsKey(step.id().action())) {
+        // A guest only appears among the changes with the steps that succeeded.
+        if (step.vmid() == 0) {
+          halfDrained.add(step.id().address());
+        }
       } else if (!result.equals("skipped") || step.id().action().equals("destroy")) {
         // A restart may still be pending when everything else is done.
         unfinished.add(step.vmid());
@@ -86,7 +94,10 @@ public final class CompletedWork {
     // Objects other than guests can't be told apart here.
     unfinished.remove(0);
     touched.removeAll(unfinished);
-    return planned.stream().filter(change -> touched.contains(change.vmid())).toList();
+    return planned.stream()
+        .filter(change ->
+            touched.contains(change.vmid()) && !halfDrained.contains(change.about().address()))
+        .toList();
   }
 
   /**

@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription;
@@ -27,6 +30,7 @@ record PartialResult(
     return !(operation instanceof Operation.Backup
         || operation instanceof Operation.TakeSnapshot
         || operation instanceof HealthOperation
+        || (operation instanceof DrainOperation part && part.description().done().isEmpty())
         || (operation instanceof Work work && work.has(WorkDescription.Trait.ONLY_TESTS)));
   }
 
@@ -128,5 +132,18 @@ record PartialResult(
     return undoable.stream().allMatch(Operation::stopsGuest)
         ? "pivm guest start " + vmid
         : "pivm undo " + vmid;
+  }
+
+  /** Returns the commands that continue or end a maintenance which was stopped. */
+  static List<RunSummary.Line> ofMaintenance(String node, List<Step> steps) {
+    String command = "pivm node maintenance " + node;
+    List<RunSummary.Line> lines = new ArrayList<>();
+    if (!steps.isEmpty() && steps.getFirst().operation() instanceof MaintenanceOperation first) {
+      if (first instanceof MaintenanceOperation.Empty) {
+        lines.add(RunSummary.Line.bad(node, "to go on", command));
+      }
+      lines.add(RunSummary.Line.bad(node, "to bring its guests back", command + " --end"));
+    }
+    return lines;
   }
 }

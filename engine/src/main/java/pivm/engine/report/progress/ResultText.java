@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.FileSystemGrowth;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.SpelledNumbers;
@@ -24,6 +25,9 @@ final class ResultText {
     }
     if (destroyed) {
       return "destroyed";
+    }
+    if (any(done, MaintenanceOperation.Reboot.class::isInstance)) {
+      return "rebooted";
     }
     for (Operation one : done.reversed()) {
       String word = word(one);

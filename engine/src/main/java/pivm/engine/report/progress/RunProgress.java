@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.StepId;
@@ -130,11 +131,15 @@ public final class RunProgress {
             .sorted(Comparator.comparing(Running::since))
             .toList();
     Duration passed = began == null ? Duration.ZERO : Duration.between(began, now);
-    return new Status(answer(running.size()), passed, running);
+    return new Status(answer(), passed, running);
   }
 
-  private String answer(int running) {
-    List<TrackedObject> begun = items.stream().filter(item -> !item.leftOut()).toList();
+  private String answer() {
+    // While a single node is being emptied, its guests show the progress.
+    boolean drains = items.size() > 1 && items.stream().filter(item -> !item.isPart()).count() == 1;
+    List<TrackedObject> begun =
+        items.stream().filter(item -> !item.leftOut() && (item.isPart() || !drains)).toList();
+    int running = (int) begun.stream().mapToLong(item -> item.running().size()).sum();
     if (began == null || begun.isEmpty()) {
       return "";
     }
@@ -165,21 +170,45 @@ public final class RunProgress {
   /** The result of the run. */
   public synchronized RunSummary summary(RunEvent.RunEnded end) {
     List<RunSummary.Line> lines = new ArrayList<>();
-    items.forEach(item -> lines.addAll(item.lines(items.size() == 1 && item.done())));
+    boolean single = counted().size() == 1;
+    items.stream()
+        .filter(item -> !item.isNeedless())
+        .forEach(item -> lines.addAll(item.lines(single && item.done() && !item.isPart())));
     waiting.forEach(one -> lines.add(RunSummary.Line.good(one.name(), one.reason())));
     blocked.forEach(one ->
         lines.add(RunSummary.Line.bad(one.name(), "blocked", PrintableText.line(one.reason()))));
     return new RunSummary(summed(end), lines);
   }
 
+  /**
+   * Returns the objects that the summary counts. The guests of a drain only count if it ended
+   * half-way, and then in place of their node.
+   */
+  private List<TrackedObject> counted() {
+    List<TrackedObject> own = items.stream().filter(item -> !item.isPart()).toList();
+    List<TrackedObject> parts =
+        items.stream().filter(item -> item.isPart() && !item.isNeedless()).toList();
+    if (own.stream().allMatch(TrackedObject::done)
+        || parts.stream().allMatch(TrackedObject::leftOut)) {
+      return own;
+    }
+    boolean explained = parts.stream().anyMatch(TrackedObject::failed);
+    return Stream.concat(
+            own.stream()
+                .filter(item -> item.done() || (item.failed() && !explained) || item.leftOut()),
+            parts.stream())
+        .toList();
+  }
+
   private String summed(RunEvent.RunEnded end) {
-    List<TrackedObject> done = items.stream().filter(TrackedObject::done).toList();
+    List<TrackedObject> counted = counted();
+    List<TrackedObject> done = counted.stream().filter(TrackedObject::done).toList();
     String took = SpelledNumbers.took(end.took());
     List<String> sentences = new ArrayList<>();
     if (end.result().interrupted()) {
       sentences.add("Stopped as asked.");
     }
-    if (items.size() == 1 && done.size() == 1) {
+    if (counted.size() == 1 && done.size() == 1) {
       sentences.add(done.getFirst().sentence(took));
     } else if (!done.isEmpty()) {
       sentences.add(countWithNoun(done) + " done in " + took + ".");
@@ -188,9 +217,9 @@ public final class RunProgress {
     } else {
       sentences.add("Nothing was finished.");
     }
-    count(items.stream().filter(TrackedObject::failed).count(), "failed", "failed", sentences);
+    count(counted.stream().filter(TrackedObject::failed).count(), "failed", "failed", sentences);
     count(blocked.size(), "is blocked", "are blocked", sentences);
-    long left = items.stream().filter(item -> !item.done() && !item.failed()).count();
+    long left = counted.stream().filter(item -> !item.done() && !item.failed()).count();
     count(left, "was left out", "were left out", sentences);
     if (end.result().tooManyFailures()) {
       sentences.add("Too many steps failed, so the remaining steps were not started.");

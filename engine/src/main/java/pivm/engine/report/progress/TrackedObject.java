@@ -14,10 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Downtime;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PlanItem;
@@ -188,6 +190,9 @@ final class TrackedObject {
     if (changed()) {
       lines.addAll(
           new PartialResult(item.name(), done, destroying, backup).lines(List.copyOf(results)));
+      if (results.stream().noneMatch(StepResult::counts)) {
+        lines.addAll(PartialResult.ofMaintenance(item.name(), item.steps()));
+      }
     }
     return lines;
   }
@@ -233,5 +238,19 @@ final class TrackedObject {
             && result.status() == StepStatus.FAILED
         ? "; Proxmox may have stopped it: pivm guest show " + step.vmid()
         : "";
+  }
+
+  /** True for a guest that the run only touches because of its node. */
+  boolean isPart() {
+    return !item.steps().isEmpty()
+        && item.steps().stream()
+            .allMatch(step -> step.operation() instanceof DrainOperation.OfGuest);
+  }
+
+  /** True for such a guest if the work on its node didn't get as far as the guest. */
+  boolean isNeedless() {
+    return isPart()
+        && !begun
+        && results.stream().allMatch(result -> result.omission() == StepOmission.DEPENDENT);
   }
 }

@@ -1,10 +1,17 @@
 package pivm.engine.run.history;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
@@ -221,5 +228,42 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         .filter(JournalRecord.CallSent.class::isInstance)
         .map(JournalRecord.CallSent.class::cast)
         .toList();
+  }
+
+  /**
+   * Returns the planned changes, followed by what the run did to guests in order to empty a node or
+   * bring it back.
+   */
+  public List<ChangeSummary> changes() {
+    JournalRecord.RunStarted start = started();
+    List<ChangeSummary> changes = new ArrayList<>(start == null ? List.of() : start.summaries());
+    Map<String, Subject> guests = new HashMap<>();
+    Map<String, List<FieldChange>> fields = new HashMap<>();
+    for (JournalRecord one : records) {
+      if (one instanceof JournalRecord.Intent intent
+          && intent.operation() instanceof DrainOperation.OfGuest step) {
+        guests.put(intent.step(), step.guestSubject());
+      } else if (one instanceof JournalRecord.Changing changing) {
+        fields.put(changing.step(), changing.fields());
+      } else if (one instanceof JournalRecord.Outcome end
+          && end.result().equals("done")
+          && guests.containsKey(end.step())) {
+        fields
+            .getOrDefault(end.step(), List.of())
+            .forEach(field ->
+                changes.add(summary(Objects.requireNonNull(guests.get(end.step())), field)));
+      }
+    }
+    return changes;
+  }
+
+  private static ChangeSummary summary(Subject guest, FieldChange field) {
+    return field.path().equals("node")
+        ? new ChangeSummary(
+            guest,
+            ChangeAction.MIGRATE,
+            field.from() == null ? "back to " + field.to() : field.sentence())
+        : new ChangeSummary(
+            guest, "running".equals(field.to()) ? ChangeAction.START : ChangeAction.STOP, "");
   }
 }

@@ -6,9 +6,20 @@ import static pivm.engine.procedures.maintenance.MaintainedCluster.done;
 import static pivm.engine.rails.move.StayingGuests.NONE;
 
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.report.DateText;
+import pivm.engine.report.PlanReport;
+import pivm.engine.report.progress.RunProgress;
+import pivm.engine.report.progress.RunSummary;
+import pivm.engine.run.history.History;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.store.FileStore;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
@@ -76,5 +87,41 @@ class DisturbedMaintenanceTest extends MaintenanceScene {
 
     assertThat(world.run(plan).message())
         .contains("these guests are still running on pve-2: lxc 201");
+  }
+
+  @Test
+  void aStoppedDrainSaysWhatWasFinishedAndHowToGoOn() throws InterruptedException {
+    var builder = three();
+    List.of(201, 202, 203)
+        .forEach(vmid ->
+            builder.guest(
+                Kind.QEMU, vmid, NODE, MaintainedCluster.vm(vmid, "app" + vmid, 1024), true));
+    var world = new MaintainedCluster(builder, state);
+    PlanningResult planned = world.review(world.emptying(NODE, NONE).plan());
+    world.cluster.intercept((request, answer) -> {
+      if (request.method().equals("POST") && request.path().endsWith("/202/migrate")) {
+        world.stop.ask();
+      }
+      return answer.apply(request);
+    });
+
+    world.run(planned);
+
+    var progress =
+        new RunProgress(
+            PlanReport.of(
+                planned.reviewed(), planned.inventory(), planned.preflights(), planned.took()),
+            new DateText(ZoneOffset.UTC, world.proxmox.now(), true));
+    world.events.forEach(progress::on);
+    RunSummary summary = progress.summary((RunEvent.RunEnded) world.events.getLast());
+    assertThat(summary.answer()).matches("Stopped as asked. 2 guests done in .*. 1 was left out.");
+    assertThat(summary.lines())
+        .extracting(RunSummary.Line::text)
+        .contains(
+            "to go on: pivm node maintenance pve-2",
+            "to bring its guests back: pivm node maintenance pve-2 --end");
+    assertThat(new History(new FileStore(state)).runs().getFirst().changes())
+        .extracting(ChangeSummary::vmid)
+        .containsExactly(0, 201, 202);
   }
 }

@@ -7,7 +7,6 @@ import static pivm.engine.procedures.maintenance.MaintainedCluster.vm;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -102,7 +101,8 @@ class DrainOrderTest {
             ? new SimResponse(500, "mount failed", null, SimResponse.Outcome.ANSWERED)
             : answer.apply(request));
 
-    assertThat(world.bringBack(NODE).message()).contains("mount failed", "lxc 201 web was not started");
+    assertThat(world.bringBack(NODE).message())
+        .contains("mount failed", "lxc 201 web was not started");
     assertThat(world.guests())
         .containsEntry(201, "pve-2 stopped")
         .containsEntry(203, "pve-2 running");
@@ -138,7 +138,7 @@ class DrainOrderTest {
   /** The node's statistics show the memory of arriving guests before they list them as running. */
   @Test
   void guestsThatExactlyFitAreNotCountedTwice() throws InterruptedException {
-    
+
     // The statistics are updated every ten seconds.
     for (int second = 0; second < 10; second += 2) {
       MaintainedCluster world =
@@ -151,19 +151,24 @@ class DrainOrderTest {
       world.cluster.advance(Duration.ofSeconds(second));
 
       MaintainedCluster.done(world.empty(NODE, StayingGuests.NONE));
-      } }
+    }
+  }
 
-@Test void aGuestWhoseTargetHasFilledUpGoesElsewhere() throws InterruptedException {
-MaintainedCluster world = world(nodes(16, "pve-1", NODE, "pve-3").guest(Kind.QEMU, 201, NODE, vm(201, "db", 4096), true));
-MaintenanceForecast forecast = world.emptying(NODE, StayingGuests.NONE);
-String planned = forecast.guests().fates().getFirst().target();
-world.cluster.change(all -> all.node(planned).memory(4L << 30));
-world.cluster.advance(Duration.ofSeconds(15));
+  @Test
+  void aGuestWhoseTargetHasFilledUpGoesElsewhere() throws InterruptedException {
+    MaintainedCluster world =
+        world(
+            nodes(16, "pve-1", NODE, "pve-3")
+                .guest(Kind.QEMU, 201, NODE, vm(201, "db", 4096), true));
+    MaintenanceForecast forecast = world.emptying(NODE, StayingGuests.NONE);
+    String planned = forecast.guests().fates().getFirst().target();
+    world.cluster.change(all -> all.node(planned).memory(4L << 30));
+    world.cluster.advance(Duration.ofSeconds(15));
 
-MaintainedCluster.done(world.run(forecast.plan()));
+    MaintainedCluster.done(world.run(forecast.plan()));
 
-
-assertThat(world.guests().get(201)).doesNotContain(planned, NODE); }
+    assertThat(world.guests().get(201)).doesNotContain(planned, NODE);
+  }
 
   @Test
   void aContainerThatWasStartedSinceThePlanDoesNotRestartToReturn() throws InterruptedException {

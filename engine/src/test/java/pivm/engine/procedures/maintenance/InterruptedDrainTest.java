@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -108,9 +109,20 @@ class InterruptedDrainTest extends MaintenanceScene {
     public void close() {}
   }
 
+  /** The mishaps take turns; the long test tries each of them at each call. */
+  @Test
+  void aDrainAndItsReturnSurviveOneMishapAtEveryChange() throws InterruptedException {
+    int call = 1;
+    while (survives(Mishap.values()[(call + call / 4) % 4], call, false)) {
+      call++;
+    }
+    assertThat(call).isGreaterThan(20);
+  }
+
   @ParameterizedTest
   @EnumSource
-  void aDrainAndItsReturnSurviveAMishapAtEveryChange(Mishap mishap) throws InterruptedException {
+  @Tag("long")
+  void aDrainAndItsReturnSurviveEachMishapAtEveryChange(Mishap mishap) throws InterruptedException {
     int call = 1;
     while (survives(mishap, call, false)) {
       call++;
@@ -133,7 +145,9 @@ class InterruptedDrainTest extends MaintenanceScene {
   private boolean survives(Mishap mishap, int call, boolean reads) throws InterruptedException {
     MaintainedCluster world = usual(state.resolve(Integer.toString(call)));
     world.cluster.change(all -> all.ceph().install(Duration.ZERO));
-    SortedMap<Integer, String> before = world.guests();
+    // The nodes' load over a day is most of the data, and doesn't matter here.
+world.cluster.intercept((request, answer) -> request.path().endsWith("/rrddata") ? SimResponse.ok(List.of()) : answer.apply(request));
+SortedMap<Integer, String> before = world.guests();
     var faulty = new Faulty(world, mishap, call, reads);
     try {
       // After every other kill, the user gives up and only wants the guests back.

@@ -66,6 +66,8 @@ public final class MaintainedCluster {
   final SimulatedCluster cluster;
   public final SimulatedProxmox proxmox;
   final List<String> waits = new ArrayList<>();
+  final List<RunEvent> events = new ArrayList<>();
+  final StopSignal stop = new StopSignal();
   NodeShell shell;
   Proxmox connection;
   DesiredState declared = new DesiredState(List.of());
@@ -270,7 +272,7 @@ public final class MaintainedCluster {
       application
           .settle(new StopSignal())
           .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());
-      List<StepResult> results = application.run(approved, new StopSignal(), this::note).steps();
+      List<StepResult> results = application.run(approved, stop, this::note).steps();
       return results.reversed().stream()
           .filter(one -> !one.done() && one.status() != StepStatus.SKIPPED)
           .findFirst()
@@ -279,6 +281,7 @@ public final class MaintainedCluster {
   }
 
   private void note(RunEvent event) {
+    events.add(event);
     if (event instanceof RunEvent.Waiting waiting) {
       waits.add(waiting.reason());
     }

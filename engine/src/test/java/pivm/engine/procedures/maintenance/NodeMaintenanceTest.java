@@ -216,7 +216,7 @@ class NodeMaintenanceTest extends MaintenanceScene {
     world.cluster.advance(Duration.ofSeconds(15));
     assertThat(world.bringBack(NODE).message())
         .contains("still out of service", "vm 202 app stays on", "--stay GUEST");
-assertThat(world.waits).contains("for the nodes to report their free memory");
+    assertThat(world.waits).contains("for the nodes to report their free memory");
     done(world.run(world.returning(NODE, NONE.and(202, false)).plan()));
     assertThat(world.guests().get(202)).doesNotStartWith(NODE);
     assertThat(world.inventory().cluster().outOfService()).isEmpty();

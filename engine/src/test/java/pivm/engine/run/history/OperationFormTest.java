@@ -24,6 +24,7 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.GuestAttachment;
 import pivm.engine.model.plan.HealthOperation;
@@ -186,7 +187,20 @@ class OperationFormTest {
             List.of(
                 new RehearsalOperation.Member(VM, 1, "db", 9000, "nas:backup/a", null, true, null)),
             "fast"),
-        new RehearsalOperation.RemoveCopy(VM, 9000));
+        new RehearsalOperation.RemoveCopy(VM, 9000),
+        new DrainOperation.OfGuest(
+            "pve-1",
+            DrainOperation.Purpose.MAINTENANCE,
+            DrainOperation.Action.LEAVE_BY_HA,
+            VM,
+            201,
+            "db",
+            "pve-2",
+            false),
+        new DrainOperation.OfNode(
+            "pve-1", DrainOperation.Purpose.UPDATE_IF_NEEDED, DrainOperation.Stage.EMPTIED),
+        new MaintenanceOperation.PrepareReboot("pve-1", 60),
+        new MaintenanceOperation.Reboot("pve-1", List.of("true"), 60));
   }
 
   @ParameterizedTest

@@ -352,7 +352,8 @@ public final class RecreationPlanner {
               step.effect(),
               step.memory(),
               step.lanes(),
-              step.stage()));
+              step.stage(),
+              step.despite()));
       predecessors.add(step.id());
     }
     String node = creationSteps.getFirst().node();
