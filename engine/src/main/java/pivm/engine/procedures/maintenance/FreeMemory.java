@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -127,7 +128,9 @@ public final class FreeMemory {
    *
    * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
    */
-  Placement home(int vmid, String node, boolean checked, WorkContext context) { Instant begun = context.now(); Inventory seen = observe(List.of(vmid), node::equals, context);
+  Placement home(int vmid, String node, boolean checked, WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(List.of(vmid), node::equals, context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return new Placement(null, "it is gone", null, seen);
@@ -181,14 +184,21 @@ public final class FreeMemory {
         && after <= record.allocated();
   }
 
-  private static Inventory observe(List<Integer> vmids, WorkContext context) { return observe(vmids, _ -> true, context); }
+  private static Inventory observe(List<Integer> vmids, WorkContext context) {
+    return observe(vmids, _ -> true, context);
+  }
 
-/** @param targets selects the nodes whose memory and load matter */
-private static Inventory observe(List<Integer> vmids, Predicate<String> targets, WorkContext context) {
+  /**
+   * @param targets selects the nodes whose memory and load matter
+   */
+  private static Inventory observe(
+      List<Integer> vmids, Predicate<String> targets, WorkContext context) {
     var named = new TreeSet<>(vmids);
     Inventory seen = context.observer().observe(ObservationRequest.of(named));
     var nodes = new TreeSet<>(seen.nodes().keySet());
-    var needs = new PlanningNeeds(named, named, new TreeMap<>(), new TreeSet<>(nodes.stream().filter(targets).toList()));
+    var needs =
+        new PlanningNeeds(
+            named, named, new TreeMap<>(), new TreeSet<>(nodes.stream().filter(targets).toList()));
     return MoveReading.forGuests(
         context.observer(), context.observer().details(seen, needs), named, nodes);
   }

@@ -19,6 +19,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Task;
 
 /** A drain and its return, in which one call goes wrong. */
@@ -146,8 +147,9 @@ class InterruptedDrainTest extends MaintenanceScene {
     MaintainedCluster world = usual(state.resolve(Integer.toString(call)));
     world.cluster.change(all -> all.ceph().install(Duration.ZERO));
     // The nodes' load over a day is most of the data, and doesn't matter here.
-world.cluster.intercept((request, answer) -> request.path().endsWith("/rrddata") ? SimResponse.ok(List.of()) : answer.apply(request));
-SortedMap<Integer, String> before = world.guests();
+    world.cluster.intercept((request, answer) ->
+        request.path().endsWith("/rrddata") ? SimResponse.ok(List.of()) : answer.apply(request));
+    SortedMap<Integer, String> before = world.guests();
     var faulty = new Faulty(world, mishap, call, reads);
     try {
       // After every other kill, the user gives up and only wants the guests back.
