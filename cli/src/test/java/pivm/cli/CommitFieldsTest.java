@@ -146,4 +146,36 @@ class CommitFieldsTest extends FollowedScene {
         .containsEntry("comment", "b")
         .containsEntry("vmid", "100,101,102");
   }
+
+  @Test
+  void aRetryStartsTheGuestThatItsOwnRestartLeftStoppedAndKeepsManualChanges() throws Exception {
+    String declared =
+        "'state': 'running', 'restart': 'allowed', 'memory': 512, 'options': {'tty': %d}";
+    begin(container(100, declared.formatted(2)));
+    commit("More terminals", container(100, declared.formatted(3)));
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/status/start")) {
+            simulation
+                .cluster()
+                .change(all ->
+                    Objects.requireNonNull(all.findGuest(100)).config().put("lock", "mounted"));
+          }
+          return answer.apply(request);
+        });
+    look(ExitCode.FAILED);
+    simulation.cluster().intercept((request, answer) -> answer.apply(request));
+    simulation
+        .cluster()
+        .change(all -> Objects.requireNonNull(all.findGuest(100)).config().remove("lock"));
+    byHand(100, 900);
+
+    look(ExitCode.DONE);
+
+    boolean running =
+        simulation.cluster().with(all -> Objects.requireNonNull(all.findGuest(100)).isRunning());
+    assertThat(running).isTrue();
+    assertThat(value(100, "tty") + " " + memoryOf(100)).isEqualTo("3 900");
+  }
 }

@@ -367,7 +367,12 @@ public record AgentState(
    */
   AgentState compared(SyncStatus result, Instant now) {
     if (hasOtherDrift(result)) {
-      SyncStatus both = result.and(outcome.sentence()).after(status);
+      SyncStatus both = result.and(outcome.sentence());
+      for (String detail :
+          outcome.state() == SyncStatus.State.DECLINED ? outcome.details() : List.<String>of()) {
+        both = both.and(detail);
+      }
+      both = both.after(status);
       return new AgentState(
           applied, accepted, seen, left, tries, tried, now, outcome, both, reached);
     }

@@ -17,6 +17,7 @@ import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
@@ -106,6 +107,12 @@ record CommitResult(
       }
     }
     return wanted.ofGuests(stuck).and(RequestedFields.of(ObjectKind.GUESTS, open));
+  }
+
+  /** True unless the guest was seen running after the run. */
+  boolean isStopped(int vmid) {
+    ObservedGuest guest = now.inventory().guest(vmid);
+    return guest != null && !guest.running();
   }
 
   /** True if the agent restarts the guest once the maintenance window opens. */

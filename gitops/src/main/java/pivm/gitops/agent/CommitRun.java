@@ -5,6 +5,8 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -197,7 +199,15 @@ record CommitRun(
     Instant now = time.now();
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
       var history = new History(manager.context().store());
-      RequestedFields wanted = delta.and(leftStopped(history, state.tried(), delta));
+      IntPredicate runs =
+          vmid -> {
+            DesiredGuest entry =
+                delta.guests().contains(vmid) ? manager.declared().guests().guest(vmid) : null;
+            return entry != null && entry.power() == DesiredGuest.Power.RUNNING;
+          };
+      // The outcome of the agent's own runs is already in its state, unless it was killed.
+      Predicate<Run> unknown = last -> last.ended() == null || !isOwn(last);
+      RequestedFields wanted = delta.and(leftStopped(history, state.tried(), unknown, runs));
       Request request = request(wanted);
       approvedFirst(tree, manager, wanted, shutdown);
       ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
@@ -209,7 +219,7 @@ record CommitRun(
               wanted,
               run == null || run.succeeded()
                   ? RequestedFields.NONE
-                  : leftStopped(history, now, wanted));
+                  : leftStopped(history, now, _ -> true, runs.and(applied::isStopped)));
       String approve =
           applied.questions().isEmpty()
               ? null
@@ -223,13 +233,20 @@ record CommitRun(
 
   /** Looks for half-done restarts in the last run, if it applied commits and is recent enough. */
   private static RequestedFields leftStopped(
-      History history, Instant since, RequestedFields wanted) {
+      History history, Instant since, Predicate<Run> considered, IntPredicate guests) {
     for (Run last : history.latestFirst()) {
       JournalRecord.RunStarted start = last.started();
       boolean counts = start != null && start.commit() != null && !start.at().isBefore(since);
-      return counts ? CommitWork.leftStopped(last, wanted) : RequestedFields.NONE;
+      return counts && considered.test(last)
+          ? CommitWork.leftStopped(last, guests)
+          : RequestedFields.NONE;
     }
     return RequestedFields.NONE;
+  }
+
+  private static boolean isOwn(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    return start != null && Actor.parse(start.actor()) instanceof Actor.Commit;
   }
 
   /** Makes one run, in the name of the commit that causes it. */

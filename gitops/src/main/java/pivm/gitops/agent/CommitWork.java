@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -80,7 +81,7 @@ public final class CommitWork {
    * start again. Unlike a guest that a person shut down, such a guest is started by the next
    * attempt.
    */
-  static RequestedFields leftStopped(Run run, RequestedFields requested) {
+  static RequestedFields leftStopped(Run run, IntPredicate shouldStart) {
     Set<Integer> down = new TreeSet<>();
     for (Run.StepRecord step : run.steps()) {
       Operation sent = step.intents().isEmpty() ? null : step.intents().getLast().operation();
@@ -92,7 +93,7 @@ public final class CommitWork {
         down.remove(step.vmid());
       }
     }
-    down.retainAll(requested.guests());
+    down.removeIf(vmid -> !shouldStart.test(vmid));
     var power = new TreeMap<String, FieldSelection>();
     down.forEach(vmid -> power.put(vmid.toString(), FieldSelection.of(List.of("power"))));
     return RequestedFields.of(ObjectKind.GUESTS, power);

@@ -83,7 +83,7 @@ record GuestOverview(
     // A commit's changes may be waiting for the maintenance window; these differences don't count
     // as manual changes.
     states.replaceAll((vmid, state) ->
-        state == GuestState.DIFFERS && next.contains(vmid)
+        (state == GuestState.DIFFERS || state == GuestState.PENDING) && next.contains(vmid)
             ? GuestState.SCHEDULED
             : (state == GuestState.APPROVAL || state == GuestState.DECLINED)
                     && answered.contains(vmid)

@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -93,7 +94,12 @@ record NextChanges(
 
   /** True if the applied commit has changes left for a guest. */
   boolean isRequested(int vmid) {
-    return request != null && request.guests().contains(vmid) && !manual.contains(vmid);
+    return request != null
+        && request.guests().contains(vmid)
+        && planned.plan().changes().stream()
+            .noneMatch(
+                one -> Objects.equals(one.vmid(), vmid) && one.action() == ChangeAction.PENDING)
+        && !manual.contains(vmid);
   }
 
   static PlanReport report(PlanningResult planned) {

@@ -216,8 +216,8 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
         "Declined",
         false,
         line.names(),
-        line.predicate() + (line.what().isEmpty() ? "" : ": " + line.what()),
-        decline == null ? "" : "declined by " + decline.by(),
+        decline == null ? "declined" : "declined by " + decline.by(),
+        line.word() + (line.what().isEmpty() ? "" : ": " + line.what()),
         decline == null ? null : decline.at(),
         "/plan",
         "Ask again");

@@ -161,6 +161,9 @@ public final class GuestPage {
           requested(requested, parts.getOrDefault(true, List.of()), notes),
           Html.when(!manual.isEmpty(), manual(manual, List.of())));
     }
+    if (guest.state() == GuestState.SCHEDULED) {
+      return apart("The git agent makes this change", differ, notes, Html.NONE);
+    }
     RestartOffer restart = seen.restart();
     return guest.state() != GuestState.PENDING
         ? manual(differ, notes)

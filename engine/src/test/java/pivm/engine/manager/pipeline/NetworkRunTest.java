@@ -6,15 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.kinds.network.RequestedNetwork;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.kinds.network.live.NetworkPreview;
+import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.manifest.read.NetworkReader;
 import pivm.engine.model.plan.NetworkOperation;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
@@ -379,5 +386,28 @@ class NetworkRunTest extends NetworkScene {
     assertThat(person.plan().plan().isEmpty()).isTrue();
     cluster.change(c ->
         assertThat(c.node(NODE).network().hosts()).contains("10.0.0.5 nas").contains("pve-02"));
+  }
+
+  @Test
+  void aRequestForOneSettingLeavesTheOthersAlone() throws Exception {
+    keeping(BRIDGE.replace("lab", "by hand")).apply();
+    String edited = BRIDGE.replace("10.5.0.1", "10.5.0.2");
+    Function<String, DesiredNetwork> read =
+        text ->
+            NetworkReader.read("n.json", "{\"nodes\": {\"" + NODE + "\": [" + text + "]}}").value();
+    RequestedFields fields = RequestedNetwork.between(read.apply(BRIDGE), read.apply(edited));
+    Person person = keeping(edited);
+
+    PlanningResult planned =
+        person.pipeline.plan(
+            Manager.read("[]"),
+            new Pipeline.Scope(
+                false, new TreeSet<>(), List.of(person.kind), RunOptions.USUAL, fields, false),
+            Pipeline.ReviewInput.none());
+    Manager.run(person.pipeline, person.context, planned);
+
+    assertThat(planned.plan().changes().getFirst().notes())
+        .contains("a manual change stays: comments by hand");
+    assertThat(file()).contains("address 10.5.0.2/24", "#by hand");
   }
 }

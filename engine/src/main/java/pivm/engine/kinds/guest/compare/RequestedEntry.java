@@ -21,7 +21,6 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.PlanOptions;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.WordList;
@@ -86,8 +85,7 @@ public final class RequestedEntry {
     ignored.addAll(List.of(GuestValues.NAME, "pool", "ha"));
     ignored.removeIf(
         name -> settings.containsKey(name) || isRemoved(name) || isRequestedName(name));
-    boolean moves =
-        requested.has("node") || (requested.has(GuestValues.RESTART) && isWaitingMove());
+
     return new DesiredGuest(
         full.place(),
         full.type(),
@@ -101,7 +99,7 @@ public final class RequestedEntry {
         full.defaultStorage(),
         full.cloudInitDrive() && requested.has(GuestValues.CLOUD_INIT),
         requested.has(GuestValues.POWER) ? full.power() : Power.UNMANAGED,
-        moves || !full.pinned() ? full.node() : null,
+        requested.has("node") || !full.pinned() ? full.node() : null,
         full.nodePolicy(),
         requested.has("pool") ? full.pool() : null,
         ha(),
@@ -130,18 +128,11 @@ public final class RequestedEntry {
         && (requested.has(name) || isAllowedNow(GuestDiff.nameKey(full.type())));
   }
 
-  /** A running container only moves to its pinned node once its entry allows the restart. */
-  private boolean isWaitingMove() {
-    return full.type() == GuestType.LXC && observed.running();
-  }
-
   /** True if the declared value waits for a restart, and the request is about restarts. */
   private boolean isAllowedNow(String name) {
     return requested.has(GuestValues.RESTART)
         && differences.containsKey(name)
-        && differences.get(name).stream()
-            .allMatch(one ->
-                one instanceof KeyDifference.Waiting || one instanceof KeyDifference.NeedsStop);
+        && differences.get(name).stream().allMatch(KeyDifference.Waiting.class::isInstance);
   }
 
   /** Returns what to declare for a config key; null to leave the key alone. */
