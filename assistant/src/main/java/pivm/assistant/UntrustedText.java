@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.report.NameList;
+import pivm.engine.report.OthersText;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -122,7 +123,7 @@ final class UntrustedText {
       String rest = visible(line);
       do {
         int end = Math.min(rest.length(), LONGEST_VALUE * 2);
-        lines.add("    | " + rest.substring(0, end));
+        lines.add(OthersText.MARK + rest.substring(0, end));
         rest = rest.substring(end);
       } while (!rest.isEmpty());
     }

@@ -10,6 +10,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import pivm.cli.plan.ReadOnlyStore;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.AssistantShell;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
@@ -18,7 +21,9 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.rails.Actor;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -57,17 +62,36 @@ public final class CommandLineInterface {
   private static final Set<String> NON_READ_ONLY_OPTIONS =
       Set.of("--html", "--save", "--debug", CommandOptions.ALL_CLUSTERS);
 
+  /** The servers mark text themselves, and the others show nothing from a real cluster. */
+  private static final Set<String> UNMARKED_COMMANDS =
+      Set.of("mcp", "serve", "demo", "sim", "schema", "completion", "help");
+
   private final CommandEnvironment shell;
   private final CommandCatalogue catalogue = new CommandCatalogue();
 
+  /** The filter that {@link #shell} writes to; null if there is none. */
+  private final @Nullable AssistantShell assistant;
+
   public CommandLineInterface(CommandEnvironment shell) {
+    this(shell, null);
+  }
+
+  private CommandLineInterface(CommandEnvironment shell, @Nullable AssistantShell assistant) {
     this.shell = shell;
+    this.assistant = assistant;
   }
 
   /** Runs a command line. Never throws an exception. */
   public ExitCode run(String... args) {
     boolean debug = Arrays.asList(args).contains("--debug");
-    ExitCode exit = ended(args, debug);
+    ExitCode exit;
+    if (marksOthersText(args)) {
+      try (var marking = new AssistantShell(shell)) {
+        exit = new CommandLineInterface(marking.environment(), marking).ended(args, debug);
+      }
+    } else {
+      exit = ended(args, debug);
+    }
     if (shell.out().checkError()) {
       return ExitCode.of(
           List.of(
@@ -79,6 +103,13 @@ public final class CommandLineInterface {
                           "Writing to standard output failed, so the results are incomplete."))));
     }
     return exit;
+  }
+
+  private boolean marksOthersText(String[] args) {
+    List<String> words = namesFirst(Arrays.asList(args));
+    return Actors.of(shell) instanceof Actor.Assistant
+        && !asksForHelp(words)
+        && (words.isEmpty() || !UNMARKED_COMMANDS.contains(words.getFirst()));
   }
 
   private ExitCode ended(String[] args, boolean debug) {
@@ -170,6 +201,10 @@ public final class CommandLineInterface {
       return ExitCode.DONE;
     }
     var call = new CommandCall(shell, parse(entry, options, line, args));
+    if (assistant != null) {
+      var silent = new CommandCall(shell.silent(), call.parsed());
+      assistant.recordWith(() -> AssistantPolicy.read(ReadOnlyStore.of(silent).store(), true));
+    }
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
       return command.run(call);
     }
@@ -193,6 +228,10 @@ public final class CommandLineInterface {
     boolean named = !words.isEmpty() && !words.getFirst().startsWith("-");
     CommandEntry entry = named ? catalogue.find(words) : catalogue.entry("status");
     if (entry == null || !READ_ONLY_COMMANDS.contains(entry.name()) || asksForHelp(words)) {
+      return null;
+    }
+    // A process with warm caches wouldn't read, and so wouldn't notice, all of others' text.
+    if (marksOthersText(args)) {
       return null;
     }
     CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());

@@ -69,6 +69,13 @@ public record CommandEnvironment(
     return Workspace.treeAbove(directory);
   }
 
+  /** Returns an environment that discards all output. */
+  public CommandEnvironment silent() {
+    PrintStream nowhere = stream(OutputStream.nullOutputStream());
+    return new CommandEnvironment(
+        directory, home, shipped, environment, in, nowhere, nowhere, terminal);
+  }
+
   /** Replaces the working directory. */
   public CommandEnvironment in(Path folder) {
     return new CommandEnvironment(folder, home, shipped, environment, in, out, err, terminal);

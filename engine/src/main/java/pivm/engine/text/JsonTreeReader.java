@@ -3,6 +3,8 @@ package pivm.engine.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.ReadValues;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -80,6 +82,7 @@ public final class JsonTreeReader {
         throw new Malformed(
             more.getLineNr(), more.getColumnNr(), "has extra text after the JSON value");
       }
+      ReadValues.report(() -> texts(tree));
       return tree;
     } catch (JacksonException malformed) {
       TokenStreamLocation place = malformed.getLocation();
@@ -164,5 +167,20 @@ public final class JsonTreeReader {
       at += text.charAt(at) == '\\' ? 2 : 1;
     }
     return at + 1;
+  }
+
+  /** Returns the strings of a tree in their places. */
+  private static Json texts(JsonTree tree) {
+    return switch (tree) {
+      case JsonTree.Text text -> Json.of(text.value());
+      case JsonTree.Arr list ->
+          Json.array(list.elements().stream().map(JsonTreeReader::texts).toList());
+      case JsonTree.Obj object -> {
+        Json.Builder members = Json.object();
+        object.members().forEach(one -> members.put(one.name(), texts(one.value())));
+        yield members.build();
+      }
+      case JsonTree.Num _, JsonTree.Flag _, JsonTree.Null _ -> Json.Null.NULL;
+    };
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * A bare copy of a repository. Everything in it can be fetched again, so a damaged copy is deleted.
@@ -30,6 +31,9 @@ public final class RepositoryMirror {
 
   private static final byte[] NOTHING = new byte[0];
   static final String FORM = "--format=%H%x00%an%x00%ct%x00%s";
+
+  /** An author's name that is longer counts as free text. */
+  private static final int LONGEST_NAME = 32;
 
   private final Path folder;
   private final RepositoryAddress address;
@@ -205,7 +209,7 @@ public final class RepositoryMirror {
   /** Reads a commit in the format {@link #FORM}. */
   static Commit commit(String text) {
     String[] parts = text.strip().split("\0", -1);
-    return new Commit(parts[0], parts[1], moment(parts[2]), parts[3]);
+    return commit(parts, 0);
   }
 
   /** A commit's timestamp is set by its author and may be missing. */
@@ -256,7 +260,7 @@ public final class RepositoryMirror {
     var commits = new ArrayList<Commit>();
     String[] parts = log.split("\0", -1);
     for (int i = 0; i + 3 < parts.length; i += 4) {
-      commits.add(new Commit(parts[i], parts[i + 1], moment(parts[i + 2]), parts[i + 3]));
+      commits.add(commit(parts, i));
     }
     return commits;
   }
@@ -374,5 +378,14 @@ public final class RepositoryMirror {
     return done(git.run(
             HERE, asked.getBytes(StandardCharsets.US_ASCII), List.of("cat-file", "--batch")))
         .output();
+  }
+
+  /** Reads a commit's id, author, time and subject, starting at an index. */
+  private static Commit commit(String[] parts, int first) {
+    ReadValues.report("title", parts[first + 3]);
+    if (parts[first + 1].length() > LONGEST_NAME) {
+      ReadValues.report("comment", parts[first + 1]);
+    }
+    return new Commit(parts[first], parts[first + 1], moment(parts[first + 2]), parts[first + 3]);
   }
 }

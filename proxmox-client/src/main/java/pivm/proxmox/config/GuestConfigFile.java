@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * A guest's config file, {@code qemu-server/VMID.conf} or {@code lxc/VMID.conf} (qemu-server
@@ -104,6 +105,7 @@ public record GuestConfigFile(
     section.values().forEach((key, value) -> show(shown, key, value));
     String description = section.description();
     if (description != null) {
+      ReadValues.report("description", description);
       shown.put(
           "description", type == GuestType.QEMU ? description.stripTrailing() : description + "\n");
     }

@@ -68,7 +68,9 @@ public final class JsonText {
 
   private static Json read(JsonParser parser) {
     JsonToken token = parser.nextToken();
-    return token == null ? Json.Null.NULL : value(parser, token);
+    Json value = token == null ? Json.Null.NULL : value(parser, token);
+    ReadValues.report(() -> value);
+    return value;
   }
 
   private static Json value(JsonParser parser, JsonToken token) {

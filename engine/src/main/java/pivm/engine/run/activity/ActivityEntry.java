@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * A change to the cluster by a user or program.
@@ -36,6 +37,12 @@ public record ActivityEntry(
    * @param value null if the setting was removed
    */
   public record Edit(String key, @Nullable String value) {
+    public Edit {
+      if (value != null) {
+        ReadValues.report(key, value);
+      }
+    }
+
     private String words() {
       return value == null ? "no " + key : key + " " + value;
     }

@@ -14,6 +14,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.Journal;
 import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * Writes to the journal first and then notifies the listener, so that every event is recorded
@@ -88,6 +89,7 @@ public final class RunRecorder {
   }
 
   public void log(String step, String line) {
+    ReadValues.report("line", line);
     publish(new RunEvent.StepLog(now(), step, line));
   }
 

@@ -1,0 +1,179 @@
+package pivm.engine.report;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.proxmox.json.Json;
+
+/**
+ * Free text that other people have written, and that may contain instructions for an AI assistant:
+ * descriptions, comments, notes, commit titles and logs. An instance collects such text from the
+ * data that PIVM reads, and recognizes it in output, even if it is escaped or cut off. Thread-safe.
+ */
+public final class OthersText {
+  /** Starts each line of such text in whatever an assistant is shown. */
+  public static final String MARK = "    | ";
+
+  private static final Set<String> LOGS = Set.of("t", "log", "line", "out-data", "err-data");
+
+  /** An object with one of these members describes the field that the member names. */
+  private static final List<String> FIELD_NAMES = List.of("path", "field", "key");
+
+  private static final Set<String> FIELD_VALUES =
+      Set.of("from", "to", "value", "pending", "is", "declared");
+
+  private static final Pattern IN_SENTENCE =
+      Pattern.compile("(?s)\\b(?:description|comment)[ =](.+)");
+  private static final Pattern LABEL = Pattern.compile("description|comment|notes");
+  private static final Pattern COMMIT = Pattern.compile("\\b[0-9a-f]{7} \".*\" by ");
+  private static final Pattern OWN =
+      Pattern.compile(
+          "(?:PIVM )?before the changes of plan [0-9a-f]+(?: \\([\\w:@.!-]{1,40}\\))?\\s*");
+
+  /** Texts are recognized by pieces of this many letters and digits. */
+  private static final int PIECE = 20;
+
+  /** A single word or a shorter text could be PIVM's own, so it only counts after its label. */
+  private static final int SHORTEST = 8;
+
+  private static final int LONGEST_WORD = 32;
+
+  private final Set<String> pieces = new HashSet<>();
+  private final Set<String> shorter = new HashSet<>();
+  private final Set<String> words = new HashSet<>();
+
+  /** True if a config key or manifest field holds free text. */
+  public static boolean isField(String key) {
+    return key.startsWith("description") || key.startsWith("comment") || key.startsWith("notes");
+  }
+
+  /** Collects the free text in a value that PIVM has read. */
+  public synchronized void collect(Json value) {
+    rewrite(
+        value,
+        "",
+        (member, text) -> {
+          if (isField(member) || member.equals("title") || LOGS.contains(member)) {
+            text.lines().forEach(line -> add(line, LOGS.contains(member)));
+          } else if (member.equals("changes") || member.equals("asked")) {
+            Matcher rest = IN_SENTENCE.matcher(text);
+            if (rest.find()) {
+              add(rest.group(1), false);
+            }
+          }
+          return text;
+        });
+  }
+
+  /**
+   * @param log true for a line of a log. Only its start is kept, because its rest often names the
+   *     same volumes as PIVM does
+   */
+  private void add(String line, boolean log) {
+    String letters = letters(line);
+    if (letters.isEmpty() || OWN.matcher(line).matches()) {
+      return;
+    }
+    boolean word = line.length() <= LONGEST_WORD && !line.strip().contains(" ");
+    if (word || letters.length() < SHORTEST) {
+      if (!log) {
+        words.add(letters);
+      }
+    } else if (letters.length() < PIECE) {
+      shorter.add(letters);
+    } else {
+      int last = log ? 0 : letters.length() - PIECE;
+      for (int from = 0; from <= last; from += PIECE / 4) {
+        pieces.add(letters.substring(from, from + PIECE));
+      }
+    }
+  }
+
+  private static String letters(String text) {
+    var letters = new StringBuilder();
+    text.codePoints()
+        .filter(Character::isLetterOrDigit)
+        .map(Character::toLowerCase)
+        .forEach(letters::appendCodePoint);
+    return letters.toString();
+  }
+
+  /** True if a line of output contains collected text, or the title of a commit. */
+  public synchronized boolean isIn(String line) {
+    String letters = letters(line);
+    for (int from = 0; from + PIECE <= letters.length() && !pieces.isEmpty(); from++) {
+      if (pieces.contains(letters.substring(from, from + PIECE))) {
+        return true;
+      }
+    }
+    Matcher label = LABEL.matcher(line);
+    return COMMIT.matcher(line).find()
+        || shorter.stream().anyMatch(letters::contains)
+        || (label.find() && containsWord(line.substring(label.end())));
+  }
+
+  private boolean containsWord(String rest) {
+    String letters = letters(rest);
+    return words.stream().anyMatch(letters::contains);
+  }
+
+  /** Marks each line of the strings that contain others' text. Members and types are kept. */
+  public Json marked(Json value) {
+    collect(value);
+    return rewrite(
+        value,
+        "",
+        (member, text) ->
+            isIn(text) || (isField(member) && !text.isBlank() && !OWN.matcher(text).matches())
+                ? text.lines().map(line -> MARK + line).collect(Collectors.joining("\n"))
+                : text);
+  }
+
+  /**
+   * Replaces each string in a value.
+   *
+   * @param change gets the name of the field that the string is a value of, and the string
+   */
+  private static Json rewrite(Json value, String field, BinaryOperator<String> change) {
+    return switch (value) {
+      case Json.Str(String text) -> Json.of(change.apply(field, text));
+      // A list of notes is PIVM's own.
+      case Json.Arr list ->
+          Json.array(
+              list.elements().stream()
+                  .map(one -> rewrite(one, isField(field) ? "" : field, change))
+                  .toList());
+      case Json.Obj object -> {
+        Json.Builder changed = Json.object();
+        object
+            .members()
+            .forEach(
+                (name, member) -> changed.put(name, rewrite(member, field(object, name), change)));
+        yield changed.build();
+      }
+      case Json.Num _, Json.Bool _, Json.Null _ -> value;
+    };
+  }
+
+  /** Returns the field that a member holds a value of. */
+  private static String field(Json.Obj object, String member) {
+    if (FIELD_VALUES.contains(member)) {
+      return FIELD_NAMES.stream()
+          .flatMap(name -> Stream.ofNullable(object.text(name)))
+          .filter(OthersText::isField)
+          .findFirst()
+          .orElse(member);
+    }
+    // PIVM keeps its own records in the comments of pools. Of those, only the reason for a
+    // maintenance is free text.
+    if (member.equals("comment") && object.text("poolid", "").startsWith("pivm-")) {
+      return "";
+    }
+    return member.equals("reason") && object.has("by") ? "comment" : member;
+  }
+}
