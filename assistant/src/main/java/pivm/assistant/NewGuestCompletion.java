@@ -13,18 +13,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.manager.FoundImage;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.rule.AutoName;
-import pivm.engine.text.JsonTree;
-import pivm.engine.text.JsonTreeReader;
 import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -107,7 +106,11 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
               + " instead of hostname.");
     }
     Map<String, String> defaults = defaults();
-    set.putIfAbsent("type", "lxc");
+    ObservedGuest source = source(set.getOrDefault("template", ""));
+    set.putIfAbsent("type", source == null ? "lxc" : source.type().manifestName());
+    if (source != null) {
+      set.putIfAbsent("options.tags", String.join(";", source.tags()));
+    }
     GuestType type = set.get("type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
     set.putIfAbsent("hostname", AutoName.of(service, vmid));
     List<Json> all = new ArrayList<>();
@@ -213,16 +216,8 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
 
   /** Adds required fields that the defaults don't contain. */
   private void usual(Map<String, String> set, Map<String, String> defaults, GuestType type) {
-    boolean container = type == GuestType.LXC;
-    Map<String, String> usual = new LinkedHashMap<>();
-    usual.put("memory", container ? "512" : "2048");
-    usual.put("net0", container ? "name=eth0,bridge=vmbr0,ip=dhcp" : "virtio,bridge=vmbr0");
-    usual.put("state", "running");
-    if (container) {
-      usual.put("options.features", "nesting=1");
-    } else {
-      usual.put("cloud_init.enable", "true");
-      usual.put("cloud_init.ipconfig0", "ip=dhcp");
+    String template = set.getOrDefault("template", defaults.getOrDefault("template", ""));
+    if (type == GuestType.QEMU && !NewGuestDefaults.isClone(template)) {
       String storage =
           defaults.getOrDefault(
               "storage",
@@ -232,11 +227,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
         set.putIfAbsent("storage", storage + ":" + USUAL_GIB);
       }
     }
-    usual.forEach((name, value) -> {
-      if (!defaults.containsKey(name) && !defaults.containsKey(name.replaceFirst("[.].*", ""))) {
-        set.putIfAbsent(name, value);
-      }
-    });
+    new NewGuestDefaults(defaults).of(type, template).forEach(set::putIfAbsent);
     String tags = set.getOrDefault("options.tags", "");
     if (!List.of(tags.split("[;,]")).contains(AutoName.TAG)) {
       set.put("options.tags", tags.isEmpty() ? AutoName.TAG : tags + ";" + AutoName.TAG);
@@ -249,18 +240,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   private Map<String, String> defaults() {
     try {
       Path file = GuestManifests.of(context.workspace()).main();
-      var names = new TreeMap<String, String>();
-      if (Files.exists(file)
-          && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj root) {
-        JsonTree.Member defaults = root.find("defaults");
-        if (defaults != null && defaults.value() instanceof JsonTree.Obj fields) {
-          fields
-              .members()
-              .forEach(one ->
-                  names.put(one.name(), Objects.requireNonNullElse(one.value().scalar(), "")));
-        }
-      }
-      return names;
+      return Files.exists(file) ? NewGuestDefaults.in(Files.readString(file)).declared() : Map.of();
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the guest manifest can't be read", unreadable);
     }
@@ -283,5 +263,12 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     }
     planned.add(id);
     return id;
+  }
+
+  /** Returns the guest that is cloned; null if the template is an image or doesn't exist. */
+  private @Nullable ObservedGuest source(String template) {
+    return NewGuestDefaults.isClone(template)
+        ? context.seen().guest(Integer.parseInt(template))
+        : null;
   }
 }

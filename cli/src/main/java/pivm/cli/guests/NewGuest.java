@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +27,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.FoundImage;
 import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.NamedGuest;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -33,12 +35,11 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.text.JsonTree;
-import pivm.engine.text.JsonTreeReader;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
@@ -95,9 +96,11 @@ final class NewGuest {
   ExitCode make() throws IOException, InterruptedException {
     String image = call.parsed().text("--image");
     String like = call.parsed().text("--like");
-    if (image == null && like == null) {
+    String source = source();
+    if (image == null && like == null && source == null) {
       throw call.parsed()
-          .usage("adding a guest by name requires --image, such as --image debian-13");
+          .usage(
+              "adding a guest by name requires --image, such as --image debian-13, or template=VMID for a clone");
     }
     int vmid;
     FoundImage found;
@@ -110,7 +113,10 @@ final class NewGuest {
       Inventory seen = seen(manager);
       vmid = free(manager, seen);
       String template = like == null ? null : copy(manager, like);
-      if (image != null) {
+      if (source != null) {
+        type = NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place()).type();
+        found = new FoundImage(source, null);
+      } else if (image != null) {
         found = manager.image(image, type);
       } else if (template != null) {
         found = new FoundImage(template, null);
@@ -135,6 +141,16 @@ final class NewGuest {
       }
     }
     return exit;
+  }
+
+  /** Returns the VMID of the guest to clone; null if the command names none. */
+  private @Nullable String source() {
+    return GuestAddCommand.fields(call).stream()
+        .filter(field -> field.startsWith("template="))
+        .map(field -> field.substring("template=".length()))
+        .filter(NewGuestDefaults::isClone)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Copies the fields of another guest, and returns its template; null if it has none. */
@@ -178,8 +194,26 @@ final class NewGuest {
       changes.add(ManifestChange.AddImage.of(image.declaration()));
     }
     Path file = GuestManifests.of(workspace).main();
-    Set<String> defaults = Files.exists(file) ? defaults(Files.readString(file)) : Set.of();
-    changes.add(new ManifestChange.AddGuest(entry(vmid, image, defaults), fields()));
+    var defaults =
+        Files.exists(file)
+            ? NewGuestDefaults.in(Files.readString(file))
+            : new NewGuestDefaults(Map.of());
+    Json.Obj entry =
+        Json.object()
+            .put("type", type.manifestName())
+            .put("vmid", vmid)
+            .put("hostname", name)
+            .put("template", image.volume())
+            .put("state", "running")
+            .build();
+    List<String> fields = new ArrayList<>();
+    SequencedMap<String, String> usual = defaults.of(type, image.volume());
+    if (!NewGuestDefaults.isClone(image.volume())) {
+      addLogin(usual, defaults);
+    }
+    usual.forEach((field, value) -> fields.add(field + "=" + value));
+    fields.addAll(fields());
+    changes.add(new ManifestChange.AddGuest(entry, fields));
     return changes;
   }
 
@@ -209,59 +243,18 @@ final class NewGuest {
         manager.context().store(), floor, taken, Instant.now(), reservationTime);
   }
 
-  /**
-   * Returns the fields that the defaults already define. Options are returned in the form {@code
-   * options.onboot}.
-   */
-  private static Set<String> defaults(String manifest) {
-    var names = new HashSet<String>();
-    if (JsonTreeReader.parse(manifest) instanceof JsonTree.Obj root
-        && member(root, "defaults") instanceof JsonTree.Obj fields) {
-      fields.members().forEach(one -> names.add(one.name()));
-      if (member(fields, "options") instanceof JsonTree.Obj options) {
-        options.members().forEach(one -> names.add("options." + one.name()));
-      }
-    }
-    return names;
-  }
-
-  private static @Nullable JsonTree member(JsonTree.Obj object, String name) {
-    JsonTree.Member found = object.find(name);
-    return found == null ? null : found.value();
-  }
-
-  private Json.Obj entry(int vmid, FoundImage image, Set<String> defaults) throws IOException {
-    boolean container = type == GuestType.LXC;
-    Json.Builder entry =
-        Json.object()
-            .put("type", type.manifestName())
-            .put("vmid", vmid)
-            .put("hostname", name)
-            .put("template", image.volume())
-            .put("state", "running");
-    if (!defaults.contains("memory")) {
-      entry.put("memory", container ? 512 : 2048);
-    }
-    if (!defaults.contains("net0")) {
-      entry.put("net0", container ? "name=eth0,bridge=vmbr0,ip=dhcp" : "virtio,bridge=vmbr0");
-    }
+  private void addLogin(Map<String, String> fields, NewGuestDefaults defaults) throws IOException {
     String key = given("ssh_keys") || given("cloud_init.sshkeys") ? null : key();
-    if (container && key != null && !defaults.contains("ssh_keys")) {
-      entry.put("ssh_keys", key);
+    if (fields.containsKey("cloud_init.enable")) {
+      fields.put("cloud_init.user", user());
+      if (key != null) {
+        fields.put("cloud_init.sshkeys", key);
+      }
+    } else if (type == GuestType.LXC
+        && key != null
+        && !defaults.declared().containsKey("ssh_keys")) {
+      fields.put("ssh_keys", key);
     }
-    // Proxmox's web interface also enables nesting by default. Without nesting, systemd delays each
-    // login by 25 seconds. Only root may enable nesting for a privileged container.
-    if (container
-        && !defaults.contains("options.features")
-        && !defaults.contains("options.unprivileged")) {
-      entry.put("options", Json.object().put("features", "nesting=1").build());
-    }
-    if (!container && !defaults.contains("cloud_init")) {
-      Json.Builder cloud =
-          Json.object().put("enable", true).put("user", user()).put("ipconfig0", "ip=dhcp");
-      entry.put("cloud_init", cloud.putIfPresent("sshkeys", key).build());
-    }
-    return entry.build();
   }
 
   private boolean given(String field) {

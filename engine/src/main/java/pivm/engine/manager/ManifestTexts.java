@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -33,6 +34,7 @@ import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.FileEdits;
@@ -206,9 +208,30 @@ public final class ManifestTexts {
       throw refused(ExitCode.BAD_MANIFEST, signed.getMessage() + ".", "");
     }
     List<String> fields = withKeys(added.fields());
+    DesiredGuest source = source(added);
     entries.edit(
         guests.main(),
-        text -> EntryFields.set(ManifestEditor.add(text, added.entry()), vmid, fields));
+        text -> {
+          List<String> kept =
+              source == null ? List.of() : NewGuestDefaults.in(text).keeping(source);
+          return EntryFields.set(
+              ManifestEditor.add(text, added.entry()),
+              vmid,
+              Stream.concat(kept.stream(), fields.stream()).toList());
+        });
+  }
+
+  /** Returns the entry of the guest that a new guest is cloned from; null if there is none. */
+  private @Nullable DesiredGuest source(ManifestChange.AddGuest added) throws IOException {
+    String template =
+        added.fields().stream()
+            .filter(field -> field.startsWith("template="))
+            .map(field -> field.substring("template=".length()))
+            .findFirst()
+            .orElse(added.entry().text("template", ""));
+    return NewGuestDefaults.isClone(template)
+        ? entries.desired().guest(Integer.parseInt(template))
+        : null;
   }
 
   private List<String> withKeys(List<String> fields) throws IOException {

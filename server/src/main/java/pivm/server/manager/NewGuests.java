@@ -58,6 +58,14 @@ final class NewGuests {
         cachedInventory.vmid(),
         List.copyOf(templates),
         List.copyOf(images),
+        known.guests().values().stream()
+            .filter(guest ->
+                guest.template()
+                    && GuestOverview.sees(rights, guest.vmid())
+                    && rights.has("/vms/" + guest.vmid(), "VM.Clone"))
+            .map(guest ->
+                new NewGuestView.Source(guest.type().manifestName(), guest.vmid(), guest.name()))
+            .toList(),
         storages(cachedInventory.inventory(), rights),
         nodes(known, rights, fleet.view().planned().request().policy().ramBasis()),
         bridges(cachedInventory.inventory()));

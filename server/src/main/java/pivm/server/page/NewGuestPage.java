@@ -48,7 +48,7 @@ public final class NewGuestPage {
     return Html.of(
         """
         {}{}
-        <p class="wide-field"><label for="template">Image</label><select id="template" name="template" required>{}{}</select>{}</p>
+        <p class="wide-field"><label for="template">Image</label><select id="template" name="template" required>{}{}{}</select>{}</p>
         {}{}
         <p><label for="storage">Storage</label><select id="storage" name="storage">{}</select></p>
         {}
@@ -63,6 +63,7 @@ public final class NewGuestPage {
         text("of", "VMID", Integer.toString(seen.vmid()), " inputmode=\"numeric\" required"),
         group("Containers", seen.templates()),
         group("VMs", seen.images()),
+        clones(),
         seen.templates().isEmpty() && seen.images().isEmpty()
             ? new Html("<small>No images yet: <a href=\"/images\">declare images</a></small>")
             : Html.NONE,
@@ -115,5 +116,20 @@ public final class NewGuestPage {
         value,
         Html.when(value.equals(sent.get(field)), new Html(" selected")),
         text);
+  }
+
+  private Html clones() {
+    return Html.when(
+        !seen.sources().isEmpty(),
+        Html.of(
+            "<optgroup label=\"Clones, with their template’s memory, cores, disks and network\">{}</optgroup>",
+            Html.all(
+                seen.sources().stream()
+                    .map(one ->
+                        option(
+                            "template",
+                            one.type() + "/" + one.vmid(),
+                            one.vmid() + " " + one.name()))
+                    .toList())));
   }
 }

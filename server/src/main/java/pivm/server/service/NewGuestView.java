@@ -9,6 +9,7 @@ import java.util.List;
  * @param vmid the next free VMID
  * @param templates container templates, as {@code local:vztmpl/FILE}
  * @param images disk images for VMs
+ * @param sources the templates that the user may clone
  * @param storages storages for the disk, most free space first
  * @param nodes most free memory first
  */
@@ -17,6 +18,7 @@ public record NewGuestView(
     int vmid,
     List<String> templates,
     List<String> images,
+    List<Source> sources,
     List<Place> storages,
     List<Place> nodes,
     List<String> bridges) {
@@ -27,4 +29,11 @@ public record NewGuestView(
    * @param free the free space or memory in bytes; 0 if not known
    */
   public record Place(String name, long free) {}
+
+  /**
+   * A template to clone.
+   *
+   * @param type {@code lxc} or {@code vm}
+   */
+  public record Source(String type, int vmid, String name) {}
 }

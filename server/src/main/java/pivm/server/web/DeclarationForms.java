@@ -112,6 +112,9 @@ record DeclarationForms(ClusterService service) {
 
   private static List<String> added(FormData form) {
     String template = form.text("template");
+    if (template.matches("(lxc|vm)/\\d+")) {
+      return cloned(form, template.split("/", 2));
+    }
     boolean container = template.contains(":vztmpl/");
     // A cloud image has no installer, so the login credentials must be set here.
     boolean cloud = template.contains(":import/");
@@ -146,5 +149,18 @@ record DeclarationForms(ClusterService service) {
     if (!value.isBlank()) {
       fields.add(name + "=" + value.strip());
     }
+  }
+
+  /**
+   * A clone keeps its template's sizes and network, so the form's are ignored.
+   *
+   * @param source the template's type and VMID
+   */
+  private static List<String> cloned(FormData form, String[] source) {
+    List<String> fields = new ArrayList<>(List.of("type=" + source[0], "template=" + source[1]));
+    put(fields, "hostname", form.text("hostname"));
+    put(fields, "node", form.text("node"));
+    fields.add("state=running");
+    return fields;
   }
 }

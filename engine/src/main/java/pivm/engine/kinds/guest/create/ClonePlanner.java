@@ -20,11 +20,13 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.GuestMemory;
@@ -32,6 +34,7 @@ import pivm.engine.rails.prediction.CloneConfigForecast;
 import pivm.engine.rails.prediction.PredictedGuest;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.Subnet;
 
 /** Plans a guest that is cloned from another one. */
 final class ClonePlanner {
@@ -393,5 +396,38 @@ final class ClonePlanner {
             ChangeEffect.NONE);
       }
     }
+  }
+
+  /** Warns about each static address that the clone inherits from its source. */
+  List<MarkedNote> addressNotes(ObservedGuest clone) {
+    if (source == null || guest.power() == DesiredGuest.Power.TEMPLATE) {
+      return List.of();
+    }
+    List<String> inherited =
+        NetworkCard.of(source.config()).stream()
+            .flatMap(card -> card.networks().stream())
+            .map(Subnet::address)
+            .toList();
+    List<MarkedNote> notes = new ArrayList<>();
+    for (NetworkCard card : NetworkCard.of(clone.config())) {
+      String field =
+          guest.type() == GuestType.LXC
+              ? card.key()
+              : card.key().replace("net", "cloud_init.ipconfig");
+      for (Subnet network : card.networks()) {
+        if (inherited.contains(network.address())) {
+          notes.add(
+              MarkedNote.of(
+                  "warning: it starts with the static address "
+                      + network.address()
+                      + " of its source "
+                      + source.subject()
+                      + "; for another one, set "
+                      + field,
+                  MarkedNote.Mark.PROMINENT));
+        }
+      }
+    }
+    return notes;
   }
 }

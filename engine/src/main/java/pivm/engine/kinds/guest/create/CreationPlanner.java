@@ -298,7 +298,8 @@ public final class CreationPlanner {
     ObservedGuest predicted = cloning.predictClone(chain.node());
     finish(guest, predicted, chain, memory, fields, obstacles);
     predictions.put(guest.vmid(), () -> predicted);
-    return created(guest, choice, chain, fields, obstacles, List.of(), List.of());
+    return created(
+        guest, choice, chain, fields, obstacles, List.of(), cloning.addressNotes(predicted));
   }
 
   private NodePlacement.Allocations placedSoFar(DesiredGuest guest) {
