@@ -1,6 +1,7 @@
 package pivm.engine.rails.backup;
 
 import java.util.Comparator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.dependency.Dependencies;
@@ -15,8 +16,8 @@ public final class RequestedBackup {
   private RequestedBackup() {}
 
   /**
-   * @param storage null for the storage of the guest's latest backup, else {@code
-   *     rails.backupStorage}, that of its job, or the usual one
+   * @param storage null for {@code rails.backupStorage}, else the storage of the guest's job, that
+   *     of its latest backup, or the usual one
    */
   public static LastBackup of(
       ObservedGuest guest, @Nullable String storage, Inventory inventory, RailPolicy policy) {
@@ -27,15 +28,17 @@ public final class RequestedBackup {
           ? LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, storage)
           : new LastBackup(null, "", guest.node() + " has no storage " + storage + " for backups");
     }
-    return KnownBackups.of(guest.vmid(), inventory)
-        .max(Comparator.comparingLong(Storage.Volume::created))
-        .map(last -> last.id().substring(0, last.id().indexOf(':')))
-        .or(() ->
-            GuestJobs.of(inventory, guest).targets().keySet().stream()
-                .filter(id -> !id.isEmpty() && policy.backupStorage() == null)
-                .findFirst())
+    Stream<String> ofJobs = GuestJobs.of(inventory, guest).targets().keySet().stream();
+    Stream<String> ofLatest =
+        KnownBackups.of(guest.vmid(), inventory)
+            .max(Comparator.comparingLong(Storage.Volume::created))
+            .map(last -> last.id().substring(0, last.id().indexOf(':')))
+            .stream();
+    return Stream.concat(ofJobs, ofLatest)
+        .filter(id -> !id.isEmpty() && policy.backupStorage() == null)
         .map(usual -> LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, usual))
         .filter(backup -> backup.operation() != null)
+        .findFirst()
         .orElseGet(() ->
             LastBackup.with(BackupPurpose.REQUESTED_NOTES, guest, served, policy.backupStorage()));
   }
