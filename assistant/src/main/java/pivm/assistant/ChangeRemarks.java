@@ -31,11 +31,12 @@ import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.RunOptionNotes;
+import pivm.engine.report.ServicesText;
 import pivm.proxmox.GuestType;
 
 /**
- * Builds the remarks below a change in a plan. The remarks never contain text that comes from
- * inside a guest.
+ * Builds the remarks below a change in a plan. Of the text that comes from inside a guest, they
+ * only contain the names of services.
  */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
@@ -57,6 +58,10 @@ record ChangeRemarks(PlanningResult planned) {
         remarks.addAll(keys(vmid));
       }
       String backup = restored(change);
+      if (backup != null && change.action() == ChangeAction.CHANGE) {
+        // These say how large a requested backup is, and that it is protected.
+        remarks.addAll(change.notes());
+      }
       if (change.action() == ChangeAction.CREATE && backup == null) {
         remarks.addAll(undeclared(vmid));
       }
@@ -75,6 +80,7 @@ record ChangeRemarks(PlanningResult planned) {
         remarks.addAll(losses(check, offersBackup(vmid)));
       }
     }
+    remarks.addAll(services(change));
     return remarks.stream()
         .map(one -> "  " + UntrustedText.sentence(one, planned.inventory()))
         .toList();
@@ -227,5 +233,10 @@ record ChangeRemarks(PlanningResult planned) {
       losses.add("needed by " + String.join(", ", all));
     }
     return losses;
+  }
+
+  private List<String> services(Change change) {
+    List<Step> steps = planned.reviewed().plan().steps().stream().filter(change::includes).toList();
+    return new ServicesText(planned.preflights(), UntrustedText::path).of(change, steps);
   }
 }

@@ -24,6 +24,7 @@ import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
@@ -187,7 +188,7 @@ final class ClusterParts {
             new RunServices(secrets(workspace, store), unlocker, new OperationWorkers(workers)),
             TimeSource.system(),
             store,
-            preflights::read,
+            PreflightSource.of(preflights),
             lock,
             shell);
   }

@@ -163,6 +163,8 @@ public record Preflight(
         lost.removeAll(jobPlaces);
       } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
         lost.clear();
+      } else if (step.operation() instanceof Operation.SetPool join && join.pool() != null) {
+        lost.remove(membership(join.pool()));
       } else if (step.operation() instanceof ReattachOperation back) {
         back.attachments().forEach(one -> lost.remove(one.description(vmid)));
       }

@@ -2,6 +2,7 @@ package pivm.engine.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.DrainOperation;
@@ -44,7 +45,11 @@ final class DrainRows {
                     + what
                     + (unsure ? " if needed." : ".")));
     if (check != null && one.interrupts()) {
-      sentences.addAll(LossText.byStopping(check, dates));
+      sentences.addAll(
+          LossText.byStopping(
+              check,
+              new ServicesText(Map.of(), PrintableText::line).of(check, one.restarts()),
+              dates));
     }
     return String.join(" ", sentences);
   }

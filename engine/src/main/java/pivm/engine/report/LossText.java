@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
@@ -15,7 +14,6 @@ import pivm.engine.rails.SpelledNumbers;
 
 /** Explains to the user in advance what will happen if a guest is destroyed or stopped. */
 final class LossText {
-  private static final int SHOWN = 6;
 
   private final Preflight check;
   private final DateText dates;
@@ -26,15 +24,19 @@ final class LossText {
     this.dates = dates;
   }
 
-  /** The consequences of destroying a guest. */
-  static List<String> byDestroying(Preflight check, DateText dates) {
+  /**
+   * The consequences of destroying a guest.
+   *
+   * @param services its uptime and services
+   */
+  static List<String> byDestroying(Preflight check, List<String> services, DateText dates) {
     var losses = new LossText(check, dates);
     losses.snapshots();
     losses.backup();
     String saved = String.join(" ", losses.sentences);
     losses.sentences.clear();
     losses.sentences.add(saved);
-    losses.running("Up for " + losses.uptime(), true);
+    losses.sentences.addAll(services);
     losses.list(check.dependents(), "Needed by: ");
     losses.list(check.goesToo(), "Also destroyed: ");
     return losses.sentences;
@@ -56,12 +58,10 @@ final class LossText {
   }
 
   /** The consequences of stopping a guest, temporarily or permanently. */
-  static List<String> byStopping(Preflight check, DateText dates) {
+  static List<String> byStopping(Preflight check, List<String> services, DateText dates) {
     var losses = new LossText(check, dates);
-    Duration last = check.lastDown();
-    String before = last == null ? "" : ", last time for " + SpelledNumbers.passed(last);
-    losses.running("Down meanwhile" + before, last != null);
-    if (check.dependents() instanceof Reading.Known) {
+    losses.sentences.addAll(services);
+    if (!services.isEmpty() && check.dependents() instanceof Reading.Known) {
       losses.list(check.dependents(), "Needed by: ");
     }
     return losses.sentences;
@@ -150,48 +150,6 @@ final class LossText {
     return last.backup().equals(backup.volume())
         ? "Proven restorable on " + day + ", in " + SpelledNumbers.took(last.took()) + "."
         : "Not rehearsed; another backup of it passed a rehearsal on " + day + ".";
-  }
-
-  /**
-   * @param informative true if the start of the sentence is worth showing even when no services are
-   *     listed
-   */
-  private void running(String start, boolean informative) {
-    if (check.power() == PowerState.STOPPED) {
-      return;
-    }
-    List<String> found = new ArrayList<>();
-    List<String> unread = new ArrayList<>();
-    read(check.services(), "", found, unread);
-    read(check.ports(), "ports ", found, unread);
-    String sentence = found.isEmpty() ? start + "." : start + ": " + String.join("; ", found) + ".";
-    boolean isShown = !found.isEmpty() || informative;
-    String unreadNote = unread.isEmpty() ? "" : sentence(unread.getFirst());
-    if (isShown || !unreadNote.isEmpty()) {
-      sentences.add(((isShown ? sentence + " " : "") + unreadNote).strip());
-    }
-  }
-
-  private String uptime() {
-    Duration up = check.uptime();
-    if (up.toDays() > 0) {
-      return CountedNouns.of(up.toDays(), "day");
-    }
-    return up.toHours() > 0
-        ? CountedNouns.of(up.toHours(), "hour")
-        : CountedNouns.of(Math.max(1, up.toMinutes()), "minute");
-  }
-
-  private static void read(
-      Reading<List<String>> reading, String start, List<String> found, List<String> unread) {
-    switch (reading) {
-      case Reading.Known(var all) -> {
-        if (!all.isEmpty()) {
-          found.add(start + NameList.some(all, SHOWN));
-        }
-      }
-      case Reading.Unreadable(_, var brief) -> unread.add(brief);
-    }
   }
 
   private void list(Reading<List<String>> reading, String start) {

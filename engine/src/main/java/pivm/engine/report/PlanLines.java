@@ -18,13 +18,13 @@ import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
-import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
@@ -181,7 +181,22 @@ final class PlanLines {
           .forEach(notes::add);
       notes.addAll(DrainRows.of(steps, report, dates));
     }
+    // A guest's update only restarts it if needed, so its services are only listed in a question.
+    // A drain lists them in the rows of its guests.
+    boolean mayRun =
+        category != Category.BLOCKED && category != Category.HELD && category != Category.WAITING;
+    if (mayRun
+        && steps.stream()
+            .map(line -> line.step().operation())
+            .noneMatch(one -> one instanceof PatchOperation || one instanceof DrainOperation)) {
+      services(change, steps).stream().filter(note -> !notes.contains(note)).forEach(notes::add);
+    }
     return notes;
+  }
+
+  private List<String> services(Change change, List<StepLine> steps) {
+    return new ServicesText(report.preflights(), PrintableText::line)
+        .of(change, steps.stream().map(StepLine::step).toList());
   }
 
   private static boolean isOfBackup(Change change) {
@@ -197,15 +212,7 @@ final class PlanLines {
     if (change.vmid() != null) {
       return guestSteps;
     }
-    return guestSteps.stream().filter(line -> belongs(line.step(), change)).toList();
-  }
-
-  /** True if the step belongs to a change that isn't about a guest. */
-  private static boolean belongs(Step step, Change change) {
-    return step.operation() instanceof Work work
-        && work.kind().equals(change.kind())
-        && (change.node() == null || change.node().equals(step.node()))
-        && (work.kind().ofNode() || work.subject().equals(change.subject()));
+    return guestSteps.stream().filter(line -> change.includes(line.step())).toList();
   }
 
   private Category category(Change change, List<StepLine> steps) {
@@ -305,8 +312,8 @@ final class PlanLines {
     if (check != null) {
       notes.addAll(
           happening.destroys()
-              ? LossText.byDestroying(check, dates)
-              : LossText.byStopping(check, dates));
+              ? LossText.byDestroying(check, services(change, steps), dates)
+              : LossText.byStopping(check, services(change, steps), dates));
       if (!happening.destroys()
           && report.confirmations().stream()
               .anyMatch(one ->

@@ -32,7 +32,8 @@ class PlanTextTest {
                              tested in a rehearsal.
                              Up for 41 days: jenkins, ssh; ports tcp/22, tcp/8080.
               ! restarts   db-01               memory 32768 → 49152 MiB  vm 203, pve-1
-                             Down meanwhile, last time for 41 s: postgresql; ports tcp/5432.
+                             Up for 41 days: postgresql; ports tcp/5432. Last time it was
+                             down for 41 s.
 
             Blocked
               x no memory  build-07            new, 8192 MiB             vm 227, pve-5

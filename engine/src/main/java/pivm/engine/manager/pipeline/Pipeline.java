@@ -25,6 +25,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.InterruptedGuests;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.NeedsOrdering;
 import pivm.engine.model.plan.Plan;
@@ -53,6 +54,9 @@ import pivm.proxmox.ProxmoxException;
 /** Reads the cluster, and plans and reviews changes. {@link PlanApplier} applies them. */
 public final class Pipeline {
   private static final int SHUTDOWN_SECONDS = 180;
+
+  /** Reading a guest's services takes up to several seconds. */
+  private static final int MOST_CHECKED = 50;
 
   private final PipelineContext context;
   private final Planner guests = new Planner(List.of(new GuestPlanner()));
@@ -364,7 +368,34 @@ public final class Pipeline {
       request = request.withBackupTimes(times);
       reviewed = Rails.review(request);
     }
-    return new PlanningResult(desired, inventory, request, reviewed, preflights, observed.took());
+    return new PlanningResult(
+        desired,
+        inventory,
+        request,
+        reviewed,
+        withStopped(preflights, reviewed.plan(), inventory),
+        observed.took());
+  }
+
+  /** Adds the checks of the guests that stop because of work on a node or on the whole cluster. */
+  private SortedMap<Integer, Preflight> withStopped(
+      SortedMap<Integer, Preflight> known, Plan plan, Inventory inventory)
+      throws InterruptedException {
+    List<ObservedGuest> guests =
+        InterruptedGuests.by(plan.steps()).stream()
+            .filter(vmid -> !known.containsKey(vmid))
+            .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+            .filter(ObservedGuest::running)
+            .limit(MOST_CHECKED)
+            .toList();
+    var all = new TreeMap<>(known);
+    if (!guests.isEmpty()) {
+      context
+          .preflights()
+          .running(guests, inventory)
+          .forEach(check -> all.put(check.vmid(), check));
+    }
+    return all;
   }
 
   private static List<UnreadPart> both(List<UnreadPart> some, List<UnreadPart> others) {

@@ -189,4 +189,17 @@ public record Change(
   public boolean waits() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }
+
+  /** True if the step carries out a part of this change. */
+  public boolean includes(Step step) {
+    Integer vmid = vmid();
+    if (vmid != null) {
+      return step.vmid() == vmid;
+    }
+    return step.vmid() == 0
+        && step.operation() instanceof Work work
+        && work.kind().equals(kind)
+        && (node == null || node.equals(step.node()))
+        && (kind.ofNode() || work.subject().equals(subject()));
+  }
 }

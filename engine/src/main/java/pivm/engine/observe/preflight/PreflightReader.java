@@ -9,6 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
@@ -35,6 +38,8 @@ import pivm.proxmox.json.Json;
  * the reason for the refusal in place of that call's data.
  */
 public final class PreflightReader {
+  private static final int AT_ONCE = 8;
+
   private final Proxmox proxmox;
   private final ContainerShell shell;
   private final TimeSource time;
@@ -105,6 +110,54 @@ public final class PreflightReader {
         null,
         effects.jobPlaces(),
         Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.of()));
+  }
+
+  /** Collects only the uptime and services of running guests, of several at a time. */
+  public List<Preflight> running(List<ObservedGuest> guests) throws InterruptedException {
+    List<Callable<Preflight>> readings =
+        guests.stream().<Callable<Preflight>>map(guest -> () -> running(guest)).toList();
+    List<Preflight> checks = new ArrayList<>();
+    try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+      for (Future<Preflight> reading : threads.invokeAll(readings)) {
+        // A guest that can't be checked doesn't keep its node from being emptied or shut down.
+        if (reading.state() == Future.State.SUCCESS) {
+          checks.add(reading.resultNow());
+        }
+      }
+    }
+    return checks;
+  }
+
+  private Preflight running(ObservedGuest guest) throws InterruptedException {
+    Services services = services(guest);
+    Reading<List<String>> unread = Reading.unreadable("not checked, because the guest is kept");
+    return new Preflight(
+        guest.type(),
+        guest.vmid(),
+        guest.name(),
+        guest.node(),
+        guest.power(),
+        time.now(),
+        Duration.ofSeconds(guest.uptime()),
+        null,
+        guest.usedMemory(),
+        guest.maxMemory(),
+        unread,
+        services.names(),
+        services.ports(),
+        List.of(),
+        unread,
+        Reading.unreadable("not checked, because the guest is kept"),
+        guest.ha() == null ? "" : guest.ha().state(),
+        false,
+        unread,
+        unread,
+        unread,
+        null,
+        GuestRole.NONE,
+        null,
+        List.of(),
+        List.of());
   }
 
   /**
