@@ -86,7 +86,8 @@ final class ArgumentSchemas {
         : name
             + " must be one of "
             + String.join(", ", words.stream().map(Json::asText).toList())
-            + ".";
+            + "."
+            + DocsTool.instead(text);
   }
 
   private static boolean isHidden(int one) {

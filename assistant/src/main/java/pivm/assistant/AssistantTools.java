@@ -4,6 +4,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
@@ -38,6 +40,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   private static final int LONGEST_ERROR = 600;
+  private static final Pattern UNKNOWN_FIELD =
+      Pattern.compile("unknown (?:field|key|option) (\\S+)");
 
   private final Workspace workspace;
   private final String version;
@@ -81,7 +85,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
             .findFirst()
             .orElse(null);
     if (known == null) {
-      return ToolAnswer.error("There is no tool " + UntrustedText.value(tool) + ".");
+      return ToolAnswer.error(
+          "There is no tool " + UntrustedText.value(tool) + "." + DocsTool.instead(tool));
     }
     String validationError =
         ArgumentSchemas.validate(known.get("inputSchema").asObject(), arguments, tool);
@@ -167,11 +172,12 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   private static ToolAnswer refusal(RuntimeException why) {
-    return ToolAnswer.error(
-        cut(
-            why instanceof PivmException pivmException
-                ? String.join("\n", pivmException.lines())
-                : String.valueOf(why.getMessage())));
+    String text =
+        why instanceof PivmException pivmException
+            ? String.join("\n", pivmException.lines())
+            : String.valueOf(why.getMessage());
+    Matcher unknown = UNKNOWN_FIELD.matcher(text);
+    return ToolAnswer.error(cut(text) + (unknown.find() ? DocsTool.instead(unknown.group(1)) : ""));
   }
 
   private static String cut(String text) {

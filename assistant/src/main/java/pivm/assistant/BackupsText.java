@@ -13,6 +13,7 @@ import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.proxmox.json.Json;
@@ -53,6 +54,17 @@ record BackupsText(ToolContext context) {
     int unproven = status.having(BackupGap.UNPROVEN).size();
     if (unproven > 0) {
       lines.add(BackupText.gap(BackupGap.UNPROVEN, unproven) + ": plan_task rehearse");
+    }
+    List<GuestBackup> proven =
+        status.guests().values().stream()
+            .filter(one -> one.proven() != null && !failed.contains(one))
+            .toList();
+    if (!proven.isEmpty()) {
+      lines.add(
+          "Proven by a rehearsal: "
+              + proven.stream()
+                  .map(one -> one.guest().vmid() + " (" + text.proven(one) + ")")
+                  .collect(Collectors.joining(", ")));
     }
     String disks =
         status.guests().values().stream()
@@ -106,6 +118,42 @@ record BackupsText(ToolContext context) {
                     : "")
                 + ".");
     lines.addAll(UntrustedText.unread(unread, context.seen()));
+    return lines;
+  }
+
+  /** Lists all backups of a guest, and the result of its last rehearsal. */
+  List<String> each(int vmid) {
+    GuestBackup guest = BackupCoverage.read(context.manager(), context.seen()).guests().get(vmid);
+    var text = new BackupText(context.dates());
+    List<String> lines = new ArrayList<>();
+    if (guest != null) {
+      String state = UntrustedText.sentence(text.state(guest), context.seen());
+      lines.add(
+          GuestListTool.named(guest.guest())
+              + ": "
+              + (state.isEmpty() ? "its backup is current" : state));
+      lines.add(
+          "Jobs: "
+              + (guest.jobs().isEmpty()
+                  ? "none"
+                  : guest.jobs().stream()
+                      .map(job -> UntrustedText.value(job.id()))
+                      .collect(Collectors.joining(", "))));
+      if (!text.proven(guest).isEmpty()) {
+        lines.add("Proven by a rehearsal: " + text.proven(guest));
+      }
+    }
+    List<UnreadPart> unread = new ArrayList<>();
+    List<Backup> found = reader().of(vmid, context.seen(), unread);
+    lines.addAll(UntrustedText.unread(unread, context.seen()));
+    found.forEach(one ->
+        lines.add(
+            context.dates().moment(one.at())
+                + " "
+                + UntrustedText.value(one.volume())
+                + ", "
+                + SpelledNumbers.roughly(one.size())
+                + (one.damaged() ? ", damaged" : "")));
     return lines;
   }
 

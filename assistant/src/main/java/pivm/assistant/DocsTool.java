@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.assistant.Capabilities;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
@@ -23,7 +24,26 @@ import pivm.proxmox.schema.GuestKeys;
  */
 final class DocsTool {
 
+  private static final String LIMITS = "limits";
+  private static final int MOST_HINTS = 3;
+
+  /**
+   * Says where to go for something that PIVM doesn't know by this name; starts with a line break.
+   */
+  static String instead(String name) {
+    List<String> found = Capabilities.about(name);
+    return "\n"
+        + (found.isEmpty()
+            ? "What PIVM can't do, and where to go instead: read_docs limits."
+            : String.join("\n", found.subList(0, Math.min(MOST_HINTS, found.size()))));
+  }
+
   static ToolAnswer answer(String topic, String find, String cursor) {
+    if (topic.equals(LIMITS)) {
+      List<String> found = Capabilities.about(find);
+      return ToolAnswer.of(
+          AnswerPages.of(found.isEmpty() ? Capabilities.unavailable() : found, cursor));
+    }
     ResourceKind<?> kind = ResourceKinds.ofEntry(topic);
     List<String> lines =
         kind == null
@@ -35,7 +55,8 @@ final class DocsTool {
         ? ToolAnswer.of(
             "Nothing was found for "
                 + UntrustedText.value(find)
-                + ". Leave out find to see everything.")
+                + ". Leave out find to see everything."
+                + instead(find))
         : ToolAnswer.of(AnswerPages.of(lines, cursor));
   }
 

@@ -75,6 +75,9 @@ record GuestListTool(ToolContext context) {
       lines.addAll(each(some, aspect));
       lines.add("Without snapshots: " + CountedNouns.of(found.size() - some.size(), "guest"));
     } else if (aspect != null) {
+      if (aspect instanceof GuestAspect.Weeks) {
+        lines.add("Averages of the last four weeks, the oldest first:");
+      }
       lines.addAll(
           aspect instanceof GuestAspect.Start ? start(found, aspect) : each(found, aspect));
     } else if (!found.isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.load.GuestLoad;
@@ -18,7 +19,9 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.DiskGrowth;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
@@ -63,6 +66,7 @@ record GuestTools(ToolContext context) {
             + (state == GuestState.SYNC ? "in sync with git" : state.text()));
     switch (part) {
       case "config" -> lines.addAll(config(guest.config()));
+      case "preflight" -> lines.addAll(preflight(vmid));
       case "history" -> lines.addAll(history(vmid));
       default -> {
         lines.addAll(load(guest, load, text));
@@ -166,9 +170,17 @@ record GuestTools(ToolContext context) {
               network.text(read) + ". Start: " + new GuestAspect.Start().text(read) + ".",
               context.seen()));
     }
+    lines.addAll(new StateNotes(context).holds(vmid -> vmid == guest.vmid()));
     lines.add(snapshots(guest.vmid()));
     lines.addAll(new BackupsText(context).of(guest.vmid()));
     return lines;
+  }
+
+  private List<String> preflight(int vmid) throws InterruptedException {
+    Preflight check = new ClusterQueries(context.manager()).preflight(vmid);
+    return PreflightText.lines(check, check.at(), UntrustedText::path).stream()
+        .map(line -> UntrustedText.sentence(line, context.seen()))
+        .toList();
   }
 
   private String snapshots(int vmid) throws InterruptedException {

@@ -19,6 +19,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PlanReport;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -28,20 +29,27 @@ import pivm.proxmox.json.Json;
 /** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
 record InfrastructureTool(ToolContext context) {
 
+  private static final int MOST_MEMBERS = 8;
+
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {
     List<Json.Obj> data = new ArrayList<>();
+    int slash = kind.equals("storage") ? id.indexOf('/') : -1;
+    String name = id.substring(slash + 1);
     List<String> lines =
         switch (kind) {
           case "image" -> images(id, data);
           case "network" -> networks(id, data);
-          case "container_updates" -> containers(data);
-          case "backups" -> new BackupsText(context).all(data);
+          case "container_updates" -> containers(id, data);
+          case "backups" ->
+              id.isEmpty()
+                  ? new BackupsText(context).all(data)
+                  : new BackupsText(context).each(context.manager().guest(id));
           case "host_updates" -> hosts(id, data);
-          default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
+          default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);
         };
     lines.addAll(context.schedules().timers(List.of(kind)));
     if (kind.equals("storage")) {
-      lines.addAll(new StorageUsage(context).lines(id));
+      lines.addAll(new StorageText(context).lines(name, id.substring(0, Math.max(0, slash))));
     }
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
@@ -63,9 +71,16 @@ record InfrastructureTool(ToolContext context) {
         row.values(listed)
             .forEach((key, value) -> {
               if (!ToolPlanText.isText(key)) {
-                fields.put(key, UntrustedText.value(RedactedValue.of(key, value)));
+                boolean vmids =
+                    !id.isEmpty()
+                        && (key.equals("vmid") || key.equals("exclude"))
+                        && value.matches("[\\d,]+");
+                fields.put(key, vmids ? value : UntrustedText.value(RedactedValue.of(key, value)));
               }
             });
+        if (row.kind().entry().equals("pool")) {
+          fields.put("members", members(name, id.isEmpty() ? MOST_MEMBERS : Integer.MAX_VALUE));
+        }
         lines.add(
             shown + (declared.contains(name) ? ": " : " (not in git): ") + words(fields.build()));
         data.add(fields.put("id", shown).build());
@@ -198,7 +213,7 @@ record InfrastructureTool(ToolContext context) {
         .collect(Collectors.joining(", "));
   }
 
-  private List<String> containers(List<Json.Obj> data) {
+  private List<String> containers(String id, List<Json.Obj> data) throws InterruptedException {
     ContainerUpdates updates = context.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of containers and VMs");
@@ -211,20 +226,8 @@ record InfrastructureTool(ToolContext context) {
             .build();
     data.add(settings);
     lines.add(words(settings));
-    List<Json.Obj> last =
-        context
-            .manager()
-            .containerUpdates()
-            .last(null, context.manager().context().time().now())
-            .objects();
-    long failed = last.stream().filter(one -> !one.flag("good")).count();
-    lines.add(
-        last.isEmpty()
-            ? "PIVM hasn't updated any yet."
-            : CountedNouns.of(last.size(), "container")
-                + " updated last, "
-                + failed
-                + " of them failed.");
+    int only = id.isEmpty() ? 0 : context.manager().guest(id);
+    lines.addAll(new UpdatesText(context).guests(vmid -> only == 0 || vmid == only));
     lines.add(context.schedules().guests(updates));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
@@ -246,7 +249,7 @@ record InfrastructureTool(ToolContext context) {
     lines.add(words(settings) + ", one node at a time");
     for (String node : context.seen().nodes().keySet()) {
       if (id.isEmpty() || id.equals(node)) {
-        lines.add(node + ": " + waiting(node));
+        lines.add(node + ": " + new UpdatesText(context).node(node));
       }
     }
     lines.add("These counts may be out of date; planning an update checks again.");
@@ -260,12 +263,12 @@ record InfrastructureTool(ToolContext context) {
     return one.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private String waiting(String node) {
-    try {
-      return CountedNouns.of(read("/nodes/" + node + "/apt/update").size(), "package")
-          + " waiting at its last check";
-    } catch (ProxmoxException unavailable) {
-      return "pending packages unknown";
-    }
+  private String members(String pool, int most) {
+    List<String> guests =
+        context.seen().guests().values().stream()
+            .filter(guest -> pool.equals(guest.pool()))
+            .map(GuestListTool::named)
+            .toList();
+    return guests.isEmpty() ? "no guests" : NameList.some(guests, Math.min(most, guests.size()));
   }
 }

@@ -31,7 +31,6 @@ import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.NameList;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -88,6 +87,7 @@ record StatusTool(ToolContext context) {
     lines.addAll(busy(seen));
     lines.addAll(storages(StoragePlace.of(withCapacity)));
     lines.add(guests(seen, states));
+    lines.addAll(new StateNotes(context).all());
     lines.addAll(waiting());
     return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));
   }
@@ -369,22 +369,15 @@ record StatusTool(ToolContext context) {
                 + (free == null ? "" : "; " + SpelledNumbers.size(free) + " free"));
       }
     }
-    Integer updates = updates(node);
-    lines.add(
-        updates == null
-            ? "Pending updates: unknown."
-            : "Pending updates: "
-                + CountedNouns.of(updates, "package")
-                + " at its last check; planning an update checks again.");
-    return lines;
-  }
-
-  private @Nullable Integer updates(Node node) {
-    try {
-      ApiCall call = ApiCall.get("/nodes/" + node.name() + "/apt/update");
-      return context.manager().connection().proxmox().call(call).objects().size();
-    } catch (ProxmoxException unavailable) {
-      return null;
+    lines.add("Pending updates: " + new UpdatesText(context).node(node.name()) + ".");
+    if (memory != null) {
+      lines.add(
+          "Last four weeks, the oldest first: "
+              + new LoadReader(context.manager().connection().proxmox())
+                  .weeksOfNode(node.name(), memory.total())
+                  .text()
+              + ".");
     }
+    return lines;
   }
 }

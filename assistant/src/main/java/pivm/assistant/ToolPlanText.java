@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PreparedPlan;
@@ -28,9 +29,11 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.ConsequenceLine;
+import pivm.engine.report.OthersText;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.proposal.GitPlanRecords;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
 /** Describes a plan briefly: its effect, and the approval that it needs. */
 final class ToolPlanText {
@@ -85,6 +88,9 @@ final class ToolPlanText {
           ? "Nothing to do: all declared images are present in their newest versions."
           : "No images are declared. Fields: read_docs image. The image for a new guest is"
               + " downloaded automatically.";
+    }
+    if (JsonText.write(draft.resolved()).contains("\"backup_job=\"")) {
+      return "Nothing to do: " + BackupJobMembers.STILL_LISTED;
     }
     if (prepared == null) {
       return "Nothing to do: the manifests already contain this.";
@@ -389,7 +395,7 @@ final class ToolPlanText {
   }
 
   static boolean isText(String key) {
-    return key.startsWith("description") || key.startsWith("comment") || key.startsWith("notes");
+    return OthersText.isField(key);
   }
 
   private ToolPlanText() {}

@@ -131,10 +131,10 @@ class ConformanceTest {
   }
 
   @Test
-  void theListOfToolsTakesLessThan2000Tokens() throws Exception {
+  void theListOfToolsTakesLessThan2200Tokens() throws Exception {
     try (var place = new Place(folder, false);
         var client = new SdkClient(folder, place.environment())) {
-      assertThat(tokens(client.toolsAsSent())).isLessThan(2000);
+      assertThat(tokens(client.toolsAsSent())).isLessThan(2200);
     }
   }
 

@@ -16,6 +16,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManifestTexts;
@@ -131,6 +132,9 @@ public final class GuestAddCommand implements Command {
                     : "commit and push it, because the cluster follows git."));
     DesiredGuest entry =
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
+    if (!add && fields(call).contains("backup_job=")) {
+      call.printProgress(BackupJobMembers.STILL_LISTED);
+    }
     boolean moves = fields(call).stream().anyMatch(field -> field.startsWith("node="));
     if (!add && moves && entry != null && entry.node() != null && !entry.pinned()) {
       call.printProgress(

@@ -60,7 +60,7 @@ public final class GuestListCommand implements Command {
     options.value(
         "--show",
         "FACT",
-        "what to show: network, load (busiest first), start (boot order) or snapshots (oldest first)");
+        "what to show: network, load (busiest first), weeks (average load of the last four, oldest first), start (boot order) or snapshots (oldest first)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
     options.allClusters().connection().manifest();
@@ -130,6 +130,7 @@ public final class GuestListCommand implements Command {
     return switch (aspect) {
       case GuestAspect.Network _ -> "Network";
       case GuestAspect.Load _ -> "Load";
+      case GuestAspect.Weeks _ -> "Weeks";
       case GuestAspect.Start _ -> "Start";
       case GuestAspect.Snapshots _ -> "Snapshots";
     };

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.util.TreeSet;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
@@ -9,11 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.NamedGuest;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;
@@ -35,17 +30,7 @@ public final class PreflightCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      var wanted = new TreeSet<Integer>();
-      wanted.add(vmid);
-      var observer = manager.connection().observer();
-      Inventory inventory = observer.observe(ObservationRequest.of(wanted));
-      ObservedGuest guest = NamedGuest.in(inventory, vmid, manager.connection().place());
-      inventory = observer.details(inventory, PlanningNeeds.forReview(wanted, inventory));
-      inventory = observer.withUses(inventory);
-      ObservedGuest detailed = inventory.guest(vmid);
-      Preflight check =
-          manager.context().preflights().of(detailed == null ? guest : detailed, inventory);
-      show(call, manager, check);
+      show(call, manager, new ClusterQueries(manager).preflight(vmid));
       return ExitCode.DONE;
     }
   }

@@ -2,11 +2,7 @@ package pivm.cli.nodes;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,29 +10,19 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.report.DateText;
+import pivm.engine.report.StorageContent;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm storages}: shows the usage of storages, or the files and disks on one of them. */
 public final class StoragesCommand implements Command {
-  private static final Map<String, String> KINDS =
-      Map.of(
-          "images", "disk",
-          "rootdir", "disk",
-          "vztmpl", "template",
-          "iso", "ISO image",
-          "import", "image",
-          "backup", "backup",
-          "snippets", "snippet");
 
   @Override
   public void declare(CommandOptions options) {
@@ -46,20 +32,14 @@ public final class StoragesCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) {
     List<String> named = call.parsed().parameters();
-    Inventory seen;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
-      seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      PlanningNeeds needs =
-          named.isEmpty()
-              ? PlanningNeeds.room(seen.nodes().keySet())
-              : contentOf(named.getFirst(), seen);
-      seen = connection.observer().details(seen, needs);
-    }
-    if (named.isEmpty()) {
-      places(call, seen);
+      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      if (!named.isEmpty()) {
+        return content(call, ClusterQueries.storage(connection.observer(), seen, named.getFirst()));
+      }
+      places(call, connection.observer().details(seen, PlanningNeeds.room(seen.nodes().keySet())));
       return ExitCode.DONE;
     }
-    return content(call, named.getFirst(), seen);
   }
 
   private static void places(CommandCall call, Inventory seen) {
@@ -121,7 +101,7 @@ public final class StoragesCommand implements Command {
     return String.join(
         ", ",
         storage.content().stream()
-            .map(kind -> KINDS.getOrDefault(kind, kind) + "s")
+            .map(kind -> StorageContent.kind(kind) + "s")
             .distinct()
             .sorted()
             .toList());
@@ -142,61 +122,29 @@ public final class StoragesCommand implements Command {
         .build();
   }
 
-  private static PlanningNeeds contentOf(String name, Inventory seen) {
-    var volumes = new TreeMap<String, SortedSet<String>>();
-    for (StoragePlace place : StoragePlace.of(seen)) {
-      if (place.storage().id().equals(name)) {
-        volumes.put(place.node(), new TreeSet<>(List.of(name)));
-      }
-    }
-    if (volumes.isEmpty()) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of("There is no active storage " + name + ".", "All: pivm storages"),
-          null);
-    }
-    return PlanningNeeds.listed(volumes);
-  }
-
-  private static ExitCode content(CommandCall call, String name, Inventory seen) {
-    Storage storage = seen.storage(name);
+  private static ExitCode content(CommandCall call, StorageContent content) {
     TextTable.Builder table =
-        TextTable.of("File", "Kind", "Size", "Node", "Guest", "Since").right("Size").spare("Since");
-    int read = 0;
-    DateText dates = call.output().dates();
-    for (StoragePlace place : StoragePlace.of(seen)) {
-      var held = storage == null ? null : storage.volumes().get(place.node());
-      if (!place.storage().id().equals(name) || held == null) {
-        continue;
-      }
-      read++;
-      held.values().stream()
-          .sorted(Comparator.comparing(Storage.Volume::content).thenComparing(Storage.Volume::id))
-          .forEach(volume ->
-              table.row(
-                  volume.id(),
-                  KINDS.getOrDefault(volume.content(), volume.content()),
-                  DisplayUnits.roughly(volume.size()),
-                  place.storage().shared() ? "" : place.node(),
-                  owner(volume, seen),
-                  volume.created() == 0
-                      ? ""
-                      : dates.moment(Instant.ofEpochSecond(volume.created()))));
+        TextTable.of("File", "Kind", "Size", "Node", "Guest", "Use", "Since")
+            .right("Size")
+            .spare("Since");
+    for (StorageContent.Item item : content.items()) {
+      Instant since = item.since();
+      table.row(
+          item.volume(),
+          item.kind(),
+          DisplayUnits.roughly(item.size()),
+          item.node(),
+          item.guest(),
+          item.use().words(),
+          since == null ? "" : call.output().dates().moment(since));
     }
     call.output().table(table.build());
-    boolean complete = read == contentOf(name, seen).volumes().size();
-    if (!complete) {
-      call.printProgress("warning: the content of " + name + " could not be read on every node.");
+    if (!content.spare().isEmpty()) {
+      call.printProgress(content.spare());
     }
-    return complete ? ExitCode.DONE : ExitCode.PARTLY_DONE;
-  }
-
-  private static String owner(Storage.Volume volume, Inventory seen) {
-    Integer vmid = volume.owner();
-    if (vmid == null) {
-      return "";
+    if (!content.gap().isEmpty()) {
+      call.printProgress("warning: " + content.gap());
     }
-    ObservedGuest guest = seen.guest(vmid);
-    return guest == null ? vmid + ", gone" : guest.subject();
+    return content.gap().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 }

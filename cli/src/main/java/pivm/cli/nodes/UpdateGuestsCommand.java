@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.ReadOnlyStore;
@@ -16,12 +17,15 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateParts;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.TextTable;
@@ -52,6 +56,7 @@ public final class UpdateGuestsCommand implements Command {
             "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all guests that the manifest selects)")
         .flag("--dry-run", "only show the plan and the results of the safety rails")
         .value("--updates", "FILE", "another manifest for " + noun() + " updates")
+        .flag("--waiting", "only count the updates that wait in each running guest")
         .flag("--last", "only show each " + noun() + "'s last result");
     ApplyFlow.declare(options).manifest();
   }
@@ -60,6 +65,9 @@ public final class UpdateGuestsCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     if (call.parsed().has("--last")) {
       return last(call);
+    }
+    if (call.parsed().has("--waiting")) {
+      return waiting(call);
     }
     try (ClusterManager manager =
         ClusterManager.open(
@@ -171,5 +179,21 @@ public final class UpdateGuestsCommand implements Command {
       call.output().table(ContainerPatching.table(type, results));
     }
     printSkipped(call, type.manifestName(), left);
+  }
+
+  private ExitCode waiting(CommandCall call) throws InterruptedException {
+    try (ClusterManager manager = call.manager()) {
+      SortedSet<Integer> named = manager.guests(call.parsed().parameters());
+      Inventory seen =
+          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      var table = TextTable.of("VMID", "Name", "Updates").right("VMID");
+      new ClusterQueries(manager)
+          .waitingUpdates(
+              seen,
+              guest -> guest.type() == type && (named.isEmpty() || named.contains(guest.vmid())))
+          .forEach(one -> table.row(String.valueOf(one.vmid()), one.name(), one.words()));
+      call.output().table(table.build());
+      return ExitCode.DONE;
+    }
   }
 }

@@ -57,6 +57,7 @@ public record GuestSearch(ClusterManager manager) {
           case "network" ->
               new GuestAspect.Network(new AddressReader(proxmox).read(result.guests()));
           case "load" -> new GuestAspect.Load(new LoadReader(proxmox).cpus());
+          case "weeks" -> new GuestAspect.Weeks(new LoadReader(proxmox).weeks(result.guests()));
           case "start" -> new GuestAspect.Start();
           case "snapshots" -> snapshots(listed, result.guests());
           default -> null;

@@ -19,6 +19,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
+import pivm.engine.model.load.LoadWeeks;
 import pivm.engine.model.load.NodeLoad;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -235,5 +236,33 @@ public final class LoadReader {
         row.text("type", ""),
         device.equals("/dev/" + row.text("name", "")) ? device : "",
         disk.find() ? disk.group(1) : "");
+  }
+
+  /** Reads the load of the last weeks, by VMID. */
+  public Map<Integer, LoadWeeks> weeks(List<ObservedGuest> guests) {
+    var all = new TreeMap<Integer, LoadWeeks>();
+    ParallelReads.mapSlow(
+            guests,
+            guest ->
+                Map.entry(
+                    guest.vmid(),
+                    weeks(
+                        new GuestLocation(guest.type(), guest.vmid(), guest.node()).path(),
+                        LoadFigure.MEMORY,
+                        guest.maxMemory())))
+        .forEach(one -> all.put(one.getKey(), one.getValue()));
+    return all;
+  }
+
+  /**
+   * @param memory the node's memory in bytes
+   */
+  public LoadWeeks weeksOfNode(String name, long memory) {
+    return weeks("/nodes/" + name, LoadFigure.NODE_MEMORY, memory);
+  }
+
+  private LoadWeeks weeks(String path, LoadFigure used, long memory) {
+    List<Json.Obj> rows = rows(path, "month", "load of the month", new ArrayList<>());
+    return LoadWeeks.of(rows == null ? null : series(rows), used, memory);
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.StartupSetting;
+import pivm.engine.model.load.LoadWeeks;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
@@ -21,7 +22,7 @@ import pivm.proxmox.config.Subnet;
 /** A property that lists can show for each guest, together with a suitable sort order. */
 public sealed interface GuestAspect {
   /** The names that users type to select an aspect. */
-  List<String> WORDS = List.of("network", "load", "start", "snapshots");
+  List<String> WORDS = List.of("network", "load", "weeks", "start", "snapshots");
 
   /** Returns the value of this property for a guest. */
   String text(ObservedGuest guest);
@@ -173,6 +174,29 @@ public sealed interface GuestAspect {
               .filter(Objects::nonNull)
               .min(Comparator.naturalOrder())
               .orElse(Instant.MAX));
+    }
+  }
+
+  /**
+   * The load in each of the last four weeks, the busiest guest first.
+   *
+   * @param loads by VMID
+   */
+  record Weeks(Map<Integer, LoadWeeks> loads) implements GuestAspect {
+    private LoadWeeks of(ObservedGuest guest) {
+      return loads.getOrDefault(guest.vmid(), new LoadWeeks(List.of()));
+    }
+
+    @Override
+    public String text(ObservedGuest guest) {
+      LoadWeeks load = of(guest);
+      return load.text()
+          + (load.weeks().isEmpty() ? "" : " of " + SpelledNumbers.memory(guest.maxMemory()));
+    }
+
+    @Override
+    public Comparator<ObservedGuest> order() {
+      return Comparator.comparingDouble((ObservedGuest guest) -> of(guest).cpu()).reversed();
     }
   }
 }

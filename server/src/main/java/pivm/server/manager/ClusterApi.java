@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.report.StorageContent;
 import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
@@ -343,6 +344,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public RehearsalView rehearsal(LoggedInUser visitor, int vmid) {
     return new BackupsApi(cache).rehearsal(visitors.rights(visitor), vmid);
+  }
+
+  @Override
+  public StorageContent storage(LoggedInUser visitor, String name) {
+    return new DatacenterApi(cache).storage(visitors.rights(visitor), name);
   }
 
   @Override

@@ -18,12 +18,18 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.live.CollectionReading;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.RequiredPrivileges;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.report.StorageContent;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
@@ -215,5 +221,26 @@ record DatacenterApi(ClusterCache cache) {
       }
     }
     return new ManifestChange.SetObject(row.word(), names[1], request.fields());
+  }
+
+  /** Lists the volumes on a storage, as far as the user may see their guests. */
+  StorageContent storage(AccessRights rights, String name) {
+    Inventory known = cache.view().planned().inventory();
+    if (!rights.has("/storage/" + name, "Datastore.Audit")
+        || StoragePlace.of(known).stream().noneMatch(place -> place.storage().id().equals(name))) {
+      throw new AccessRefused(
+          false, "There is no such storage, or you don't have permission to see it.");
+    }
+    StorageContent content =
+        cache.get(
+            "storage " + name,
+            FRESH,
+            manager -> {
+              // In an older list of guests, the disks of a new guest would look orphaned.
+              Observer observer = manager.connection().observer();
+              return ClusterQueries.storage(
+                  observer, observer.observe(ObservationRequest.of(new TreeSet<>())), name);
+            });
+    return content.seenBy(vmid -> GuestOverview.sees(rights, vmid));
   }
 }

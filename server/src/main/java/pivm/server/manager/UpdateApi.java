@@ -4,26 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterQueries;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.UpdateStatus;
+import pivm.engine.report.UpdateStatus.NodeUpdates;
+import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.text.calendar.CalendarExpression;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.PageRequest;
 import pivm.server.service.UpdatesView;
-import pivm.server.service.UpdatesView.Node;
-import pivm.server.service.UpdatesView.Result;
 
 /**
  * Provides the pending updates for nodes and containers, and the results of the most recent
@@ -32,6 +29,9 @@ import pivm.server.service.UpdatesView.Result;
 final class UpdateApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofMinutes(2);
 
+  /** Asking runs a command in each guest, so it is done rarely, and only for the page itself. */
+  private static final Duration ASKED = Duration.ofMinutes(15);
+
   private final ClusterCache cache;
   private final TimeSource time;
 
@@ -39,8 +39,7 @@ final class UpdateApi implements ManagedKinds.Source {
       @Nullable Instant nodesNext,
       @Nullable Instant containersNext,
       List<String> held,
-      List<Node> nodes,
-      List<Result> containers) {}
+      UpdateStatus status) {}
 
   UpdateApi(ClusterCache cache, TimeSource time) {
     this.cache = cache;
@@ -49,16 +48,31 @@ final class UpdateApi implements ManagedKinds.Source {
 
   UpdatesView updates(AccessRights rights) {
     Inventory inventory = cache.view().planned().inventory();
+    List<WaitingUpdates> waiting =
+        cache.shortly(
+            "waiting updates",
+            ASKED,
+            manager -> new ClusterQueries(manager).waitingUpdates(inventory, _ -> true));
+    return view(
+        rights,
+        waiting == null
+            ? null
+            : waiting.stream().filter(one -> GuestOverview.sees(rights, one.vmid())).toList());
+  }
+
+  private UpdatesView view(AccessRights rights, @Nullable List<WaitingUpdates> waiting) {
+    Inventory inventory = cache.view().planned().inventory();
     CachedUpdates updates = cache.get("updates", FRESH, manager -> seen(manager, inventory));
     return new UpdatesView(
         updates.nodesNext(),
-        updates.nodes().stream()
+        updates.status().nodes().stream()
             .filter(node -> rights.has("/nodes/" + node.name(), "Sys.Audit"))
             .toList(),
         updates.containersNext(),
-        updates.containers().stream()
+        updates.status().guests().stream()
             .filter(one -> GuestOverview.sees(rights, one.vmid()))
             .toList(),
+        waiting,
         updates.held(),
         PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_NODES, "", ""), rights),
         PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_CONTAINERS, "", ""), rights));
@@ -66,71 +80,15 @@ final class UpdateApi implements ManagedKinds.Source {
 
   private CachedUpdates seen(ClusterManager manager, Inventory inventory) {
     Instant now = time.now();
-    Json.Arr last = manager.hostUpdates().last(null, now);
-    List<Node> nodes = new ArrayList<>();
-    for (String name : inventory.nodes().keySet()) {
-      Json.Obj result =
-          last.objects().stream()
-              .filter(one -> one.text("node", "").equals(name))
-              .findFirst()
-              .orElse(Json.object().build());
-      nodes.add(node(manager, inventory, name, result));
-    }
     return new CachedUpdates(
         next(manager.declared().of(ResourceKinds.HOST_UPDATES).schedule(), now),
         next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), now),
         manager.declared().of(ResourceKinds.HOST_UPDATES).hold(),
-        nodes,
-        containers(manager, inventory, now));
+        new ClusterQueries(manager).updates(inventory));
   }
 
   private static @Nullable Instant next(String schedule, Instant now) {
     return CalendarExpression.parse(schedule, ZoneId.systemDefault()).next(now);
-  }
-
-  private static Node node(
-      ClusterManager manager, Inventory inventory, String name, Json.Obj last) {
-    List<String> packages = new ArrayList<>();
-    boolean known = inventory.online(name);
-    try {
-      ApiCall call = ApiCall.get("/nodes/" + name + "/apt/update");
-      if (known) {
-        manager
-            .connection()
-            .proxmox()
-            .call(call)
-            .objects()
-            .forEach(one -> packages.add(one.text("Package", "")));
-      }
-    } catch (ProxmoxException unavailable) {
-      known = false;
-    }
-    String at = last.text("at");
-    return new Node(
-        name,
-        known,
-        packages,
-        packages.stream().anyMatch(one -> one.matches("(proxmox|pve)-kernel-\\d.*")),
-        last.text("summary", ""),
-        at == null ? null : Instant.parse(at));
-  }
-
-  private static List<Result> containers(ClusterManager manager, Inventory inventory, Instant now) {
-    List<Result> results = new ArrayList<>();
-    for (Json.Obj one : manager.containerUpdates().last(null, now).objects()) {
-      int vmid = (int) one.integer("vmid", 0);
-      ObservedGuest guest = inventory.guest(vmid);
-      results.add(
-          new Result(
-              vmid,
-              guest == null || guest.name().isEmpty() ? one.text("subject", "") : guest.name(),
-              one.text("node", ""),
-              one.flag("good"),
-              one.text("summary", ""),
-              Instant.parse(one.text("at", Instant.EPOCH.toString()))));
-    }
-    results.sort(Comparator.comparing(Result::good).thenComparingInt(Result::vmid));
-    return results;
   }
 
   @Override
@@ -145,12 +103,12 @@ final class UpdateApi implements ManagedKinds.Source {
 
   @Override
   public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
-    return summary(updates(rights));
+    return summary(view(rights, null));
   }
 
   private static String summary(UpdatesView seen) {
     List<String> parts = new ArrayList<>();
-    long known = seen.nodes().stream().filter(UpdatesView.Node::known).count();
+    long known = seen.nodes().stream().filter(NodeUpdates::known).count();
     long pending = seen.nodes().stream().filter(node -> !node.packages().isEmpty()).count();
     if (known > 0) {
       parts.add(
@@ -160,9 +118,9 @@ final class UpdateApi implements ManagedKinds.Source {
     if (known > 0 && known < seen.nodes().size()) {
       parts.add("unknown on " + (seen.nodes().size() - known));
     }
-    long failed = seen.containers().stream().filter(one -> !one.good()).count();
+    long failed = seen.guests().stream().filter(one -> !one.good()).count();
     if (failed > 0) {
-      parts.add(CountedNouns.of(failed, "container needs", "containers need") + " attention");
+      parts.add(CountedNouns.of(failed, "guest needs", "guests need") + " attention");
     }
     return String.join("; ", parts);
   }

@@ -61,7 +61,9 @@ public final class DatacenterPage {
         object.state() == ObjectState.TO_CREATE ? object.declared() : object.observed();
     return Html.of(
         "<li class=\"done two\"><div><strong>{}</strong> {}<small class=\"soft\">{}</small></div>{}</li>",
-        object.id(),
+        list.noun().equals("storage") && object.state() != ObjectState.TO_CREATE
+            ? Html.of("<a href=\"{}{}\">{}</a>", StoragePage.PATH, object.id(), object.id())
+            : Html.of("{}", object.id()),
         switch (object.state()) {
           case IN_SYNC -> new Html("<span class=\"soft\">in sync</span>");
           case UNDECLARED -> new Html("<span class=\"soft\">not declared</span>");

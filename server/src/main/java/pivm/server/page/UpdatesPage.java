@@ -4,11 +4,12 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.UpdateStatus.LastUpdate;
+import pivm.engine.report.UpdateStatus.NodeUpdates;
+import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.UpdatesView;
-import pivm.server.service.UpdatesView.Node;
-import pivm.server.service.UpdatesView.Result;
 
 /** Updates of nodes and containers. */
 public final class UpdatesPage {
@@ -20,8 +21,8 @@ public final class UpdatesPage {
           "<header class=\"lead\"><h1>You don’t have permission to see the nodes’"
               + " updates</h1><p>This requires <code>Sys.Audit</code> on the nodes. A container’s updates are listed in that container’s history.</p></header>");
     }
-    long bad = seen.containers().stream().filter(one -> !one.good()).count();
-    long good = seen.containers().size() - bad;
+    long bad = seen.guests().stream().filter(one -> !one.good()).count();
+    long good = seen.guests().size() - bad;
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>Nodes are updated one at a time: the next update only starts once the previous node is back online, healthy and part of the quorum.</p></header>
@@ -30,7 +31,7 @@ public final class UpdatesPage {
         <div class="split later"><section><h2>{}</h2>{}
         {}</section>
         <aside class="stack facts"><section><h2>Next node update</h2><p>{}</p></section><section><h2>Next container update</h2><p>{}</p></section>
-        <section><h2>Packages on hold</h2><p>{}</p></section></aside></div>
+        <section><h2>Packages on hold</h2><p>{}</p></section><section><h2>Waiting in guests</h2>{}</section></aside></div>
         """,
         title(seen.nodes()),
         Html.all(seen.nodes().stream().map(UpdatesPage::node).toList()),
@@ -40,10 +41,10 @@ public final class UpdatesPage {
                 "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
                     + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_NODES, "", "")))),
-        seen.containers().isEmpty()
-            ? "Containers"
-            : "Containers: " + good + " of " + seen.containers().size() + " updated successfully",
-        results(seen.containers()),
+        seen.guests().isEmpty()
+            ? "Guests"
+            : "Guests: " + good + " of " + seen.guests().size() + " updated successfully",
+        results(seen.guests()),
         Html.when(
             seen.containersToo(),
             Html.of(
@@ -52,14 +53,15 @@ public final class UpdatesPage {
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, "", "")))),
         next(seen.nodesNext()),
         next(seen.containersNext()),
-        seen.held().isEmpty() ? "none" : String.join(", ", seen.held()));
+        seen.held().isEmpty() ? "none" : String.join(", ", seen.held()),
+        waiting(seen.waiting()));
   }
 
-  private static String title(List<Node> nodes) {
+  private static String title(List<NodeUpdates> nodes) {
     long waiting = nodes.stream().filter(node -> !node.packages().isEmpty()).count();
-    long kernels = nodes.stream().filter(Node::kernel).count();
+    long kernels = nodes.stream().filter(NodeUpdates::kernel).count();
     if (waiting == 0) {
-      return nodes.stream().allMatch(Node::known)
+      return nodes.stream().allMatch(NodeUpdates::known)
           ? "No node has pending updates"
           : "Updates of nodes";
     }
@@ -73,7 +75,7 @@ public final class UpdatesPage {
     return at == null ? "not scheduled" : MomentText.next(at) + ", if the timer is enabled";
   }
 
-  private static Html node(Node node) {
+  private static Html node(NodeUpdates node) {
     List<String> packages = node.packages();
     String which =
         String.join(", ", packages.stream().limit(SHOWN).toList())
@@ -94,16 +96,16 @@ public final class UpdatesPage {
             : "Last " + MomentText.past(node.at()) + ": " + node.last());
   }
 
-  private static Html results(List<Result> all) {
+  private static Html results(List<LastUpdate> all) {
     if (all.isEmpty()) {
-      return new Html("<p class=\"soft\">PIVM hasn’t updated any containers yet.</p>");
+      return new Html("<p class=\"soft\">PIVM hasn’t updated any guests yet.</p>");
     }
     return Html.of(
         "<ul class=\"list after\">{}</ul>",
         Html.all(all.stream().map(UpdatesPage::result).toList()));
   }
 
-  private static Html result(Result one) {
+  private static Html result(LastUpdate one) {
     return Html.of(
         "<li class=\"patch\">{}<a href=\"/guests/{}\"><strong>{}</strong></a><span"
             + " class=\"soft\">{}</span><span>{} <span class=\"soft\">{}</span></span>{}</li>",
@@ -113,7 +115,7 @@ public final class UpdatesPage {
         one.node(),
         one.what(),
         MomentText.past(one.at()),
-        one.good()
+        one.good() || !one.container()
             ? Html.NONE
             : Html.of(
                 "<span class=\"slim\"><a class=\"button\" href=\"{}\">Try again</a></span>",
@@ -121,4 +123,25 @@ public final class UpdatesPage {
   }
 
   private UpdatesPage() {}
+
+  private static Html waiting(@Nullable List<WaitingUpdates> guests) {
+    if (guests == null) {
+      return new Html("<p>Asking the guests …</p>");
+    }
+    long unknown = guests.stream().filter(one -> !one.unknown().isEmpty()).count();
+    List<WaitingUpdates> behind = guests.stream().filter(one -> one.packages() > 0).toList();
+    return Html.of(
+        "{}<p class=\"soft\">{} up to date by their own package lists, {} not counted</p>",
+        Html.all(
+            behind.stream()
+                .map(one ->
+                    Html.of(
+                        "<p><a href=\"/guests/{}\">{}</a>: {}</p>",
+                        one.vmid(),
+                        one.name(),
+                        one.words()))
+                .toList()),
+        guests.size() - behind.size() - unknown,
+        unknown);
+  }
 }

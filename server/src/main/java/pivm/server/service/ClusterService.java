@@ -1,6 +1,7 @@
 package pivm.server.service;
 
 import java.util.List;
+import pivm.engine.report.StorageContent;
 
 /**
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
@@ -94,6 +95,9 @@ public interface ClusterService {
 
   /** Returns the storages, pools, backup jobs and other datacenter objects. */
   DatacenterView datacenter(LoggedInUser visitor);
+
+  /** Returns the volumes on a storage. */
+  StorageContent storage(LoggedInUser visitor, String name);
 
   NetworksView networks(LoggedInUser visitor);
 

@@ -24,6 +24,7 @@ import pivm.server.page.PlanPage;
 import pivm.server.page.ProposalsPage;
 import pivm.server.page.RehearsalPage;
 import pivm.server.page.RunPage;
+import pivm.server.page.StoragePage;
 import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
@@ -105,6 +106,11 @@ record PageViews(ClusterService service) {
         }
         if (MaintenanceForms.serves(path)) {
           yield new MaintenanceForms(service).page(path, visitor, frame);
+        }
+        if (path.startsWith(StoragePage.PATH)) {
+          String name = path.substring(StoragePage.PATH.length());
+          yield frame.page(
+              "/backups", "Storage " + name, StoragePage.of(service.storage(visitor, name)));
         }
         if (path.startsWith(NODES)) {
           String node = path.substring(NODES.length());

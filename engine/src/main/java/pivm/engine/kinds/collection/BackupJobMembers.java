@@ -20,6 +20,10 @@ import pivm.engine.model.manifest.Setting;
  */
 public final class BackupJobMembers {
 
+  /** Explains what removing {@code backup_job} from a guest's entry doesn't do. */
+  public static final String STILL_LISTED =
+      "the entry has no backup_job, but a job that selects the guest by VMID, by pool or with all still backs it up. To end that, change the job's vmid or exclude.";
+
   /** Returns the guests whose entries name a backup job, grouped by the job's id. */
   public static SortedMap<String, List<DesiredGuest>> named(DesiredState guests) {
     var named = new TreeMap<String, List<DesiredGuest>>();

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -27,6 +28,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.TextTable;
+import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
@@ -196,6 +198,33 @@ public final class ContainerPatching {
     public SortedMap<Integer, String> left() {
       return new TreeMap<>(left);
     }
+  }
+
+  /** Asks running guests for the number of their upgradable packages. */
+  public List<WaitingUpdates> waiting(
+      AgentShell agent, List<ObservedGuest> running, AccessRights rights)
+      throws InterruptedException {
+    var found = new ContainerProbe(shell, agent).ask(running, rights, _ -> true);
+    return running.stream().map(guest -> waiting(guest, found.get(guest.vmid()))).toList();
+  }
+
+  private static WaitingUpdates waiting(
+      ObservedGuest guest, ContainerProbe.@Nullable ProbeResult found) {
+    boolean container = guest.type() == GuestType.LXC;
+    String unknown =
+        switch (found) {
+          case null ->
+              container
+                  ? "this needs PIVM on a node"
+                  : "this needs the privilege VM.GuestAgent.Unrestricted";
+          case ContainerProbe.ProbeResult.Running system ->
+              system.manager().equals("apt") ? "" : "only apt's packages are counted";
+          case ContainerProbe.ProbeResult.Windows _ -> "it runs Windows";
+          case ContainerProbe.ProbeResult.Unknown _ ->
+              container ? "it didn't answer" : "no guest agent answered";
+        };
+    int packages = found instanceof ContainerProbe.ProbeResult.Running system ? system.newer() : 0;
+    return new WaitingUpdates(guest.vmid(), guest.name(), packages, unknown);
   }
 
   /** Deletes logs that are older than the retention period set in the manifest. */

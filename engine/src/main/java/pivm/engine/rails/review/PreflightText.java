@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.rails.Preflight;
@@ -24,6 +25,13 @@ public final class PreflightText {
    * @param now the time from which ages are calculated
    */
   public static List<String> lines(Preflight check, Instant now) {
+    return lines(check, now, name -> name);
+  }
+
+  /**
+   * @param names formats the name of a service, which comes from inside the guest
+   */
+  public static List<String> lines(Preflight check, Instant now, UnaryOperator<String> names) {
     List<String> lines = new ArrayList<>();
     boolean running = check.power() == PowerState.RUNNING;
     lines.add("Pre-flight check of " + check.subject() + " on " + check.node());
@@ -31,7 +39,12 @@ public final class PreflightText {
     line(lines, "uptime", running ? SpelledNumbers.age(check.uptime()) : "does not run");
     line(lines, "load", load(check));
     line(lines, "addresses", words(check.addresses(), "none"));
-    line(lines, "services", words(check.services(), "none running"));
+    line(
+        lines,
+        "services",
+        check.services() instanceof Preflight.Reading.Known(var all) && !all.isEmpty()
+            ? String.join(", ", all.stream().map(names).toList())
+            : words(check.services(), "none running"));
     line(lines, "ports", words(check.ports(), "none"));
     if (check.disks().isEmpty()) {
       line(lines, "disks", "none");

@@ -1,0 +1,216 @@
+package pivm.engine.report;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+
+/**
+ * The volumes on a storage, and whether guests use them.
+ *
+ * @param unread the nodes on which the storage can't be listed
+ */
+public record StorageContent(String storage, List<Item> items, List<String> unread) {
+  private static final Map<String, String> KINDS =
+      Map.of(
+          "images",
+          "disk",
+          "rootdir",
+          "disk",
+          "vztmpl",
+          "template",
+          "iso",
+          "ISO image",
+          "import",
+          "image");
+
+  /** Whether a guest needs a volume. */
+  public enum Use {
+    /** No guest's configuration or snapshot names the disk. */
+    ORPHANED("orphaned"),
+    /** The disk is detached, but still listed in its guest's configuration. */
+    UNUSED("unused disk"),
+    /** The guest is on another node, so this is a replica or the remainder of a move. */
+    COPY("replica or leftover"),
+    SNAPSHOT("in a snapshot"),
+    IN_USE("in use"),
+    /** Something that might use the disk can't be read, or is being changed. */
+    UNKNOWN("unknown"),
+    /** The volume isn't a disk. */
+    FILE("");
+
+    private final String words;
+
+    Use(String words) {
+      this.words = words;
+    }
+
+    public String words() {
+      return words;
+    }
+
+    /** True if no guest runs on the volume, and no snapshot needs it. */
+    public boolean isSpare() {
+      return this == ORPHANED || this == UNUSED;
+    }
+  }
+
+  /**
+   * A volume.
+   *
+   * @param size the nominal size in bytes
+   * @param node empty on a shared storage
+   * @param vmid the guest that it is named after; 0 for none
+   * @param guest that guest in words; empty for none
+   */
+  public record Item(
+      String volume,
+      String kind,
+      long size,
+      String node,
+      int vmid,
+      String guest,
+      Use use,
+      @Nullable Instant since) {}
+
+  public StorageContent {
+    items = List.copyOf(items);
+    unread = List.copyOf(unread);
+  }
+
+  /**
+   * @param seen an inventory with the storage's volumes, and the volumes that guests use
+   */
+  public static StorageContent of(String storage, Inventory seen) {
+    List<Item> items = new ArrayList<>();
+    List<String> unread = new ArrayList<>();
+    for (StoragePlace place : StoragePlace.of(seen)) {
+      if (place.storage().id().equals(storage)) {
+        var volumes = place.storage().volumes().get(place.node());
+        if (volumes == null) {
+          unread.add(place.node());
+          continue;
+        }
+        String node = place.storage().shared() ? "" : place.node();
+        volumes.values().stream()
+            .sorted(Comparator.comparing(Storage.Volume::content).thenComparing(Storage.Volume::id))
+            .forEach(volume -> items.add(item(volume, node, seen)));
+      }
+    }
+    return new StorageContent(storage, items, unread);
+  }
+
+  /** Returns the usual word for one of Proxmox's content types. */
+  public static String kind(String content) {
+    return KINDS.getOrDefault(content, content.equals("snippets") ? "snippet" : content);
+  }
+
+  private static Item item(Storage.Volume volume, String node, Inventory seen) {
+    int vmid = volume.owner() == null ? 0 : volume.owner();
+    ObservedGuest guest = seen.guest(vmid);
+    return new Item(
+        volume.id(),
+        kind(volume.content()),
+        volume.size(),
+        node,
+        vmid,
+        guest != null
+            ? guest.subject()
+            : vmid == 0 ? "" : vmid + (seen.wouldShow(vmid) ? ", gone" : ""),
+        kind(volume.content()).equals("disk") ? use(volume.id(), vmid, node, seen) : Use.FILE,
+        volume.created() == 0 ? null : Instant.ofEpochSecond(volume.created()));
+  }
+
+  private static Use use(String volume, int vmid, String node, Inventory seen) {
+    VolumeUses all = seen.uses();
+    if (all == null) {
+      return Use.UNKNOWN;
+    }
+    List<VolumeUses.Use> uses = all.uses().stream().filter(use -> use.names(volume)).toList();
+    // Proxmox numbers the disks on each storage separately, so the name alone is ambiguous.
+    String prefix = volume.substring(0, volume.indexOf(':') + 1);
+    List<VolumeUses.Use> own =
+        uses.stream()
+            .filter(use -> use.volume().startsWith(prefix) || use.volume().startsWith("/"))
+            .toList();
+    if (own.isEmpty()) {
+      ObservedGuest guest = seen.guest(vmid);
+      boolean certain =
+          all.unread().isEmpty()
+              && seen.wouldShow(vmid)
+              && !VolumeUses.volumes("", volume).isEmpty()
+              && (guest == null || guest.lock() == null)
+              && uses.stream().noneMatch(use -> mayBeAlias(use.volume(), seen));
+      return certain ? Use.ORPHANED : Use.UNKNOWN;
+    }
+    List<VolumeUses.Use> here =
+        own.stream().filter(use -> node.isEmpty() || use.node().equals(node)).toList();
+    if (here.isEmpty()) {
+      return Use.COPY;
+    }
+    List<VolumeUses.Use> attached =
+        here.stream().filter(use -> !GuestDisk.isUnused(use.key())).toList();
+    if (attached.isEmpty()) {
+      return Use.UNUSED;
+    }
+    return attached.stream().anyMatch(use -> use.section().isEmpty()) ? Use.IN_USE : Use.SNAPSHOT;
+  }
+
+  /**
+   * True if a disk of the same name on another storage might be the same data. Two storages can
+   * lead to one directory or pool, but only if they have the same type.
+   */
+  private static boolean mayBeAlias(String other, Inventory seen) {
+    Storage storage = seen.storage(other.substring(0, Math.max(0, other.indexOf(':'))));
+    return storage == null
+        || seen.storages().values().stream()
+                .filter(one -> one.type().equals(storage.type()))
+                .count()
+            > 1;
+  }
+
+  /** Leaves out the volumes of guests that a reader may not see. */
+  public StorageContent seenBy(IntPredicate guests) {
+    return new StorageContent(
+        storage,
+        items.stream().filter(item -> item.vmid() == 0 || guests.test(item.vmid())).toList(),
+        unread);
+  }
+
+  /** Keeps the volumes on one node; all of them if the storage is shared. */
+  public StorageContent on(String node) {
+    return new StorageContent(
+        storage,
+        items.stream().filter(item -> item.node().isEmpty() || item.node().equals(node)).toList(),
+        unread.stream().filter(node::equals).toList());
+  }
+
+  /** Says how much the orphaned volumes and unused disks take; empty if there are none. */
+  public String spare() {
+    List<Item> spare = items.stream().filter(item -> item.use().isSpare()).toList();
+    return spare.isEmpty()
+        ? ""
+        : CountedNouns.of(spare.size(), "disk is", "disks are")
+            + " orphaned or unused, with up to "
+            + SpelledNumbers.roughly(spare.stream().mapToLong(Item::size).sum())
+            + ".";
+  }
+
+  /** Says where the listing is incomplete; empty if it is complete. */
+  public String gap() {
+    return unread.isEmpty()
+        ? ""
+        : "the content of " + storage + " could not be read on " + String.join(", ", unread) + ".";
+  }
+}

@@ -1,0 +1,44 @@
+package pivm.server.page;
+
+import java.time.Instant;
+import java.util.Comparator;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.report.StorageContent;
+import pivm.engine.report.StorageContent.Item;
+
+/** Lists the volumes on a storage, starting with those that no guest uses. */
+public final class StoragePage {
+  public static final String PATH = "/storages/";
+
+  public static Html of(StorageContent content) {
+    return Html.of(
+        """
+        <header class="lead"><h1>Storage {}</h1><p>{} {}</p></header>
+        <section class="slide" tabindex="0" aria-label="Volumes"><table class="images"><thead><tr><th scope="col">Volume</th><th scope="col">Size</th><th scope="col">Node</th><th scope="col">Guest</th><th scope="col">Use</th><th scope="col">Since</th></tr></thead><tbody>{}</tbody></table></section>
+        """,
+        content.storage(),
+        CountedNouns.of(content.items().size(), "volume") + ". " + content.spare(),
+        content.gap().isEmpty() ? "" : "Warning: " + content.gap(),
+        Html.all(
+            content.items().stream()
+                .sorted(Comparator.comparing(Item::use))
+                .map(StoragePage::row)
+                .toList()));
+  }
+
+  private static Html row(Item item) {
+    Instant since = item.since();
+    return Html.of(
+        "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td><td>{}</td><td{}>{}</td><td>{}</td></tr>",
+        item.volume(),
+        SpelledNumbers.roughly(item.size()),
+        item.node(),
+        item.guest(),
+        Html.when(item.use().isSpare(), new Html(" class=\"stir\"")),
+        item.use() == StorageContent.Use.FILE ? item.kind() : item.use().words(),
+        since == null ? "" : MomentText.past(since));
+  }
+
+  private StoragePage() {}
+}
