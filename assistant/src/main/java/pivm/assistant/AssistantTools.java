@@ -62,7 +62,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     this.workspace = workspace;
     this.version = version;
     this.time = time;
-    this.runs = new PlanRuns(time);
+    this.runs = new PlanRuns();
   }
 
   @Override
@@ -229,8 +229,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
 
   /** Returns the number of finished steps of a plan; -1 if this process isn't running it. */
   int done(String plan) {
-    Integer done = runs.done(plan);
-    return done == null ? -1 : done;
+    PlanRuns.Status status = runs.status(plan);
+    return status == null ? -1 : status.done();
   }
 
   /** Waits until all started runs have finished. */

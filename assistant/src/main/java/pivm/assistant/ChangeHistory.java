@@ -13,9 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.run.activity.ActivityEntry;
@@ -102,7 +101,7 @@ final class ChangeHistory {
 
   /** Adds an applied plan that only changed manifests. */
   void add(PlanRecord plan) {
-    String description = UntrustedText.change(PlanTopic.words(plan), context.seen());
+    String description = UntrustedText.change(plan.words(), context.seen());
     add(plan.at(), describeActors(plan.by(), plan.approver()), "manifests, " + description);
   }
 

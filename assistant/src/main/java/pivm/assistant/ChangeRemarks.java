@@ -56,6 +56,10 @@ record ChangeRemarks(PlanningResult planned) {
           || steps.stream().anyMatch(ChangeRemarks::makesGuest)) {
         remarks.addAll(change.notes());
         remarks.addAll(keys(vmid));
+      } else {
+        change.marked().stream()
+            .filter(note -> note.marks().contains(MarkedNote.Mark.MANUAL_CHANGE))
+            .forEach(note -> remarks.add(note.text()));
       }
       String backup = restored(change);
       if (backup != null && change.action() == ChangeAction.CHANGE) {

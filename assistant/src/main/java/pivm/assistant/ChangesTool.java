@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.OwnSnapshot;
@@ -58,7 +58,7 @@ record ChangesTool(ToolContext context) {
     new PlanRecords(context.store())
         .assistantPlans().stream()
             .filter(plan -> plan.state() == PlanRecord.State.DONE && plan.run().isEmpty())
-            .filter(plan -> plan.resolved().has("changes") && !plan.at().isBefore(from))
+            .filter(plan -> !plan.order().edits().isEmpty() && !plan.at().isBefore(from))
             .forEach(history::add);
     List<String> gaps = new ArrayList<>(all.gaps());
     try {

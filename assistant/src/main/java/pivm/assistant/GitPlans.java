@@ -8,12 +8,12 @@ import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.order.ScheduleNotes;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
@@ -35,7 +35,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
    * @param planned VMIDs that other plans use
    * @param user the user on whose behalf the assistant acts
    */
-  ToolAnswer propose(Json.Obj arguments, Set<Integer> planned, UserRights user)
+  ToolAnswer propose(Order asked, Set<Integer> planned, UserRights user)
       throws InterruptedException {
     Workspace settings = FollowedManifests.settings(context.workspace());
     if (settings == null) {
@@ -51,19 +51,19 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
     }
     var git = new GitPlanRecords(settings, records, caller, time);
     try (var newest = new ToolContext(git.newest(), caller)) {
-      Json.Obj resolved = new RequestCompletion(newest, planned).changes(arguments);
+      Order resolved = new RequestCompletion(newest, planned).changes(asked);
       String against = user.declaring(resolved);
       if (!against.isEmpty()) {
         return PlanTools.right(against + " Nothing was proposed. Tell the user.");
       }
-      GitPlanRecords.Proposed proposed = git.propose(arguments, resolved);
+      GitPlanRecords.Proposed proposed = git.propose(asked, resolved);
       List<String> lines = new ArrayList<>(ToolPlanText.of(proposed));
-      lines.addAll(lines.size() - 1, context.schedules().timers(ScheduleNotes.kinds(resolved)));
+      lines.addAll(lines.size() - 1, context.schedules().timers(resolved.kinds()));
       return ToolAnswer.of(lines)
           .with(
               PlanData.with(
                   data(proposed.planRecord(), "proposed", Needs.PERSON),
-                  proposed.planned(),
+                  proposed.planned() == null ? List.of() : List.of(proposed.planned()),
                   proposed.lines()));
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {

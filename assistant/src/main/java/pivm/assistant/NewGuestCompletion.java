@@ -17,6 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.manager.FoundImage;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.GuestLikeness;
@@ -61,13 +63,12 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
           Map.entry("dns", "unbound"));
 
   /** Returns the changes that create the guest and fetch its image. */
-  List<Json> created(Json.Obj change) {
+  List<Edit> created(Edit change) {
     SequencedMap<String, String> set = new LinkedHashMap<>();
-    for (Json word : change.list("set")) {
-      String text = String.valueOf(word.asText());
+    for (String text : change.set()) {
       int equals = text.indexOf('=');
       if (equals < 1) {
-        throw RequestCompletion.refused(UntrustedText.value(text) + " is not FIELD=VALUE.");
+        throw Order.refused(UntrustedText.value(text) + " is not FIELD=VALUE.");
       }
       set.put(text.substring(0, equals), text.substring(equals + 1));
     }
@@ -76,30 +77,29 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
       // Guests created by assistants are named after the service that they provide.
       String other = set.putIfAbsent(SERVICE, service(called));
       if (other != null && !other.equals(service(called))) {
-        throw RequestCompletion.refused(NAMING + "leave out either name or service.");
+        throw Order.refused(NAMING + "leave out either name or service.");
       }
     }
     boolean placed =
         !Collections.disjoint(set.keySet(), List.of("node", "node_policy", "storage", "net0"));
     DesiredGuest model = copy(set);
-    String id = change.text("id", "");
+    String id = change.id();
     int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
     if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
-      throw RequestCompletion.refused(
+      throw Order.refused(
           "The id of a new guest must be a VMID. Leave it out to get the next free one.");
     }
     if (context.seen().guest(vmid) != null) {
-      throw RequestCompletion.refused(
-          "VMID " + vmid + " is taken. Leave out id to get the next free one.");
+      throw Order.refused("VMID " + vmid + " is taken. Leave out id to get the next free one.");
     }
     String service = set.getOrDefault(SERVICE, "guest");
     if (!service.matches("[a-z][a-z0-9-]{0,30}")) {
-      throw RequestCompletion.refused(
+      throw Order.refused(
           NAMING + "write service=WORD, such as web, with letters, digits and dashes.");
     }
     String hostname = set.get("hostname");
     if (hostname != null && !AutoName.isRight(hostname, vmid)) {
-      throw RequestCompletion.refused(
+      throw Order.refused(
           NAMING
               + "write service="
               + UntrustedText.value(service(hostname))
@@ -113,7 +113,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     }
     GuestType type = set.get("type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
     set.putIfAbsent("hostname", AutoName.of(service, vmid));
-    List<Json> all = new ArrayList<>();
+    List<Edit> all = new ArrayList<>();
     if (!set.containsKey("template") && !defaults.containsKey("template")) {
       FoundImage found = context.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
       set.put("template", found.volume());
@@ -137,24 +137,17 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     set.remove(SERVICE);
     set.remove(IMAGE);
     partsLast(set);
-    List<Json> words = new ArrayList<>();
-    set.forEach((name, value) -> words.add(Json.of(name + "=" + value)));
-    Json.Builder creation =
-        Json.object()
-            .put("action", "create")
-            .put("kind", "guest")
-            .put("id", String.valueOf(vmid))
-            .put("set", Json.array(words));
+    List<String> words = new ArrayList<>();
+    set.forEach((name, value) -> words.add(name + "=" + value));
     String name = PACKAGES.get(service);
-    if (name != null
-        && !set.containsKey("setup.packages")
-        && context.manager().connection().hasRoot()) {
-      creation.put("packages", Json.array(List.of(Json.of(name))));
-      if (service.equals("web")) {
-        creation.put("port", 80);
-      }
-    }
-    all.add(creation.build());
+    List<String> packages =
+        name != null
+                && !set.containsKey("setup.packages")
+                && context.manager().connection().hasRoot()
+            ? List.of(name)
+            : List.of();
+    int port = !packages.isEmpty() && service.equals("web") ? 80 : 0;
+    all.add(new Edit(Edit.Verb.CREATE, Edit.GUEST, String.valueOf(vmid), words, packages, port));
     return all;
   }
 
@@ -179,8 +172,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     }
     DesiredGuest model = context.manager().declared().guests().guest(context.manager().guest(like));
     if (model == null) {
-      throw RequestCompletion.refused(
-          "like requires a guest that is in git; add it with update_git.");
+      throw Order.refused("like requires a guest that is in git; add it with update_git.");
     }
     Map<String, String> fields = GuestLikeness.of(model);
     if (set.containsKey(IMAGE)) {
@@ -204,14 +196,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     }
   }
 
-  private static Json.Obj image(Json.Obj declaration) {
+  private static Edit image(Json.Obj declaration) {
     var image = ManifestChange.AddImage.of(declaration);
-    return Json.object()
-        .put("action", "create")
-        .put("kind", "image")
-        .put("id", image.os())
-        .put("set", Json.array(image.fields().stream().map(Json::of).toList()))
-        .build();
+    return new Edit(Edit.Verb.CREATE, "image", image.os(), image.fields());
   }
 
   /** Adds required fields that the defaults don't contain. */
@@ -250,7 +237,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   private int free() {
     var seen = context.seen();
     if (!seen.rights().everything() && !seen.rights().has("/vms", "VM.Audit")) {
-      throw RequestCompletion.refused(
+      throw Order.refused(
           "This account can't see every guest, so a free VMID can't be determined.");
     }
     var taken = new TreeSet<>(seen.guests().keySet());

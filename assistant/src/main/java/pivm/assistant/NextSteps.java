@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.order.LaterStart;
-import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanNotes;
-import pivm.engine.manager.order.ScheduleNotes;
+import pivm.engine.manager.order.Task;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /** Builds the notes and suggested next steps that are shown after a plan. */
 record NextSteps(ToolContext context) {
@@ -22,11 +22,10 @@ record NextSteps(ToolContext context) {
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
   /** Returns the notes to show before a plan is applied; usually empty. */
-  List<String> planned(PlanDraft draft) {
-    Json.Obj resolved = draft.resolved();
+  List<String> planned(OrderDraft draft) {
+    Order order = draft.order();
     List<String> lines = new ArrayList<>();
-    String task = resolved.text("task", "");
-    if (task.equals("restore")) {
+    if (order.is(Action.RESTORE)) {
       lines.add(
           "To keep the guest unchanged and restore the backup as a separate copy, use"
               + " restore_copy.");
@@ -39,24 +38,28 @@ record NextSteps(ToolContext context) {
           "To include the running VMs this time only, plan again with the targets all and all_vms.");
     }
     lines.addAll(PlanNotes.of(draft, note -> UntrustedText.sentence(note, context.seen())));
-    if (task.equals("update")
-        && LaterStart.of(resolved) == null
-        && resolved.list("targets").stream()
-            .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
+    Task task = order.task();
+    if (task != null
+        && task.action() == Action.UPDATE
+        && order.start() == null
+        && task.targets().stream().anyMatch(EVERYTHING::contains)) {
       lines.add("It starts when it is applied. To start it later, plan it with at.");
     }
-    lines.addAll(always(resolved));
+    lines.addAll(wayBack(order));
     return lines;
   }
 
   /** Returns the notes to show after a plan has been applied; usually empty. */
-  List<String> done(Json.Obj resolved) throws InterruptedException {
+  List<String> done(List<Order> orders) throws InterruptedException {
     List<String> lines = new ArrayList<>();
-    if (resolved.text("task", "").equals("empty_node")) {
-      lines.addAll(switchingOff(resolved));
+    for (Order order : orders) {
+      Task task = order.task();
+      if (task != null && task.action() == Action.EMPTY_NODE) {
+        lines.addAll(switchingOff(task.nodes().getFirst()));
+      }
+      lines.addAll(context.schedules().timers(order.kinds()));
+      lines.addAll(wayBack(order));
     }
-    lines.addAll(context.schedules().timers(ScheduleNotes.kinds(resolved)));
-    lines.addAll(always(resolved));
     return lines;
   }
 
@@ -69,9 +72,7 @@ record NextSteps(ToolContext context) {
   }
 
   /** Says whether an emptied node can be switched off now, and if not, why. */
-  private List<String> switchingOff(Json.Obj resolved) throws InterruptedException {
-    String node =
-        String.valueOf(resolved.list("targets").getFirst().asText()).replaceFirst("^node:", "");
+  private List<String> switchingOff(String node) throws InterruptedException {
     try {
       MaintenanceForecast now =
           context
@@ -88,29 +89,17 @@ record NextSteps(ToolContext context) {
     }
   }
 
-  private List<String> always(Json.Obj resolved) {
-    List<String> lines = new ArrayList<>();
-    String name = UntrustedText.value(resolved.text("name", ""));
-    switch (resolved.text("task", "")) {
-      case "snapshot" ->
-          lines.add(
-              "To roll back and lose all later changes: plan_task roll_back, to "
-                  + name
-                  + "; or in a shell: pivm rollback "
-                  + guest(resolved)
-                  + " --to "
-                  + name);
-      case "empty_node" ->
-          lines.add(
-              "It is out of service until plan_task bring_back_node, which moves the guests back.");
-      default -> {}
+  private static List<String> wayBack(Order order) {
+    Task task = order.task();
+    if (task == null) {
+      return List.of();
     }
-    return lines;
-  }
-
-  private static String guest(Json.Obj resolved) {
-    List<Json> targets = resolved.list("targets");
-    String first = targets.size() == 1 ? String.valueOf(targets.getFirst().asText()) : "";
-    return first.matches("[\\w.-]{1,32}") ? first : "GUEST";
+    String first = task.targets().size() == 1 ? task.targets().getFirst() : "";
+    String way =
+        task.action()
+            .wayBack(
+                first.matches("[\\w.-]{1,32}") ? first : "GUEST",
+                UntrustedText.value(task.detail()));
+    return way.isEmpty() ? List.of() : List.of(way);
   }
 }

@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.BackupSetup;
@@ -22,7 +24,6 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.report.NameList;
-import pivm.proxmox.json.Json;
 
 /**
  * Compares the tags, VLAN and backup job of each new guest with those of existing guests that
@@ -45,39 +46,35 @@ final class PeerNotes {
   }
 
   /** Returns the notes for the guests that a request creates. */
-  static List<String> of(Json.Obj resolved, PlanningResult planned) {
+  static List<String> of(Order order, PlanningResult planned) {
     List<DesiredGuest> created =
-        creations(resolved).stream()
-            .map(one -> planned.desired().guest(Integer.parseInt(one.text("id", "0"))))
+        creations(order).stream()
+            .map(one -> planned.desired().guest(one.guests().first()))
             .filter(Objects::nonNull)
             .toList();
     return created.stream().flatMap(guest -> of(guest, planned).stream()).toList();
   }
 
-  private static List<Json.Obj> creations(Json.Obj request) {
-    return request.get("changes").objects().stream()
-        .filter(
-            one -> one.text("action", "").equals("create") && one.text("kind", "").equals("guest"))
-        .toList();
+  private static List<Edit> creations(Order order) {
+    return order.edits().stream().filter(Edit::createsGuest).toList();
   }
 
   /**
    * Explains what {@code like=GUEST} doesn't copy, and warns if a new guest is placed on the same
    * node as its model.
    */
-  static List<String> twins(Json.Obj asked, Json.Obj resolved, PlanningResult planned) {
+  static List<String> twins(Order asked, Order order, PlanningResult planned) {
     var lines = new LinkedHashSet<String>();
-    List<Json.Obj> wanted = creations(asked);
-    List<Json.Obj> newGuests = creations(resolved);
+    List<Edit> wanted = creations(asked);
+    List<Edit> newGuests = creations(order);
     for (int i = 0; i < Math.min(wanted.size(), newGuests.size()); i++) {
-      List<String> set =
-          wanted.get(i).list("set").stream().map(one -> String.valueOf(one.asText())).toList();
+      List<String> set = wanted.get(i).set();
       if (set.stream().noneMatch(word -> word.startsWith(LIKE))) {
         continue;
       }
       lines.add(
           "like copies settings, not data. Static addresses become DHCP, unless you set new ones.");
-      int vmid = Integer.parseInt(newGuests.get(i).text("id", "0"));
+      int vmid = newGuests.get(i).guests().first();
       for (ObservedGuest model : planned.inventory().guests().values()) {
         if ((set.contains(LIKE + model.name()) || set.contains(LIKE + model.vmid()))
             && model.node().equals(node(vmid, planned))

@@ -1,10 +1,11 @@
 package pivm.assistant;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
@@ -46,22 +47,20 @@ final class PlanData {
   /**
    * Adds the effect of a plan.
    *
-   * @param planned null if only manifests change
+   * @param planned the plans for the cluster
    * @param manifests the lines removed from and added to the manifests
    */
-  static Json.Obj with(Json.Obj plan, @Nullable PlanningResult planned, List<String> manifests) {
-    List<Json.Obj> changes =
-        planned == null
-            ? List.of()
-            : ToolContext.report(planned).changes().stream()
-                .map(change -> change(change, planned.inventory()))
-                .toList();
-    List<Json> consequences =
-        planned == null
-            ? List.of()
-            : ConsequenceLine.of(planned.reviewed().consequences(), _ -> true).stream()
-                .map(one -> Json.of(UntrustedText.sentence(one.sentence(), planned.inventory())))
-                .toList();
+  static Json.Obj with(Json.Obj plan, List<PlanningResult> planned, List<String> manifests) {
+    List<Json.Obj> changes = new ArrayList<>();
+    List<Json> consequences = new ArrayList<>();
+    for (PlanningResult one : planned) {
+      ToolContext.report(one)
+          .changes()
+          .forEach(change -> changes.add(change(change, one.inventory())));
+      ConsequenceLine.of(one.reviewed().consequences(), _ -> true)
+          .forEach(line ->
+              consequences.add(Json.of(UntrustedText.sentence(line.sentence(), one.inventory()))));
+    }
     return (consequences.isEmpty() ? plan : plan.with("consequences", Json.array(consequences)))
         .with("changes", Json.array(changes))
         .with(

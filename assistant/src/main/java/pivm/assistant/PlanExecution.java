@@ -3,18 +3,17 @@ package pivm.assistant;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.order.LaterStart;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
-import pivm.engine.manager.order.RunObserver;
 import pivm.proxmox.TimeSource;
 
 /** Implements {@code apply_plan}, the only tool that changes a cluster. */
@@ -36,31 +35,24 @@ record PlanExecution(
     if (storedPlan.state() != State.OPEN) {
       return status.show(storedPlan.id(), storedPlan.state() != State.PROPOSED);
     }
-    if (LaterStart.of(storedPlan.resolved()) != null) {
+    if (storedPlan.order().start() != null) {
       return status.show(storedPlan.id(), false);
     }
-    PlanDraft draft;
-    try {
-      draft =
-          PlanDraft.of(
-              context.workspace().at(storedPlan.directory(), storedPlan.options()),
-              storedPlan.resolved(),
-              caller);
-    } catch (PivmException changed) {
-      String why = UntrustedText.sentence(String.join(" ", changed.lines()), context.seen());
-      return status.stale(storedPlan, why);
-    }
-    boolean begun = false;
-    try {
-      ToolAnswer refusal = refusal(draft, storedPlan);
-      if (refusal != null) {
-        return refusal;
+    if (runs.status(storedPlan.id()) == null) {
+      try (PlanDraft draft = PlanDraft.of(context.manager(), storedPlan)) {
+
+        ToolAnswer refusal = refusal(draft, storedPlan);
+        if (refusal != null) {
+          return refusal;
+        }
+      } catch (PivmException changed) {
+        if (changed.exit() == ExitCode.UNREACHABLE) {
+          throw changed;
+        }
+        String why = UntrustedText.sentence(String.join(" ", changed.lines()), context.seen());
+        return status.stale(storedPlan, why);
       }
-      begun = runs.begin(draft, storedPlan, records(), caller, RunObserver.none());
-    } finally {
-      if (!begun) {
-        draft.close();
-      }
+      runs.begin(context.workspace(), storedPlan, caller);
     }
     await(storedPlan.id());
     return status.show(storedPlan.id(), false);
@@ -68,12 +60,12 @@ record PlanExecution(
 
   private void await(String id) throws InterruptedException {
     int lastReported = -1;
-    for (Integer done = runs.done(id);
-        done != null && time.now().isBefore(end);
-        done = runs.done(id)) {
-      if (done != lastReported) {
-        lastReported = done;
-        callerRights.progress().done(done);
+    for (PlanRuns.Status now = runs.status(id);
+        now != null && time.now().isBefore(end);
+        now = runs.status(id)) {
+      if (now.done() != lastReported) {
+        lastReported = now.done();
+        callerRights.progress().done(lastReported);
       }
       runs.await(id, POLL_INTERVAL);
     }
@@ -82,8 +74,9 @@ record PlanExecution(
   /** Returns why a plan can't be applied now; null if it can. */
   private @Nullable ToolAnswer refusal(PlanDraft draft, PlanRecord storedPlan)
       throws InterruptedException {
-    if (!draft.isStill(storedPlan)) {
-      return status.stale(storedPlan, draft.whyChanged(storedPlan));
+    String changed = draft.whyChanged(storedPlan);
+    if (changed != null) {
+      return status.stale(storedPlan, changed);
     }
     ApprovalNeed verdict = verdict(draft, storedPlan);
     boolean involvesApproval = storedPlan.approved() || verdict.needs() == Needs.PERSON;
@@ -124,7 +117,7 @@ record PlanExecution(
     String lost =
         UserRights.lost(storedPlan, draft, context.manager().connection().proxmox(), time.now());
     if (lost != null) {
-      records().withdrawApproval(storedPlan.id());
+      records().withdrawApproval(storedPlan);
       return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");
     }
     return status.reassessApproval(draft, storedPlan);

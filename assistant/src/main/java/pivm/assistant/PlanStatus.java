@@ -4,19 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.model.action.Action;
+import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -66,7 +70,7 @@ final class PlanStatus {
         && storedPlan != null
         && time.now().isBefore(end)
         && ((storedPlan.state() == State.OPEN && !storedPlan.approved())
-            || runs.done(storedPlan.id()) != null)) {
+            || runs.status(storedPlan.id()) != null)) {
       time.sleep(POLL_INTERVAL);
       storedPlan = records.findAssistantPlan(id);
     }
@@ -75,7 +79,7 @@ final class PlanStatus {
     }
     String head = "Plan " + storedPlan.id() + ": ";
     return switch (storedPlan.state()) {
-      case OPEN -> waitsForItsTime(storedPlan) ? scheduled(storedPlan) : open(storedPlan);
+      case OPEN -> open(storedPlan, head);
       case RUNNING -> running(storedPlan, head);
       case DONE ->
           ToolAnswer.of(
@@ -83,7 +87,7 @@ final class PlanStatus {
                       + "done\n"
                       + storedPlan.resultText()
                       + new NextSteps(context)
-                          .done(storedPlan.resolved()).stream()
+                          .done(storedPlan.orders()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
                       + (canUndo(storedPlan) ? "\nUndo: plan_task undo " + storedPlan.id() : ""))
@@ -91,7 +95,9 @@ final class PlanStatus {
       case FAILED ->
           ToolAnswer.error(
                   head
-                      + "needs: retry, it was only partly applied\n"
+                      + (storedPlan.run().isEmpty()
+                          ? "needs: retry, it wasn't applied\n"
+                          : "needs: retry, it was only partly applied\n")
                       + UntrustedText.sentence(storedPlan.resultText(), context.seen())
                           .replace("↵", "\n")
                       + (storedPlan.run().isEmpty()
@@ -149,8 +155,8 @@ final class PlanStatus {
 
   private boolean canUndo(PlanRecord storedPlan) {
     // Undoing a snapshot would delete it instead of rolling back to it.
-    return !storedPlan.run().isEmpty()
-        && !storedPlan.resolved().text("task", "").equals("snapshot")
+    return storedPlan.progress().runs().size() == 1
+        && !storedPlan.order().is(Action.SNAPSHOT)
         && new History(context.store()).run(storedPlan.run()).map(this::canUndo).orElse(false);
   }
 
@@ -162,19 +168,22 @@ final class PlanStatus {
   }
 
   private ToolAnswer running(PlanRecord storedPlan, String head) throws InterruptedException {
-    Integer done = runs.done(storedPlan.id());
-    int total = runs.total(storedPlan.id());
+    PlanRuns.Status status = runs.status(storedPlan.id());
+    Integer done = status == null ? null : status.done();
+    int total = status == null ? 0 : status.total();
     // The run may have ended since the record was read.
     PlanRecord latest = done == null ? records.findAssistantPlan(storedPlan.id()) : null;
     if (latest != null && latest.state() != State.RUNNING) {
       return show(storedPlan.id(), false);
     }
     if (done == null
-        && LaterStart.of(storedPlan.resolved()) != null
+        && storedPlan.order().start() != null
         && context.manager().changing() != null) {
       return ToolAnswer.of(head + "running as scheduled").with(data(storedPlan, Needs.NOTHING));
     }
-    if (done == null && !storedPlan.resultText().isEmpty()) {
+    if (done == null
+        && storedPlan.order().is(Action.UPDATE)
+        && !storedPlan.resultText().isEmpty()) {
       return ToolAnswer.of(head + "running\n" + storedPlan.resultText())
           .with(data(storedPlan, Needs.NOTHING));
     }
@@ -196,26 +205,48 @@ final class PlanStatus {
             .with(data(storedPlan, Needs.NOTHING).with("steps_done", Json.of(done)));
   }
 
-  private ToolAnswer open(PlanRecord storedPlan) throws InterruptedException {
-    try (PlanDraft draft =
-        PlanDraft.of(
-            context.workspace().at(storedPlan.directory(), storedPlan.options()),
-            storedPlan.resolved(),
-            caller)) {
-      return draft.isStill(storedPlan)
-          ? shown(draft, storedPlan)
-          : stale(storedPlan, draft.whyChanged(storedPlan));
+  private ToolAnswer open(PlanRecord storedPlan, String head) throws InterruptedException {
+    PlanRuns.Status queued = runs.status(storedPlan.id());
+    if (queued != null) {
+      return ToolAnswer.of(
+              head
+                  + "queued"
+                  + (queued.waitsFor().isEmpty()
+                      ? ""
+                      : ", it waits " + PrintableText.line(queued.waitsFor()))
+                  + "\nIt continues without you. Tell the user; for the result: show_plan with wait.")
+          .with(PlanData.of(storedPlan, "running", Needs.NOTHING, ""));
+    }
+    // The run may have ended since the record was read.
+    if (!records.current(storedPlan).progress().equals(storedPlan.progress())) {
+      return show(storedPlan.id(), false);
+    }
+    String failure = runs.failure(storedPlan.id());
+    if (failure != null) {
+      return ToolAnswer.error(
+              head
+                  + "needs: retry\n"
+                  + PrintableText.line(failure)
+                  + "\nThe plan is still open; call apply_plan again.")
+          .with(data(storedPlan, Needs.RETRY));
+    }
+    if (waitsForItsTime(storedPlan)) {
+      return scheduled(storedPlan);
+    }
+    try (PlanDraft draft = PlanDraft.of(context.manager(), storedPlan)) {
+      String changed = draft.whyChanged(storedPlan);
+      return changed == null ? shown(draft, storedPlan) : stale(storedPlan, changed);
     }
   }
 
   private static boolean waitsForItsTime(PlanRecord storedPlan) {
     return storedPlan.state() == State.OPEN
         && storedPlan.approved()
-        && LaterStart.of(storedPlan.resolved()) != null;
+        && storedPlan.order().start() != null;
   }
 
   private ToolAnswer scheduled(PlanRecord storedPlan) {
-    if (!ScheduledPlans.includes(storedPlan)) {
+    if (!storedPlan.isScheduled()) {
       return ToolAnswer.of(
               "Plan " + storedPlan.id() + ": approved\n" + ScheduledPlans.NOT_AUTOMATIC)
           .with(data(storedPlan, Needs.PERSON));
@@ -224,9 +255,10 @@ final class PlanStatus {
             "Plan "
                 + storedPlan.id()
                 + ": approved and scheduled\n"
-                + ScheduledPlans.outlook(
-                    context.workspace().at(storedPlan.directory(), storedPlan.options()),
-                    storedPlan)
+                + (storedPlan.progress().done() == 0
+                    ? ""
+                    : storedPlan.resultText() + "\nNext: " + storedPlan.order().words() + ". ")
+                + ScheduledPlans.outlook(storedPlan.workspace(context.workspace()), storedPlan)
                 + (AssistantPolicy.of(records.store()).stopped()
                     ? " It won't start while assistants are stopped."
                     : "")
@@ -239,15 +271,8 @@ final class PlanStatus {
       return scheduled(storedPlan);
     }
     ApprovalNeed verdict = reassessApproval(draft, storedPlan);
-    records.recordNeeds(storedPlan.id(), verdict.needs());
-    PreparedPlan prepared = draft.prepared();
-    List<String> notes = new ArrayList<>();
-    if (prepared != null) {
-      notes.addAll(new PlacementWarnings(context).of(prepared.planned()));
-      notes.addAll(PeerNotes.of(draft.resolved(), prepared.planned()));
-      notes.addAll(PeerNotes.twins(storedPlan.asked(), draft.resolved(), prepared.planned()));
-    }
-    notes.addAll(new NextSteps(context).planned(draft));
+    records.recordNeeds(storedPlan, verdict.needs());
+    Function<OrderDraft, List<String>> notes = order -> notes(order, storedPlan);
     return new ToolAnswer(
         String.join(
             "\n",
@@ -256,8 +281,22 @@ final class PlanStatus {
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(storedPlan, verdict.needs()),
-            prepared == null ? null : prepared.planned(),
-            draft.lines()));
+            draft.prepared().stream().map(PreparedPlan::planned).toList(),
+            draft.orders().stream().flatMap(order -> order.lines().stream()).toList()));
+  }
+
+  private List<String> notes(OrderDraft draft, PlanRecord storedPlan) {
+    List<String> notes = new ArrayList<>();
+    PreparedPlan prepared = draft.prepared();
+    if (prepared != null) {
+      notes.addAll(new PlacementWarnings(context).of(prepared.planned()));
+      notes.addAll(PeerNotes.of(draft.order(), prepared.planned()));
+      if (draft.order().equals(storedPlan.orders().getLast())) {
+        notes.addAll(PeerNotes.twins(storedPlan.asked(), draft.order(), prepared.planned()));
+      }
+    }
+    notes.addAll(new NextSteps(context).planned(draft));
+    return notes;
   }
 
   Json.Obj data(PlanRecord storedPlan, Needs needs) {
@@ -275,8 +314,14 @@ final class PlanStatus {
    * missing permissions. Returns an empty string if an approval would be enough.
    */
   String outside(PlanDraft draft) {
-    String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);
-    return limit == null ? callerRights.user().against(draft) : limit;
+    AssistantPolicy policy = AssistantPolicy.of(records.store());
+    return draft.orders().stream()
+        .map(one ->
+            ApprovalNeed.outside(
+                policy, one.order(), one.prepared() == null ? null : one.prepared().planned()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseGet(() -> callerRights.user().against(draft));
   }
 
   /**
@@ -284,14 +329,15 @@ final class PlanStatus {
    * A person then has to approve the plan again.
    */
   ApprovalNeed reassessApproval(PlanDraft draft, PlanRecord storedPlan) {
-    if (ApprovalNeed.exceedsApproval(draft, storedPlan)) {
-      records.withdrawApproval(storedPlan.id());
+    ApprovalNeed need = draft.need(storedPlan);
+    if (need.exceedsApproval()) {
+      records.withdrawApproval(storedPlan);
     }
-    return ApprovalNeed.of(draft, storedPlan, records, time.now());
+    return need;
   }
 
   ToolAnswer stale(PlanRecord storedPlan, String why) throws InterruptedException {
-    if (!records.expire(storedPlan.id(), why)) {
+    if (!records.expire(storedPlan, why)) {
       // The plan was started or declined in the meantime.
       return show(storedPlan.id(), false);
     }

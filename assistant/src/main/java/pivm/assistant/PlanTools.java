@@ -7,27 +7,31 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
+import pivm.engine.manager.order.Task;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -38,6 +42,8 @@ final class PlanTools {
 
   private static final DateTimeFormatter MINUTE =
       DateTimeFormatter.ofPattern("yyyyMMdd_HHmm").withZone(ZoneOffset.UTC);
+
+  private static final int MOST_ORDERS = 10;
 
   private final ToolContext context;
   private final ManagerCaller caller;
@@ -80,28 +86,54 @@ final class PlanTools {
     return status.show(id, wait);
   }
 
-  private String by() {
-    return caller.actor().label();
-  }
-
   ToolAnswer change(Json.Obj arguments) throws InterruptedException {
-    PlanRecord same = same(arguments);
+    Order asked = OrderForm.read(arguments);
+    List<Order> before = before(arguments);
+    PlanRecord same = same(before, asked);
     GitSource source = context.manager().source();
     if (source != null && source.pauseAt(now()) == null) {
-      if (arguments.flag("one_by_one")) {
-        throw RequestCompletion.refused(
+      if (!before.isEmpty()) {
+        throw Order.refused(
+            "This cluster follows git, where a change is a proposal of its own. Leave out after.");
+      }
+      if (asked.options().oneByOne()) {
+        throw Order.refused(
             "This cluster follows git, which applies a whole commit at once. Plan one"
                 + " change per guest, and wait until it is applied before you plan the next.");
       }
       ToolAnswer refusal = refusal();
       return same != null
           ? status.show(same.id(), false)
-          : refusal != null ? refusal : git.propose(arguments, planned(), callerRights.user());
+          : refusal != null ? refusal : git.propose(asked, planned(), callerRights.user());
     }
     var completion = new RequestCompletion(context, planned());
     return plan(
-        arguments,
-        same == null ? completion.withFileSystems(completion.changes(arguments)) : same.resolved());
+        before,
+        asked,
+        same == null
+            ? completion.withFileSystems(completion.changes(asked))
+            : same.orders().getLast());
+  }
+
+  /** Returns the orders of the plan that a call extends; empty if it makes a plan of its own. */
+  private List<Order> before(Json.Obj arguments) {
+    String id = arguments.text("after");
+    if (id == null) {
+      return List.of();
+    }
+    PlanRecord earlier = records.findAssistantPlan(id);
+    if (earlier == null
+        || !status.isOwn(earlier)
+        || earlier.state() != State.OPEN
+        || earlier.approved()
+        || earlier.asked().request() != null) {
+      throw Order.refused(
+          "after: only an open plan of yours that isn't approved yet can be extended.");
+    }
+    if (earlier.orders().size() >= MOST_ORDERS) {
+      throw Order.refused("after: a plan has at most " + MOST_ORDERS + " parts.");
+    }
+    return earlier.orders();
   }
 
   /**
@@ -111,16 +143,10 @@ final class PlanTools {
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();
     for (PlanRecord one : records.assistantPlans()) {
-      one.resolved().get("changes").objects().stream()
-          .filter(change -> change.text("action", "").equals("remove"))
-          .flatMap(change -> Stream.of(change.text("id", "").split(",")))
-          .forEach(id -> planned.add((int) number(id)));
-      if (isOpen(one)) {
-        one.resolved().get("changes").objects().stream()
-            .filter(change -> change.text("kind", "").equals("guest"))
-            .filter(change -> change.text("action", "").equals("create"))
-            .forEach(change -> planned.add((int) number(change.text("id", ""))));
-      }
+      one.orders().stream()
+          .flatMap(order -> order.edits().stream())
+          .filter(edit -> edit.removesGuests() || (edit.createsGuest() && isOpen(one)))
+          .forEach(edit -> planned.addAll(edit.guests()));
     }
     return planned;
   }
@@ -129,19 +155,16 @@ final class PlanTools {
     return one.state() == State.OPEN || one.state() == State.PROPOSED;
   }
 
-  private static long number(String text) {
-    return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
-  }
-
   /**
    * Finds an open plan for the same request. On a cluster that follows git, the plan may belong to
    * another client.
    */
-  private @Nullable PlanRecord same(Json.Obj arguments) {
+  private @Nullable PlanRecord same(List<Order> before, Order asked) {
     return records.assistantPlans().stream()
         .filter(one ->
             one.state() == State.PROPOSED || (one.state() == State.OPEN && status.isOwn(one)))
-        .filter(one -> one.asked().equals(arguments))
+        .filter(one -> one.asked().equals(asked) && one.progress().done() == 0)
+        .filter(one -> one.orders().subList(0, one.orders().size() - 1).equals(before))
         .findFirst()
         .orElse(null);
   }
@@ -160,8 +183,7 @@ final class PlanTools {
         continue;
       }
       boolean done =
-          status.isOwn(storedPlan)
-              && records.expire(storedPlan.id(), "The assistant has withdrawn it.");
+          status.isOwn(storedPlan) && records.expire(storedPlan, "The assistant has withdrawn it.");
       lines.add(
           "Plan "
               + storedPlan.id()
@@ -180,75 +202,71 @@ final class PlanTools {
     if (arguments.text("task", "").equals("withdraw")) {
       return withdraw(arguments);
     }
-    if (arguments.has("as") && !arguments.text("task", "").equals("restore_copy")) {
-      throw RequestCompletion.refused("Only restore_copy accepts the \"as\" field.");
-    }
-    PlanRecord same = arguments.has("at") ? null : same(arguments);
-    if (same != null) {
-      return plan(arguments, same.resolved());
-    }
-    Json.Obj resolved =
-        switch (arguments.text("task", "")) {
-          case "snapshot" ->
-              arguments.with(
-                  "name", Json.of(arguments.text("to", "assistant_" + MINUTE.format(now()))));
-          case "restore", "restore_copy" -> dated(arguments);
-          case "roll_back" -> arguments.with("name", Json.of(snapshot(arguments)));
-          case "undo" -> arguments.with("targets", Json.array(runs(arguments)));
-          default -> arguments;
-        };
-    return plan(arguments, arguments.has("at") ? LaterStart.resolve(resolved, now()) : resolved);
-  }
-
-  /**
-   * Resolves the date of a restore, because the meaning of "yesterday" can change while a plan is
-   * waiting to be applied.
-   */
-  private Json.Obj dated(Json.Obj arguments) {
-    String date = arguments.text("to", "");
-    if (date.matches("(?i)|last|latest|last night")) {
-      return arguments;
-    }
-    if (date.contains(":backup/")) {
-      return arguments.with("backup", Json.of(date.strip()));
-    }
-    try {
-      return arguments.with(
-          "until", Json.of(BackupDate.end(date, now().atZone(ZoneId.systemDefault())).toString()));
-    } catch (IllegalArgumentException wrong) {
-      throw RequestCompletion.refused("to: " + wrong.getMessage() + ".");
-    }
-  }
-
-  /** Returns the given snapshot or, if none is given, the newest snapshot of the first guest. */
-  private String snapshot(Json.Obj arguments) throws InterruptedException {
-    if (arguments.has("to")) {
-      return arguments.text("to", "");
-    }
-    List<String> targets =
-        arguments.list("targets").stream().map(one -> String.valueOf(one.asText())).toList();
-    List<Snapshot> all = context.snapshots(context.manager().guests(targets).first());
-    return all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name();
-  }
-
-  /**
-   * Returns the runs named in the arguments. A run can also be identified by the id of its plan.
-   */
-  private List<Json> runs(Json.Obj arguments) {
-    List<Json> runs = new ArrayList<>();
-    for (Json target : arguments.list("targets")) {
-      if (target.equals(Json.of("last"))) {
-        for (Run run : new History(context.store()).latestFirst()) {
-          return List.of(Json.of(run.id()));
-        }
-        throw new PivmException(
-            ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet.");
+    Order asked = OrderForm.read(arguments);
+    Task task = Objects.requireNonNull(asked.task());
+    // "to" was always ignored where it meant nothing.
+    for (Parameter parameter : Parameter.values()) {
+      String field = parameter.field();
+      if (arguments.has(field) && !field.equals("to") && !TaskSchema.takes(task.action(), field)) {
+        throw Order.refused(
+            "Only " + TaskSchema.tasksWith(field) + " accepts the \"" + field + "\" field.");
       }
-      PlanRecord storedPlan = records.findAssistantPlan(String.valueOf(target.asText()));
-      runs.add(
-          storedPlan == null || storedPlan.run().isEmpty() ? target : Json.of(storedPlan.run()));
     }
-    return runs;
+    List<Order> before = before(arguments);
+    String at = arguments.text("at");
+    if (at != null) {
+      asked = LaterStart.schedule(asked, at, now());
+    }
+    PlanRecord same = same(before, asked);
+    return plan(
+        before, asked, same == null ? asked.with(completed(task)) : same.orders().getLast());
+  }
+
+  /** Fills in what may mean something else later, such as "yesterday" or the newest snapshot. */
+  private Task completed(Task task) throws InterruptedException {
+    String detail = task.detail();
+    if (task.action() == Action.SNAPSHOT && detail.isEmpty()) {
+      return task.with(Parameter.NEW_SNAPSHOT, "assistant_" + MINUTE.format(now()));
+    }
+    if (task.action() == Action.ROLL_BACK && detail.isEmpty()) {
+      List<Snapshot> all = context.snapshots(context.manager().guests(task.targets()).first());
+      return task.with(
+          Parameter.SNAPSHOT,
+          all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name());
+    }
+    if (task.values().containsKey(Parameter.BACKUP) && !detail.contains(":backup/")) {
+      try {
+        return task.with(
+            Parameter.BACKUP_TIME,
+            BackupDate.end(detail, now().atZone(ZoneId.systemDefault())).toString());
+      } catch (IllegalArgumentException wrong) {
+        throw Order.refused("to: " + wrong.getMessage() + ".");
+      }
+    }
+    return task.action() == Action.UNDO
+        ? task.on(task.targets().stream().map(this::run).toList())
+        : task;
+  }
+
+  /** Returns the run that a target names. A run can also be identified by the id of its plan. */
+  private String run(String target) {
+    if (target.equals("last")) {
+      return new History(context.store())
+          .names().stream()
+              .findFirst()
+              .orElseThrow(() ->
+                  new PivmException(
+                      ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet."));
+    }
+    PlanRecord storedPlan = records.findAssistantPlan(target);
+    List<String> runs = storedPlan == null ? List.of() : storedPlan.progress().runs();
+    if (runs.size() > 1 && !runs.contains(target)) {
+      throw Order.refused(
+          "That plan had several runs. Undo them one by one: "
+              + String.join(", ", runs.reversed())
+              + ".");
+    }
+    return runs.size() == 1 ? runs.getFirst() : target;
   }
 
   private Instant now() {
@@ -269,21 +287,24 @@ final class PlanTools {
     return ToolAnswer.of("needs: right\n" + why).with(PlanData.needs(Needs.RIGHT));
   }
 
-  private ToolAnswer plan(Json.Obj asked, Json.Obj resolved) throws InterruptedException {
+  private ToolAnswer plan(List<Order> before, Order asked, Order order)
+      throws InterruptedException {
     ToolAnswer refusal = refusal();
     if (refusal != null) {
       return refusal;
     }
-    try (PlanDraft draft = PlanDraft.of(context.workspace(), resolved, caller)) {
-      if (draft.isEmpty()) {
-        return ToolAnswer.of(ToolPlanText.nothing(draft)).with(PlanData.needs(Needs.NOTHING));
+    List<Order> orders = new ArrayList<>(before);
+    orders.add(before.isEmpty() ? order : order.after(before.getLast()));
+    try (PlanDraft draft = PlanDraft.of(context.workspace(), orders, caller)) {
+      if (draft.orders().getLast().isEmpty()) {
+        return ToolAnswer.of(ToolPlanText.nothing(draft.orders().getLast()))
+            .with(PlanData.needs(Needs.NOTHING));
       }
       String outside = status.outside(draft);
       if (!outside.isEmpty()) {
         return right(outside + " Nothing was planned. Tell the user.");
       }
-      PlanRecord storedPlan =
-          draft.keep(records, context.workspace(), asked, by(), callerRights.user().user(), now());
+      PlanRecord storedPlan = draft.keep(context.workspace(), asked, callerRights.user().user());
       return status.shown(draft, storedPlan);
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -311,7 +311,7 @@ record StatusTool(ToolContext context) {
         lines,
         "Approved, for apply_plan: ",
         all,
-        one -> isOpen(one) && one.approved() && !ScheduledPlans.includes(one));
+        one -> isOpen(one) && one.approved() && !one.isScheduled());
     new ScheduledPlans(context.store())
         .lines(context.workspace())
         .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));

@@ -32,7 +32,8 @@ public final class ToolCatalog {
 
   public ToolCatalog(boolean structured) {
     this.structured = structured;
-    List<Json.Obj> plain = read("tools.json").get("tools").objects();
+    List<Json.Obj> plain =
+        read("tools.json").get("tools").objects().stream().map(TaskSchema::completed).toList();
     this.tools = structured ? withSchemas(plain) : plain;
   }
 

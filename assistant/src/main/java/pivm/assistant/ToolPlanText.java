@@ -6,19 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.BackupJobMembers;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.assistant.ApprovalNeed;
-import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.manager.order.RequestedChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
@@ -32,8 +36,6 @@ import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.OthersText;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.proposal.GitPlanRecords;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
 /** Describes a plan briefly: its effect, and the approval that it needs. */
 final class ToolPlanText {
@@ -43,28 +45,45 @@ final class ToolPlanText {
 
   /**
    * @param link the page for approving it; empty if none is served
-   * @param afterwards what the user needs to know once the plan has been applied
+   * @param notes gives what else the user needs to know about an order
    */
   static List<String> of(
-      PlanDraft draft, String id, ApprovalNeed verdict, String link, List<String> afterwards) {
+      PlanDraft draft,
+      String id,
+      ApprovalNeed verdict,
+      String link,
+      Function<OrderDraft, List<String>> notes) {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + id + " needs: " + verdict.needs().word());
-    PreparedPlan prepared = draft.prepared();
-    if (prepared == null || prepared.planned().plan().isEmpty()) {
-      lines.addAll(settings(draft.lines()));
-    } else {
-      String empty = draft.installs() ? EMPTY : EMPTY + ": this requires PIVM on a node";
-      lines.addAll(changes(prepared, draft.resolved(), empty));
+    for (OrderDraft one : draft.orders()) {
+      if (draft.orders().size() > 1) {
+        lines.add(
+            draft.orders().indexOf(one)
+                + 1
+                + ". "
+                + UntrustedText.line(PlanTopic.title(one.order().words())));
+      }
+      PreparedPlan prepared = one.prepared();
+      if (!one.order().edits().isEmpty()
+          && (prepared == null || prepared.planned().plan().isEmpty())) {
+        lines.addAll(settings(one.lines()));
+      } else if (prepared != null) {
+        lines.addAll(
+            changes(
+                prepared,
+                one.order(),
+                one.installs() ? EMPTY : EMPTY + ": this requires PIVM on a node"));
+      }
+      if (one.equals(draft.next()) && !verdict.why().isEmpty() && !verdict.inPlan()) {
+        lines.add(
+            prepared == null
+                ? verdict.why()
+                : UntrustedText.sentence(verdict.why(), prepared.planned().inventory()));
+      }
+      lines.addAll(notes.apply(one));
     }
-    if (!verdict.why().isEmpty() && !verdict.inPlan()) {
-      lines.add(
-          prepared == null
-              ? verdict.why()
-              : UntrustedText.sentence(verdict.why(), prepared.planned().inventory()));
-    }
-    lines.addAll(afterwards);
     lines.add(
-        LaterStart.of(draft.resolved()) == null
+        draft.next().order().start() == null
             ? next(id, verdict.needs(), link)
             : nextIfLater(id, verdict.needs(), link));
     return lines;
@@ -81,15 +100,15 @@ final class ToolPlanText {
   }
 
   /** Explains why there is nothing to plan. */
-  static String nothing(PlanDraft draft) {
+  static String nothing(OrderDraft draft) {
     PreparedPlan prepared = draft.prepared();
-    if (draft.resolved().text("task", "").equals("fetch_images")) {
+    if (draft.order().is(Action.FETCH_IMAGES)) {
       return draft.hasImages()
           ? "Nothing to do: all declared images are present in their newest versions."
           : "No images are declared. Fields: read_docs image. The image for a new guest is"
               + " downloaded automatically.";
     }
-    if (JsonText.write(draft.resolved()).contains("\"backup_job=\"")) {
+    if (draft.order().edits().stream().anyMatch(edit -> edit.set().contains("backup_job="))) {
       return "Nothing to do: " + BackupJobMembers.STILL_LISTED;
     }
     if (prepared == null) {
@@ -142,7 +161,7 @@ final class ToolPlanText {
     lines.addAll(
         planned == null || planned.plan().isEmpty()
             ? settings(proposed.lines())
-            : changes(planned, proposed.planRecord().resolved(), EMPTY, List.of()));
+            : changes(planned, proposed.planRecord().order(), EMPTY, List.of()));
     lines.add(merging(proposed.planRecord()));
     return lines;
   }
@@ -167,13 +186,13 @@ final class ToolPlanText {
     return lines;
   }
 
-  private static List<String> changes(PreparedPlan prepared, Json.Obj resolved, String empty) {
+  private static List<String> changes(PreparedPlan prepared, Order order, String empty) {
     Inventory seen = prepared.planned().inventory();
     List<String> more = new ArrayList<>();
     prepared.settled().forEach(one -> more.add(UntrustedText.sentence(one, seen) + "."));
     more.addAll(leftOut(prepared, seen));
     more.addAll(remains(prepared, seen));
-    return changes(prepared.planned(), resolved, empty, more);
+    return changes(prepared.planned(), order, empty, more);
   }
 
   /** Lists changes that an undo can't revert, and what a person can do about them. */
@@ -223,7 +242,7 @@ final class ToolPlanText {
    * @param empty the text for a new guest without packages
    */
   private static List<String> changes(
-      PlanningResult planned, Json.Obj resolved, String empty, List<String> more) {
+      PlanningResult planned, Order order, String empty, List<String> more) {
     PlanReport report = ToolContext.report(planned);
     Inventory seen = planned.inventory();
     List<String> lines = new ArrayList<>();
@@ -232,7 +251,7 @@ final class ToolPlanText {
     report.changes().stream()
         .sorted(Comparator.comparing(change -> change.action() != ChangeAction.DESTROY))
         .forEach(change -> {
-          List<String> own = lines(change, resolved, seen);
+          List<String> own = lines(change, seen);
           own.addAll(remarks.of(change));
           if (change.action() == ChangeAction.CREATE && isEmpty(change, planned)) {
             own.add("  " + empty);
@@ -253,7 +272,7 @@ final class ToolPlanText {
     }
     lines.addAll(more);
     List<String> declared =
-        RequestedChanges.silent(resolved, planned).stream()
+        RequestedChanges.silent(order, planned).stream()
             .map(one -> "in git: " + each(one))
             .toList();
     if (lines.size() > MOST_LINES) {
@@ -302,14 +321,8 @@ final class ToolPlanText {
         .collect(Collectors.joining(", "));
   }
 
-  /**
-   * Lists the requested fields. Other fields that will be reset to their values in git are listed
-   * separately.
-   */
-  private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
-    List<FieldChange> otherFields = RequestedChanges.unrequested(resolved, change);
+  private static List<String> lines(Change change, Inventory seen) {
     List<FieldChange> asked = new ArrayList<>(change.fields());
-    asked.removeAll(otherFields);
     // The node itself isn't restarted when it is emptied; any guests that restart are named in the
     // remarks.
     asked.replaceAll(field ->
@@ -321,14 +334,7 @@ final class ToolPlanText {
       // The remarks name the backup, and say what is lost.
       asked.clear();
     }
-    List<String> lines = new ArrayList<>(List.of(line(change, asked, seen)));
-    if (!otherFields.isEmpty()) {
-      lines.add(
-          "  and reverts manual changes: "
-              + fields(otherFields)
-              + " (to keep it: update_git or ignore first)");
-    }
-    return lines;
+    return new ArrayList<>(List.of(line(change, asked, seen)));
   }
 
   private static boolean isEmpty(Change change, PlanningResult planned) {

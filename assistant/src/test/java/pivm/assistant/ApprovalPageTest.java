@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -328,7 +328,9 @@ class ApprovalPageTest {
     place.person(store -> {
       var records = new PlanRecords(store);
       records.approve(
-          Objects.requireNonNull(records.findAssistantPlan(id)), new Actor.Human("root@pam"));
+          Objects.requireNonNull(records.findAssistantPlan(id)),
+          new Actor.Human("root@pam"),
+          List.of());
     });
     assertThat(tool("apply_plan", apply(link))).contains("needs: person", link);
     String page = login(link, "root@pam", "simulated");

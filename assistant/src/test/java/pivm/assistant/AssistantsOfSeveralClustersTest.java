@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.PlanRecords;
 
 /** One server answers assistants for several clusters, each with tokens of its own. */
 class AssistantsOfSeveralClustersTest {

@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.order.PlanRecords;
 
 /** What users ask for most, in as few calls as stated, judged by the cluster itself. */
 class BriefTest {
@@ -112,7 +112,10 @@ class BriefTest {
       String removal = "{'changes': [{'action': 'remove', 'kind': 'guest', 'id': '102'}]}";
       String first = Place.plan(place.call("plan_change", removal));
       place.approve(first);
-      place.person(store -> new PlanRecords(store).expire(first, "It has changed."));
+      place.person(store ->
+          new PlanRecords(store)
+              .expire(
+                  Objects.requireNonNull(new PlanRecords(store).find(first)), "It has changed."));
 
       ToolAnswer again = place.call("plan_change", removal);
       assertThat(again.text()).contains("needs: person");
@@ -184,7 +187,10 @@ class BriefTest {
       Files.createDirectories(left);
       FileTime then = FileTime.from(Instant.now().minus(Duration.ofDays(8)));
       Files.setLastModifiedTime(left.resolveSibling(""), then);
-      Place.plan(place.call("plan_task", "{'task': 'start', 'targets': ['102']}"));
+      Place.plan(
+          place.call(
+              "plan_change",
+              "{'changes': [{'action': 'update_git', 'kind': 'guest', 'id': '102'}]}"));
       assertThat(folder.resolve("state/assistant")).isEmptyDirectory();
     }
   }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +20,11 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.Store;
@@ -230,18 +229,17 @@ final class Place implements AutoCloseable {
     if (kept == null || kept.state() != PlanRecord.State.OPEN) {
       return false;
     }
-    try (PlanDraft draft = PlanDraft.toApprove(workspace, kept, "test")) {
-      if (!draft.isStill(kept)) {
+    try (ClusterManager manager = ClusterManager.open(workspace, person);
+        PlanDraft draft = PlanDraft.toApprove(manager, kept)) {
+      if (draft.whyChanged(kept) != null) {
         return false;
       }
-      PreparedPlan prepared = draft.prepared();
       List<Answer> answers =
-          prepared == null
-              ? List.of()
-              : PlanApprovals.questions(prepared.planned()).stream()
-                  .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
-                  .toList();
-      return draft.approve(records, kept, person.actor(), answers);
+          draft.prepared().stream()
+              .flatMap(one -> PlanApprovals.questions(one.planned()).stream())
+              .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
+              .toList();
+      return draft.approve(kept, person.actor(), answers);
     } catch (PivmException impossible) {
       return false;
     }
@@ -253,10 +251,10 @@ final class Place implements AutoCloseable {
     var client = new Actor.Assistant("test-client");
     try (PlanDraft draft =
         PlanDraft.of(
-            workspace, resolved, new ManagerCaller(client, "test", NetworkConfirmation.NOBODY))) {
-      return draft
-          .keep(new PlanRecords(store()), workspace, resolved, client.label(), "", Instant.now())
-          .id();
+            workspace,
+            List.of(OrderForm.read(resolved)),
+            new ManagerCaller(client, "test", NetworkConfirmation.NOBODY))) {
+      return draft.keep(workspace, OrderForm.read(resolved), "").id();
     }
   }
 

@@ -206,7 +206,7 @@ public final class CommandLineInterface {
       assistant.recordWith(() -> AssistantPolicy.read(ReadOnlyStore.of(silent).store(), true));
     }
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
-      return command.run(call);
+      return AssistantCommands.run(entry.name(), command, call);
     }
     return new AllClusters(call, entry, cluster -> onCluster(entry, args, cluster)).run();
   }

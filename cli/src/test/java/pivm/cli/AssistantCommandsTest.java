@@ -16,9 +16,8 @@ import pivm.assistant.AssistantTools;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.GuestManifests;
@@ -71,17 +70,8 @@ class AssistantCommandsTest {
     var caller =
         new ManagerCaller(new Actor.Assistant("gemini-cli"), "test", NetworkConfirmation.NOBODY);
     Json.Obj resolved = JsonText.read(CHANGE).asObject();
-    try (ClusterManager manager = ClusterManager.open(site, caller);
-        PlanDraft draft = PlanDraft.of(site, resolved, caller)) {
-      return draft
-          .keep(
-              new PlanRecords(manager.context().store()),
-              site,
-              resolved,
-              "assistant:gemini-cli",
-              "",
-              TimeSource.system().now())
-          .id();
+    try (PlanDraft draft = PlanDraft.of(site, List.of(OrderForm.read(resolved)), caller)) {
+      return draft.keep(site, OrderForm.read(resolved), "").id();
     }
   }
 

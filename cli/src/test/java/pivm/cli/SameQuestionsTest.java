@@ -25,10 +25,10 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -123,17 +123,9 @@ class SameQuestionsTest {
   private String ofAssistant(String resolved) throws InterruptedException {
     var assistant = new Actor.Assistant("gemini");
     Json.Obj asked = JsonText.read(resolved.replace('\'', '"')).asObject();
-    try (ClusterManager manager = manager(assistant);
-        PlanDraft draft = PlanDraft.of(workspace(), asked, caller(assistant))) {
-      return draft
-          .keep(
-              new PlanRecords(manager.context().store()),
-              workspace(),
-              asked,
-              assistant.label(),
-              "",
-              TimeSource.system().now())
-          .id();
+    try (PlanDraft draft =
+        PlanDraft.of(workspace(), List.of(OrderForm.read(asked)), caller(assistant))) {
+      return draft.keep(workspace(), OrderForm.read(asked), "").id();
     }
   }
 

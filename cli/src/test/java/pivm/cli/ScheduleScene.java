@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -19,9 +20,10 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
@@ -117,12 +119,8 @@ abstract class ScheduleScene {
     var caller =
         new ManagerCaller(new Actor.Assistant("gemini-cli"), "test", NetworkConfirmation.NOBODY);
     Json.Obj resolved = JsonText.read(request.replace('\'', '"')).asObject();
-    try (ClusterManager manager = ClusterManager.open(workspace, caller);
-        PlanDraft draft = PlanDraft.of(workspace, resolved, caller)) {
-      var records = new PlanRecords(manager.context().store());
-      return draft
-          .keep(records, workspace, resolved, "assistant:gemini-cli", "", Instant.now())
-          .id();
+    try (PlanDraft draft = PlanDraft.of(workspace, List.of(OrderForm.read(resolved)), caller)) {
+      return draft.keep(workspace, OrderForm.read(resolved), "").id();
     }
   }
 

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,18 +13,17 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanApprovals;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.workspace.SafeFile;
-import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 
 /** Approved plans that start by themselves at a set time. */
@@ -99,8 +97,7 @@ class ScheduledPlansTest extends ScheduleScene {
             });
     try (ClusterManager manager = manager()) {
       PlanRecord ended =
-          new ScheduledPlans(manager.context().store())
-              .run(manager, find(manager, id), "test", TimeSource.system(), observer);
+          new ScheduledPlans(manager.context().store()).run(manager, find(manager, id), observer);
       assertThat(started).as(ended.resultText()).hasSize(1);
       assertThat(ended.resultText()).contains("done: " + started.getFirst(), "stopped the run");
     }
@@ -129,8 +126,8 @@ class ScheduledPlansTest extends ScheduleScene {
     String id = shutDownIn(Duration.ofMinutes(-1));
     typing("yes\n\n", "approve", id);
     try (ClusterManager manager = manager();
-        PlanDraft draft = PlanDraft.toApprove(workspace(), find(manager, id), "test")) {
-      PreparedPlan shown = Objects.requireNonNull(draft.prepared());
+        PlanDraft draft = PlanDraft.toApprove(manager, find(manager, id))) {
+      PreparedPlan shown = draft.prepared().getFirst();
       manager.approvals().decline(PlanApprovals.questions(shown.planned()));
     }
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started: shut down 100");
@@ -141,11 +138,11 @@ class ScheduledPlansTest extends ScheduleScene {
   void aPlanThatIsWithdrawnWhileItIsShownIsNotApproved() throws Exception {
     String id = plan("{'task': 'shut_down', 'targets': ['100']}");
     try (ClusterManager manager = manager();
-        PlanDraft draft = PlanDraft.toApprove(workspace(), find(manager, id), "test")) {
+        PlanDraft draft = PlanDraft.toApprove(manager, find(manager, id))) {
       var records = new PlanRecords(manager.context().store());
       PlanRecord shown = find(manager, id);
-      records.expire(id, "The assistant has withdrawn it.");
-      assertThat(draft.approve(records, shown, MARA, List.of())).isFalse();
+      records.expire(shown, "The assistant has withdrawn it.");
+      assertThat(draft.approve(shown, MARA, List.of())).isFalse();
       assertThat(manager.answers().approvals()).isEmpty();
     }
   }
@@ -155,11 +152,12 @@ class ScheduledPlansTest extends ScheduleScene {
     try (ClusterManager manager = manager()) {
       PlanRecord update = find(manager, updateNow("100"));
       Instant now = Instant.now();
-      assertThat(ScheduledPlans.isForPage(workspace(), update, now)).isFalse();
-      assertThat(ScheduledPlans.isForPage(workspace(), update, now.plus(Duration.ofHours(3))))
+      assertThat(ScheduledPlans.isForAnyProcess(manager, update, now)).isFalse();
+      assertThat(ScheduledPlans.isForAnyProcess(manager, update, now.plus(Duration.ofHours(3))))
           .isTrue();
       assertThat(
-              ScheduledPlans.isForPage(workspace(), find(manager, shutDownIn(Duration.ZERO)), now))
+              ScheduledPlans.isForAnyProcess(
+                  manager, find(manager, shutDownIn(Duration.ZERO)), now))
           .isTrue();
     }
   }
@@ -170,7 +168,8 @@ class ScheduledPlansTest extends ScheduleScene {
     typing("yes\n\n", "approve", updateNow("tag:web"));
     set(104, "tags", "web");
     assertThat(run("assistant", "run-scheduled").out())
-        .contains("Not started", "replaced since: 104.");
+        .doesNotContain("104/")
+        .contains("update tag:web");
 
     typing("yes\n\n", "approve", updateNow("100"));
     set(100, "net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:99,ip=dhcp,type=veth");
@@ -183,10 +182,7 @@ class ScheduledPlansTest extends ScheduleScene {
     onNode();
     String id = updateNow("all_nodes");
     typing("yes\n\n", "approve", id);
-    try (ClusterManager manager = manager()) {
-      assertThat(JsonText.write(manager.context().store().read("scheduled-guests")))
-          .startsWith("{\"%s\":{\"node pve-1\":\"pve-1\",".formatted(id));
-    }
+
     simulation.cluster().change(all -> all.addNode("pve-9", 8, 32L << 30));
     simulation.mirror();
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started", "node pve-9");
@@ -198,7 +194,7 @@ class ScheduledPlansTest extends ScheduleScene {
     typing("yes\n\n", "approve", id);
     try (ClusterManager manager = manager()) {
       Instant now = Instant.now();
-      new PlanRecords(manager.context().store()).begin(find(manager, id), 0, now);
+      new PlanRecords(manager.context().store()).begin(find(manager, id), List.of());
       var plans = new ScheduledPlans(manager.context().store());
       assertThat(plans.settle(manager, now)).isEmpty();
       assertThat(JsonText.write(manager.context().store().read("scheduled-idle")))
@@ -231,7 +227,7 @@ class ScheduledPlansTest extends ScheduleScene {
     try (ClusterManager manager = manager()) {
       PlanRecord left =
           new ScheduledPlans(manager.context().store())
-              .run(manager, find(manager, id), "test", TimeSource.system(), new RunObserver(stop));
+              .run(manager, find(manager, id), new RunObserver(stop));
       assertThat(left.resultText()).contains("continues after PIVM's node has restarted");
     }
     simulation.cluster().advance(Duration.ofMinutes(3));

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.MaintenanceSchedule;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.manager.order.MaintenanceSchedule;
+import pivm.engine.manager.order.ScheduledMaintenance;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.simulator.Simulation;
@@ -158,10 +158,10 @@ class MaintenancePageTest {
       Instant opened = Instant.now().minus(Duration.ofHours(1));
 
       schedule.put(new ScheduledMaintenance(request, "mara", opened, ""));
-      awaitProblem(site, schedule, "since it was approved");
+      awaitProblem(site, schedule, "when it was approved");
       manager.approvals().approve(manager.plan(request), List.of());
       schedule.put(new ScheduledMaintenance(request, "mara", opened.minus(Duration.ofDays(1)), ""));
-      awaitProblem(site, schedule, "its window has passed");
+      awaitProblem(site, schedule, "Its window has passed");
       assertThat(node(site, 100)).isEqualTo("pve-1");
 
       schedule.put(new ScheduledMaintenance(request, "mara", opened, ""));

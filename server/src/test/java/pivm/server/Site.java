@@ -25,10 +25,10 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanDecision;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
@@ -249,17 +249,8 @@ final class Site implements AutoCloseable {
         new ManagerCaller(new Actor.Assistant("helper"), "test", NetworkConfirmation.NOBODY);
     Workspace workspace = workspace(Map.of());
     Json.Obj asked = JsonText.read(resolved).asObject();
-    try (ClusterManager manager = managers.open(caller.actor());
-        PlanDraft draft = PlanDraft.of(workspace, asked, caller)) {
-      return draft
-          .keep(
-              new PlanRecords(manager.context().store()),
-              workspace,
-              asked,
-              caller.actor().label(),
-              "",
-              Instant.now())
-          .id();
+    try (PlanDraft draft = PlanDraft.of(workspace, List.of(OrderForm.read(asked)), caller)) {
+      return draft.keep(workspace, OrderForm.read(asked), "").id();
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.action.Action;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
@@ -32,7 +33,7 @@ class TakenOverTest {
       return visitor;
     }
     if (type == PageRequest.class) {
-      return new PageRequest(PageRequest.Verb.POWER_OFF, 100);
+      return new PageRequest(Action.POWER_OFF, 100);
     }
     if (type == List.class) {
       return List.of();

@@ -1,14 +1,14 @@
 package pivm.cli.assistant;
 
 import java.util.List;
+import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.InterruptHandler;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.run.follow.StopSignal;
@@ -24,7 +24,7 @@ public final class RunScheduledCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     var stop = new StopSignal();
-    try (ClusterManager manager = call.manager();
+    try (ClusterManager manager = new FollowedRepository().acting(call);
         var _ =
             InterruptHandler.asking(
                 stop,
@@ -41,15 +41,16 @@ public final class RunScheduledCommand implements Command {
       }
       ExitCode exit = ExitCode.DONE;
       for (PlanRecord plan : due) {
-        call.printProgress("Starting plan " + plan.id() + ": " + PlanTopic.words(plan));
-        PlanRecord ended =
-            plans.run(manager, plan, CommandCall.version(), time, new RunObserver(stop));
+        call.printProgress("Starting plan " + plan.id() + ": " + plan.words());
+        PlanRecord ended = plans.run(manager, plan, new RunObserver(stop));
         if (ended.state() == PlanRecord.State.OPEN || ended.state() == PlanRecord.State.RUNNING) {
+          if (stop.stopping()) {
+            call.printProgress("Stopped. Run this command again later.");
+            break;
+          }
           call.printProgress(
-              stop.stopping()
-                  ? "Stopped. Run this command again later."
-                  : "Another run is in progress. Run this command again later.");
-          break;
+              ended.resultText().isEmpty() ? "Another process is running it." : ended.resultText());
+          continue;
         }
         call.output().text(ScheduledPlans.notice(ended).text());
         exit = ended.state() == PlanRecord.State.DONE ? exit : ExitCode.FAILED;

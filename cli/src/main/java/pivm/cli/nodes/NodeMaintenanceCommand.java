@@ -15,10 +15,10 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.MaintenanceSchedule;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.manager.order.MaintenanceSchedule;
+import pivm.engine.manager.order.ScheduledMaintenance;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -67,11 +67,9 @@ public final class NodeMaintenanceCommand implements Command {
           return refused;
         }
       }
-      // If another run is in progress, this call throws an exception, and the web page can still
-      // start the maintenance later.
       ExitCode exit = flow.apply();
-      if (waits) {
-        endSchedule(manager.maintenance().schedule(), request, exit);
+      if (waits && exit == ExitCode.DONE) {
+        manager.maintenance().schedule().cancel(request.node());
       }
       if (exit == ExitCode.DONE && !request.end()) {
         conclude(
@@ -80,23 +78,6 @@ public final class NodeMaintenanceCommand implements Command {
             flow.outcome().run() != null);
       }
       return exit;
-    }
-  }
-
-  /**
-   * A run removes the scheduled entry when it starts, so if the entry still exists, no run has
-   * started.
-   */
-  private static void endSchedule(
-      MaintenanceSchedule schedule, Request.Maintenance request, ExitCode exit) {
-    ScheduledMaintenance left = schedule.of(request.node());
-    if (left == null || !left.request().equals(request)) {
-      return;
-    }
-    if (exit == ExitCode.DONE) {
-      schedule.cancel(request.node());
-    } else {
-      schedule.failed(left, "its plan was blocked, or needed a new approval");
     }
   }
 
@@ -164,7 +145,7 @@ public final class NodeMaintenanceCommand implements Command {
                 + " in a terminal, then run this command again.");
         return ExitCode.UNCONFIRMED;
       }
-      List<Answer> answers = prompt.approve(shown.planned(), false);
+      List<Answer> answers = prompt.approve(List.of(shown.planned()), false);
       if (answers == null) {
         call.printReason("Nothing was changed.");
         return ExitCode.UNCONFIRMED;
@@ -176,8 +157,7 @@ public final class NodeMaintenanceCommand implements Command {
             + call.output().dates().next(opens)
             + ". Keep this command running, or press Ctrl-C to cancel.");
     MaintenanceSchedule schedule = manager.maintenance().schedule();
-    // If this process is killed, the web page's server carries out the maintenance on the person's
-    // behalf.
+    // If this process is killed, a timer or the web page's server starts the maintenance.
     ScheduledMaintenance own =
         actor instanceof Actor.Human person
             ? new ScheduledMaintenance(request, person.user(), opens, "")
@@ -204,7 +184,8 @@ public final class NodeMaintenanceCommand implements Command {
     if (isActive.getAsBoolean()) {
       return null;
     }
-    call.printReason("The scheduled maintenance has been cancelled or replaced.");
+    call.printReason(
+        "The scheduled maintenance has been cancelled or replaced, or another process has started it: pivm status");
     return ExitCode.UNCONFIRMED;
   }
 

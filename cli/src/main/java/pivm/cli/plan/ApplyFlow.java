@@ -16,6 +16,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.ChangeAction;
@@ -152,6 +154,7 @@ public final class ApplyFlow implements ApplyClient {
     RunResult run = outcome.run();
     if (manager.context().actor() instanceof Actor.Timer) {
       TimerNotices.send(call, outcome, summary);
+      new ScheduledPlans(manager.context().store()).runDue(manager, RunObserver.none());
     }
     if (run == null) {
       return left;
@@ -336,6 +339,12 @@ public final class ApplyFlow implements ApplyClient {
   @Override
   public boolean asksPerson() {
     return new Prompt(call).present();
+  }
+
+  @Override
+  public void refused(PreparedPlan prepared) {
+    remarks(prepared);
+    PlanPrinter.show(call, prepared.planned());
   }
 
   @Override

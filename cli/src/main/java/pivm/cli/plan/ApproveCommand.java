@@ -13,12 +13,9 @@ import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.order.LaterStart;
-import pivm.engine.manager.order.PlanTopic;
-import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -77,17 +74,21 @@ public final class ApproveCommand implements Command {
     try (ClusterManager manager = call.manager()) {
       var records = new PlanRecords(manager.context().store());
       storedPlan = find(records, id);
-      if (storedPlan.ofAssistant()) {
+      if (storedPlan.actor() instanceof Actor.Assistant) {
+        // An assistant may show a plan in its shell, and ask for approval before it tries to apply
+        // it.
+        storedPlan = storedPlan.ofAssistant() ? storedPlan : records.ask(storedPlan);
+      }
+      if (storedPlan.ofAssistant() || storedPlan.order().start() != null) {
         return declined == null
-            ? AssistantApproval.approve(call, records, storedPlan)
+            ? AssistantApproval.approve(call, manager, storedPlan)
             : AssistantApproval.decline(call, records, storedPlan);
       }
     }
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
-        ClusterManager.open(
-            call.workspace().at(storedPlan.directory(), storedPlan.options()), call.caller())) {
-      PreparedPlan prepared = manager.plan(storedPlan.request());
+        ClusterManager.open(storedPlan.workspace(call.workspace()), call.caller())) {
+      PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       if (!prepared.planned().plan().id().equals(storedPlan.id())) {
         call.printProgress(
             "Plan " + storedPlan.id() + " is out of date. This is the current plan:");
@@ -128,7 +129,13 @@ public final class ApproveCommand implements Command {
                             + ". To be asked again: pivm approve --withdraw "
                             + one.question().id()));
       }
-      List<PlanRecord> scheduled = new ScheduledPlans(manager.context().store()).all();
+      Instant now = manager.context().time().now();
+      List<PlanRecord> scheduled =
+          new PlanRecords(manager.context().store())
+              .assistantPlans().stream()
+                  .filter(one ->
+                      one.state() == PlanRecord.State.OPEN && one.approved() && !one.isExpired(now))
+                  .toList();
       if (approvals.isEmpty() && scheduled.isEmpty() && !call.output().json()) {
         call.output().line("No approved plan is waiting to be applied.");
         return ExitCode.DONE;
@@ -140,8 +147,9 @@ public final class ApproveCommand implements Command {
         table.row(one.question().id(), description, one.by(), until.toString());
       }
       for (PlanRecord one : scheduled) {
-        Instant start = Objects.requireNonNull(LaterStart.of(one.resolved())).at();
-        table.row(one.id(), PlanTopic.words(one), one.approver(), start.toString());
+        Instant until =
+            one.order().startOr(one.at().plus(Answer.VALID).truncatedTo(ChronoUnit.SECONDS));
+        table.row(one.id(), one.words(), one.approver(), until.toString());
       }
       call.output().table(table.build());
       return ExitCode.DONE;
@@ -153,7 +161,7 @@ public final class ApproveCommand implements Command {
 
       var records = new PlanRecords(manager.context().store());
       PlanRecord plan = records.findAssistantPlan(id);
-      if (plan != null && ScheduledPlans.includes(plan)) {
+      if (plan != null && plan.state() == PlanRecord.State.OPEN && plan.approved()) {
         return AssistantApproval.decline(call, records, plan);
       }
       List<Question> found =
@@ -203,7 +211,7 @@ public final class ApproveCommand implements Command {
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
     var prompt = new Prompt(call);
-    List<Answer> answers = prompt.approve(prepared.planned(), !permissions.isEmpty());
+    List<Answer> answers = prompt.approve(List.of(prepared.planned()), !permissions.isEmpty());
     if (answers == null) {
       if (prompt.declined()) {
         decline(call, manager, prepared);

@@ -7,23 +7,21 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.assistant.ApprovalNeed;
-import pivm.engine.manager.order.ApprovedRun;
 import pivm.engine.manager.order.AssistantPlanDecline;
-import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanNotes;
-import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.PlanRun;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.TimeSource;
 
 /**
  * Approves or declines an assistant's plan at the terminal, and offers to enable the timers that an
@@ -43,13 +41,14 @@ final class AssistantApproval {
                       + storedPlan.id()
                       + " can no longer be declined: it isn't waiting for approval or for its start time.");
         };
-    call.output().line(done + PlanTopic.words(storedPlan));
+    call.output().line(done + storedPlan.words());
     return ExitCode.DONE;
   }
 
   /** Approves a plan, including its manifest changes and their effects. */
-  static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord storedPlan)
+  static ExitCode approve(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
       throws InterruptedException {
+    var records = new PlanRecords(manager.context().store());
     if (storedPlan.state() != State.OPEN) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -57,16 +56,16 @@ final class AssistantApproval {
               + storedPlan.id()
               + " can no longer be approved: it has been applied or has changed.");
     }
-    Workspace workspace = call.workspace().at(storedPlan.directory(), storedPlan.options());
+    Workspace workspace = storedPlan.workspace(call.workspace());
     var prompt = new Prompt(call);
-    if (ScheduledPlans.includes(storedPlan)) {
+    if (storedPlan.isScheduled()) {
       return schedule(call, prompt, workspace, storedPlan);
     }
     List<String> timers;
-    try (PlanDraft draft = PlanDraft.toApprove(workspace, storedPlan, CommandCall.version())) {
-      if (!draft.isStill(storedPlan)) {
-        String why = draft.whyChanged(storedPlan);
-        records.expire(storedPlan.id(), why);
+    try (PlanDraft draft = PlanDraft.toApprove(manager, storedPlan)) {
+      String why = draft.whyChanged(storedPlan);
+      if (why != null) {
+        records.expire(storedPlan, why);
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
@@ -76,19 +75,24 @@ final class AssistantApproval {
                 + " Nothing was approved; ask the assistant to plan again.");
       }
       String by = PrintableText.line(storedPlan.by().replace(':', ' '));
-      call.output().line("Planned by " + by + ": " + PlanTopic.words(storedPlan));
-      PreparedPlan prepared = draft.prepared();
-      if (prepared != null && !prepared.planned().plan().isEmpty()) {
-        PlanPrinter.ofAssistant(call, prepared.planned());
-        prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+      call.output().line("Planned by " + by + ": " + storedPlan.words());
+      for (OrderDraft order : draft.orders()) {
+        if (draft.orders().size() > 1) {
+          call.output()
+              .line("\n" + (draft.orders().indexOf(order) + 1) + ". " + order.order().words());
+        }
+        show(call, order);
       }
-      draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
-      // These lines contain commands that the user may copy, so they must not be wrapped.
-      PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
-      List<String> lasting = ApprovalNeed.permissions(storedPlan.resolved());
+      String blocked = draft.whyBlocked(storedPlan);
+      if (blocked != null) {
+        throw new PivmException(
+            ExitCode.FAILED, "Nothing was approved, because the plan can't run. " + blocked);
+      }
+      List<String> lasting = PlanNotes.permanent(draft);
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       List<Answer> answers =
-          prompt.approve(prepared == null ? null : prepared.planned(), !lasting.isEmpty());
+          prompt.approve(
+              draft.prepared().stream().map(PreparedPlan::planned).toList(), !lasting.isEmpty());
       if (answers == null) {
         boolean declined =
             prompt.declined()
@@ -98,16 +102,17 @@ final class AssistantApproval {
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
-      if (!draft.approve(records, storedPlan, call.caller().actor(), answers)) {
+      if (!draft.approve(storedPlan, call.caller().actor(), answers)) {
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
                 + storedPlan.id()
                 + " has just been withdrawn, replaced or started. Nothing was approved.");
       }
-      timers = draft.schedules().toEnable(draft);
+      timers =
+          draft.orders().size() > 1 ? List.of() : draft.next().schedules().toEnable(draft.next());
     }
-    if (LaterStart.isAutomatic(storedPlan.resolved())) {
+    if (storedPlan.orders().getLast().isScheduled()) {
       return schedule(call, prompt, workspace, storedPlan);
     }
     if (!timers.isEmpty()
@@ -115,10 +120,23 @@ final class AssistantApproval {
             "Apply it now, and enable "
                 + String.join(", ", timers)
                 + "? Updates then run unattended on this schedule.")) {
-      return applyAndEnable(call, records, storedPlan.id(), timers);
+      return applyAndEnable(call, manager, storedPlan.id(), timers);
     }
     call.output().line("Approved. " + PlanNotes.onceApproved(workspace, storedPlan));
     return ExitCode.DONE;
+  }
+
+  private static void show(CommandCall call, OrderDraft order) {
+    PreparedPlan prepared = order.prepared();
+    if (prepared != null) {
+      if (!prepared.planned().plan().isEmpty()) {
+        PlanPrinter.ofAssistant(call, prepared.planned());
+      }
+      prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+    }
+    order.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
+    // These lines contain commands that the user may copy, so they must not be wrapped.
+    PlanNotes.of(order).forEach(note -> call.output().text(note + "\n"));
   }
 
   private static ExitCode schedule(
@@ -138,12 +156,12 @@ final class AssistantApproval {
 
   /** The manifests are changed first, so that no timer runs with settings that nobody approved. */
   private static ExitCode applyAndEnable(
-      CommandCall call, PlanRecords records, String id, List<String> timers)
+      CommandCall call, ClusterManager manager, String id, List<String> timers)
       throws InterruptedException {
+    var records = new PlanRecords(manager.context().store());
     PlanRecord plan = records.findAssistantPlan(id);
     if (plan != null && plan.state() == State.OPEN && plan.approved()) {
-      new ApprovedRun(records, CommandCall.version(), TimeSource.system(), RunObserver.none())
-          .run(call.workspace(), plan);
+      new PlanRun(manager, RunObserver.none()).run(plan);
     }
     // The assistant may have started the plan while the question was open.
     plan = records.findAssistantPlan(id);

@@ -146,24 +146,27 @@ public final class Prompt {
    * Asks the user to approve a whole plan, which a later run will apply. The user types the name of
    * each guest that will lose data, then types yes once to cover everything else.
    *
-   * @param planned null if only settings change
+   * @param planned the plans of its orders; empty if only settings change
    * @param more true if the plan also approves something that it doesn't ask about
    * @return the answers to the questions that take a name; null if the plan is not approved
    */
-  public @Nullable List<Answer> approve(@Nullable PlanningResult planned, boolean more) {
-    List<Question> questions = planned == null ? List.of() : PlanApprovals.questions(planned);
+  public @Nullable List<Answer> approve(List<PlanningResult> planned, boolean more) {
+    int questions = 0;
     List<Answer> answers = new ArrayList<>();
-    for (Question question : questions) {
-      if (planned != null && question.takesName()) {
-        call.shell().err().println();
-        Answer answer = confirm(question, planned.request());
-        if (answer.isDecline()) {
-          return null;
+    for (PlanningResult one : planned) {
+      for (Question question : PlanApprovals.questions(one)) {
+        questions++;
+        if (question.takesName()) {
+          call.shell().err().println();
+          Answer answer = confirm(question, one.request());
+          if (answer.isDecline()) {
+            return null;
+          }
+          answers.add(answer);
         }
-        answers.add(answer);
       }
     }
-    if (answers.isEmpty() || more || answers.size() < questions.size()) {
+    if (answers.isEmpty() || more || answers.size() < questions) {
       String typed =
           ask(
               answers.isEmpty()

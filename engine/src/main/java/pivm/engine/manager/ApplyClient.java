@@ -25,6 +25,9 @@ public interface ApplyClient {
     return false;
   }
 
+  /** Shows a plan that an assistant may not apply; the reason follows as an error. */
+  default void refused(PreparedPlan prepared) {}
+
   /** Reports that another run has changed the plan since it was decided on. */
   default void planChanged() {}
 

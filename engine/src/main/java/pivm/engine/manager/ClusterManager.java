@@ -18,6 +18,7 @@ import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -225,7 +226,24 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   private RequestApplier applier() {
-    return new RequestApplier(workspace, declared, parts(), planner(), this::plan, answers());
+    var gate = new AssistantGate(context(), workspace, caller.hasTurn());
+    var own =
+        new AnswerStore(
+            context().store(),
+            Stream.concat(caller.approvals().stream(), gate.approvals().stream()).toList());
+    return new RequestApplier(
+        workspace, declared, parts(), planner(), this::plan, own, gate, caller.hasTurn());
+  }
+
+  /**
+   * Waits for the turn of a stored plan, whose orders are then applied {@link
+   * ManagerCaller#inTurn}.
+   *
+   * @param purpose shown to the runs that wait for this one
+   * @throws PivmException if the client stops waiting
+   */
+  public Store.Held awaitTurn(String purpose, ApplyClient client) throws InterruptedException {
+    return Turn.await(context(), client, purpose, false);
   }
 
   /**
@@ -237,7 +255,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Returns the store of questions, answers and holds. */
   public AnswerStore answers() {
-    return new AnswerStore(context().store(), caller.scheduled());
+    return new AnswerStore(context().store(), caller.approvals());
   }
 
   private FollowedSources sources() {

@@ -4,6 +4,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.inventory.Inventory;
@@ -62,7 +63,7 @@ public final class MaintenanceRequests {
   }
 
   public MaintenanceSchedule schedule() {
-    return new MaintenanceSchedule(parts.context().store());
+    return new MaintenanceSchedule(parts.context().store(), parts.context().time());
   }
 
   /** Describes each scheduled maintenance, along with the command that cancels it. */

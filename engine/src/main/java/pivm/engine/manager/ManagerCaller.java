@@ -1,20 +1,34 @@
 package pivm.engine.manager;
 
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 
 /**
  * The user or program that calls a manager.
  *
  * @param version PIVM's version, which is recorded in the journal
  * @param confirmation confirms or reverts network changes
- * @param scheduled the id of the scheduled plan that is being approved or run, whose approvals no
- *     other caller sees; otherwise null
+ * @param approvals the approvals of a stored plan, which no other caller sees
+ * @param hasTurn true for the run of a stored plan, which has waited for its turn already
  */
 public record ManagerCaller(
-    Actor actor, String version, NetworkConfirmation confirmation, @Nullable String scheduled) {
+    Actor actor,
+    String version,
+    NetworkConfirmation confirmation,
+    List<Answer> approvals,
+    boolean hasTurn) {
+
   public ManagerCaller(Actor actor, String version, NetworkConfirmation confirmation) {
-    this(actor, version, confirmation, null);
+    this(actor, version, confirmation, List.of(), false);
+  }
+
+  public ManagerCaller with(List<Answer> own) {
+    return new ManagerCaller(actor, version, confirmation, List.copyOf(own), hasTurn);
+  }
+
+  public ManagerCaller inTurn() {
+    return new ManagerCaller(actor, version, confirmation, approvals, true);
   }
 }

@@ -3,22 +3,31 @@ package pivm.engine.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.progress.StepResult;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -33,6 +42,9 @@ public final class PlanApprovals {
   private final List<String> ids;
   private final boolean backup;
   private boolean used;
+
+  /** The stored approvals that the run in progress relies on. */
+  private List<Answer> taken = List.of();
 
   /** The approvals as they were when last read. */
   private List<Answer> read = List.of();
@@ -72,8 +84,11 @@ public final class PlanApprovals {
       return;
     }
     Instant now = context.time().now();
+    Order order = Order.of(prepared.request());
     new PlanRecords(context.store())
-        .keepRequestPlan(PlanRecord.of(prepared, workspace, context.actor().label(), now), now);
+        .keep(
+            PlanRecord.of(
+                planned.plan().id(), order, List.of(order), workspace, context.actor(), "", now));
     List<Question> open = planned.reviewed().openConfirmations();
     if (!open.isEmpty()) {
       store.asked(open, now);
@@ -89,8 +104,20 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
   public void approve(PreparedPlan shown, List<Answer> answers) {
-    PlanningResult planned = shown.planned();
-    approve(questions(planned), answers, context.time().now());
+    approve(questions(shown.planned()), answers, context.time().now());
+    approvePermissions(shown.planned(), context.actor());
+  }
+
+  /**
+   * Does the part of {@link #approve(PreparedPlan, List)} that remains if a stored plan keeps the
+   * approvals to itself: earlier answers are replaced, and the manifests' permissions are approved.
+   */
+  public void approveReserved(PreparedPlan shown, Actor person) {
+    store.withdraw(questions(shown.planned()));
+    approvePermissions(shown.planned(), person);
+  }
+
+  private void approvePermissions(PlanningResult planned, Actor person) {
     Instant now = context.time().now();
     List<Answer> known = store.answers();
     // A permission would remove its steps from the question about a guest's data, and the
@@ -108,7 +135,7 @@ public final class PlanApprovals {
     List<Answer> standingApprovals =
         permissions.stream()
             .filter(one -> missing.stream().anyMatch(one::sameQuestion))
-            .map(one -> Answer.standing(one, context.actor(), now))
+            .map(one -> Answer.standing(one, person, now))
             .toList();
     if (!standingApprovals.isEmpty()) {
       store.answer(standingApprovals, now);
@@ -125,6 +152,12 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
   public void approve(Collection<Question> questions, List<Answer> answers, Instant at) {
+    store.answer(approvals(questions, answers, context.actor(), at), at);
+  }
+
+  /** Returns the approvals that {@link #approve(Collection, List, Instant)} would store. */
+  public static List<Answer> approvals(
+      Collection<Question> questions, List<Answer> answers, Actor person, Instant at) {
     Question missing = unanswered(questions, answers);
     if (missing != null) {
       throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
@@ -133,11 +166,10 @@ public final class PlanApprovals {
     for (Question question : questions) {
       List<Answer> own = answers.stream().filter(one -> one.answers(question)).toList();
       Answer approval =
-          Answer.approval(question, context.actor(), at)
-              .withBackup(own.stream().anyMatch(Answer::backup));
+          Answer.approval(question, person, at).withBackup(own.stream().anyMatch(Answer::backup));
       approvals.add(own.stream().anyMatch(Answer::inWindow) ? approval.forWindow() : approval);
     }
-    store.approve(approvals, at);
+    return approvals;
   }
 
   /**
@@ -159,11 +191,7 @@ public final class PlanApprovals {
    * Finds an unanswered question that requires the user to type a guest's name; null if there is
    * none.
    */
-  public static @Nullable Question unanswered(PreparedPlan shown, List<Answer> answers) {
-    return unanswered(questions(shown.planned()), answers);
-  }
-
-  private static @Nullable Question unanswered(
+  public static @Nullable Question unanswered(
       Collection<Question> questions, List<Answer> answers) {
     return questions.stream()
         .filter(Question::takesName)
@@ -240,15 +268,14 @@ public final class PlanApprovals {
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();
-    for (Question answered : planned.reviewed().usedAnswers()) {
+    for (Question question : planned.reviewed().usedAnswers()) {
       if (read.stream()
-          .anyMatch(one ->
-              one.isApproval() && one.question().sameQuestion(answered) && !now.contains(one))) {
+          .anyMatch(one -> one.isApproval() && one.answers(question) && !now.contains(one))) {
         throw new PivmException(
             ExitCode.UNCONFIRMED,
             List.of(
                 "The approval to "
-                    + answered.question()
+                    + question.question()
                     + " has just been withdrawn, changed or used.",
                 "Nothing was changed; run the command again."),
             null);
@@ -260,7 +287,29 @@ public final class PlanApprovals {
       }
     }
     used = true;
-    store.forget(planned.reviewed().usedAnswers());
+    List<Question> answered = planned.reviewed().usedAnswers();
+    taken =
+        now.stream()
+            .filter(one -> !store.isReserved(one) && answered.stream().anyMatch(one::answers))
+            .toList();
+    store.forget(answered);
+  }
+
+  /** Gives back the approvals for work that the run never began. */
+  void ended(RunResult result) {
+    Set<String> begun =
+        result.steps().stream()
+            .filter(step ->
+                Set.of(StepStatus.DONE, StepStatus.FAILED, StepStatus.UNSETTLED)
+                    .contains(step.status()))
+            .map(StepResult::step)
+            .collect(Collectors.toSet());
+    List<Answer> unused =
+        taken.stream().filter(one -> Collections.disjoint(one.question().steps(), begun)).toList();
+    if (!unused.isEmpty()) {
+      store.giveBack(unused);
+    }
+    taken = List.of();
   }
 
   private static PivmException unknown(String id) {

@@ -77,7 +77,7 @@ public record PreparedPlan(
    * Removes the given steps from the plan, along with everything else that concerns those steps'
    * guests.
    */
-  PreparedPlan without(Collection<String> steps) {
+  public PreparedPlan without(Collection<String> steps) {
     PlanningResult rest = planned.without(steps);
     SortedSet<Integer> gone = guests(planned);
     gone.removeAll(guests(rest));
@@ -131,7 +131,7 @@ public record PreparedPlan(
   }
 
   /** Returns the guests that the plan changes. */
-  static SortedSet<Integer> guests(PlanningResult planned) {
+  public static SortedSet<Integer> guests(PlanningResult planned) {
     var guests = new TreeSet<Integer>();
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     return guests;

@@ -11,9 +11,11 @@ import pivm.engine.kinds.guest.restore.DeviceNodes;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
@@ -31,7 +33,9 @@ record RequestApplier(
     ClusterParts parts,
     RequestPlanner planner,
     Planner planning,
-    AnswerStore answerStore) {
+    AnswerStore answerStore,
+    AssistantGate gate,
+    boolean hasTurn) {
 
   /** Plans a request, using the answers that are valid at the time of planning. */
   interface Planner {
@@ -40,6 +44,7 @@ record RequestApplier(
 
   ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
+    gate.enter();
     if (request.urgent()) {
       return urgently(request, client);
     }
@@ -52,12 +57,14 @@ record RequestApplier(
         return new ApplyOutcome(prepared, null, null);
       }
       PreparedPlan approved = answered(prepared, decision, answers);
+      gate.begin(approved);
       var edits = new ManifestEdits(workspace, parts.context().store());
       if (approved.planned().plan().steps().isEmpty()) {
         if (request.isRepeatable()) {
           remember(approved.planned(), approved.planned());
         }
         edits.follow(approved, null);
+        gate.end(approved, null);
         if (request instanceof Request.Resume(int vmid)) {
           parts.unfinishedRestores().forget(vmid);
         }
@@ -82,6 +89,7 @@ record RequestApplier(
       if (replaced != null) {
         parts.unfinishedRestores().end(replaced, approved, result);
       }
+      gate.end(approved, result);
       try {
         edits.follow(approved, result);
         switchedBack(prepared, approved).after(request, result);
@@ -113,6 +121,7 @@ record RequestApplier(
     PreparedPlan prepared = planned(request, answers);
     while (true) {
       answers.keep(prepared);
+      admit(prepared, client);
       if (client.asksPerson()) {
         turn.close();
       }
@@ -146,9 +155,18 @@ record RequestApplier(
 
   private PreparedPlan planned(Request request, PlanApprovals answers) throws InterruptedException {
     PreparedPlan prepared = planning.plan(request, () -> answers);
-    return answers.withdrawUnauthorized(prepared.planned())
-        ? planning.plan(request, () -> answers)
-        : prepared;
+    return gate.withoutUnapprovedEdits(
+        answers.withdrawUnauthorized(prepared.planned())
+            ? planning.plan(request, () -> answers)
+            : prepared);
+  }
+
+  private void admit(PreparedPlan prepared, ApplyClient client) {
+    PivmException refusal = gate.refusal(prepared);
+    if (refusal != null) {
+      client.refused(prepared);
+      throw refusal;
+    }
   }
 
   /**
@@ -177,12 +195,28 @@ record RequestApplier(
    * time. The next run does both.
    */
   private ApplyOutcome urgently(Request request, ApplyClient client) throws InterruptedException {
-    var answers = new PlanApprovals(parts.context(request), workspace);
+    var answers =
+        new PlanApprovals(
+            parts.context(request),
+            workspace,
+            new AnswerStore(parts.context(request).store(), gate.approvals()),
+            List.of(),
+            false);
     try (Turn turn = turn(request, client)) {
       turn.take();
       PreparedPlan prepared = planning.plan(request, () -> answers);
-      boolean runs = client.decide(prepared) instanceof PlanDecision.Run;
-      return new ApplyOutcome(prepared, runs ? run(turn, prepared, answers) : null, null);
+      admit(prepared, client);
+      if (!(client.decide(prepared) instanceof PlanDecision.Run)) {
+        return new ApplyOutcome(prepared, null, null);
+      }
+      // A power cut can't wait for records that only concern assistants.
+      boolean assistant = parts.context().actor() instanceof Actor.Assistant;
+      if (assistant) {
+        gate.begin(prepared);
+      }
+      RunResult result = run(turn, prepared, answers);
+      gate.end(prepared, result);
+      return new ApplyOutcome(prepared, result, null);
     }
   }
 
@@ -197,6 +231,7 @@ record RequestApplier(
    * run.
    */
   void settle(ApplyClient client) throws InterruptedException {
+    gate.enter();
     try (Turn turn = turn(Request.Reconcile.of(ResourceKinds.GUESTS), client)) {
       settled(turn, client);
     }
@@ -244,7 +279,11 @@ record RequestApplier(
 
   private Turn turn(Request request, ApplyClient client) {
     return new Turn(
-        parts.context(request).withLimits(parts.limits(request, declared)), client, request);
+        parts.context(request).withLimits(parts.limits(request, declared)),
+        client,
+        request,
+        gate,
+        hasTurn);
   }
 
   private PlanApprovals unanswered() {

@@ -18,7 +18,7 @@ import pivm.engine.store.RecordVariants;
 import pivm.proxmox.json.Json;
 
 /** The JSON format of requests. */
-final class RequestForm {
+public final class RequestForm {
   private static final RecordVariants<GuestActionPlanner> ACTIONS =
       new RecordVariants<>(
           GuestActionPlanner.class,
@@ -87,19 +87,8 @@ final class RequestForm {
               Map.entry("reboot-node", Request.RebootNode.class),
               Map.entry("revert-network", Request.RevertNetwork.class)));
 
-  static Json.Obj write(Request request) {
+  public static Json.Obj write(Request request) {
     return REQUESTS.write(request);
-  }
-
-  /** Names the kind of a request without its objects: {@code update containers}. */
-  static String words(Request request) {
-    String word =
-        switch (request) {
-          case Request.Reconcile _ -> "apply";
-          case Request.Act act -> ACTIONS.write(act.action()).text("do", "");
-          default -> write(request).text("request", "");
-        };
-    return word.replace('-', ' ');
   }
 
   /**
@@ -107,7 +96,7 @@ final class RequestForm {
    *
    * @throws IllegalArgumentException if it was written by a later version
    */
-  static Request read(Json.Obj form) {
+  public static Request read(Json.Obj form) {
     return known(REQUESTS.read(form), "request " + form.text("request"));
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.model.plan.CountedNouns;
@@ -14,6 +15,7 @@ import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 
 /**
  * The right to change a cluster. Runs on this machine get it in the order in which they asked, and
@@ -30,42 +32,60 @@ final class Turn implements AutoCloseable {
   private final PipelineContext context;
   private final ApplyClient client;
   private final Request request;
+  private final AssistantGate gate;
+  private final boolean given;
   private @Nullable PlanApplier applier;
 
   /** The cluster's lock, if it was acquired for a run that hasn't begun yet. */
   private ClusterLock.@Nullable Held ahead;
 
-  Turn(PipelineContext context, ApplyClient client, Request request) {
+  /**
+   * @param given true if the caller already holds the result of {@link #await}
+   */
+  Turn(
+      PipelineContext context,
+      ApplyClient client,
+      Request request,
+      AssistantGate gate,
+      boolean given) {
+    this.gate = gate;
+    this.given = given;
     this.context = context;
     this.client = client;
     this.request = request;
   }
 
-  boolean isHeld() {
-    return applier != null;
+  PlanApplier take() throws InterruptedException {
+    if (applier == null) {
+      String purpose = RequestWords.kind(request) + " by " + context.actor().displayName();
+      // Until the cluster has been started, other runs would find HA disarmed and guests down.
+      Store.Held lock =
+          given
+              ? () -> {}
+              : await(context, client, purpose, request instanceof Request.StartCluster);
+      applier = new PlanApplier(context.withLock(this::clusterLock), lock);
+    }
+    return applier;
   }
 
   /**
    * Waits until no other run on this machine is in progress or has asked earlier.
    *
+   * @param first true to go before the runs that are waiting already
    * @throws PivmException if the client doesn't wait, or stops waiting
    */
-  PlanApplier take() throws InterruptedException {
-    if (applier != null) {
-      return applier;
-    }
+  static Store.Held await(
+      PipelineContext context, ApplyClient client, String purpose, boolean first)
+      throws InterruptedException {
     Store store = context.store();
-    String purpose = RequestForm.words(request) + " by " + context.actor().displayName();
-    // Until the cluster has been started, other runs would find HA disarmed and guests down.
-    try (Store.Place place = store.enqueue(request instanceof Request.StartCluster);
-        var wait = new Wait()) {
+    try (Store.Place place = store.enqueue(first);
+        var wait = new Wait(client, context.time())) {
       while (true) {
         int before = place.ahead();
         Store.Busy busy = null;
         try {
           if (before == 0) {
-            applier = PlanApplier.begin(context.withLock(this::clusterLock), purpose);
-            return applier;
+            return store.lock(purpose);
           }
         } catch (Store.Busy held) {
           busy = held;
@@ -92,9 +112,9 @@ final class Turn implements AutoCloseable {
    */
   boolean lockCluster() throws InterruptedException {
     take();
-    try (var wait = new Wait()) {
+    try (var wait = new Wait(client, context.time())) {
       if (ahead == null) {
-        ahead = await(wait);
+        ahead = awaitCluster(wait);
       }
       return wait.listener != null;
     }
@@ -104,10 +124,11 @@ final class Turn implements AutoCloseable {
       throws InterruptedException {
     ClusterLock.Held held = ahead;
     ahead = null;
-    return held == null ? await(listener) : held;
+    return held == null ? awaitCluster(listener) : held;
   }
 
-  private ClusterLock.Held await(ClusterLock.WaitListener listener) throws InterruptedException {
+  private ClusterLock.Held awaitCluster(ClusterLock.WaitListener listener)
+      throws InterruptedException {
     try {
       return context.clusterLock().take(client.waits() ? PATIENCE : Duration.ZERO, listener);
     } catch (ClusterLock.Busy busy) {
@@ -136,7 +157,8 @@ final class Turn implements AutoCloseable {
     PlanApplier held = take();
     var stop = new StopSignal();
     client.begins(approved);
-    try (ApplyClient.ProgressListener listener = client.follow(stop)) {
+    try (ApplyClient.ProgressListener listener = client.follow(stop);
+        Store.Held _ = gate.watch(stop)) {
       RunResult result =
           held.run(
               approved.planned(),
@@ -147,6 +169,7 @@ final class Turn implements AutoCloseable {
                 return approved.renewal().renew(planned);
               },
               commit);
+      answers.ended(result);
       approved.renewal().ended(result);
       return result;
     }
@@ -163,10 +186,17 @@ final class Turn implements AutoCloseable {
   }
 
   /** Tells the client about each new reason to wait. */
-  private final class Wait implements ClusterLock.WaitListener, AutoCloseable {
+  private static final class Wait implements ClusterLock.WaitListener, AutoCloseable {
+    private final ApplyClient client;
+    private final TimeSource time;
     private final StopSignal stop = new StopSignal();
     private ApplyClient.@Nullable ProgressListener listener;
     private String told = "";
+
+    Wait(ApplyClient client, TimeSource time) {
+      this.client = client;
+      this.time = time;
+    }
 
     @Override
     public boolean goOn(String reason) {
@@ -178,7 +208,7 @@ final class Turn implements AutoCloseable {
       }
       if (!reason.equals(told)) {
         told = reason;
-        listener.on(new RunEvent.Waiting(context.time().now(), "run", reason));
+        listener.on(new RunEvent.Waiting(time.now(), "run", reason));
       }
       return !stop.stopping();
     }

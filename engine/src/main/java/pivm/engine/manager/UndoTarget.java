@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.HealthOperation;
@@ -104,8 +106,8 @@ public final class UndoTarget {
   /** Returns the request of an undo; null if the run wasn't an undo, or its plan has expired. */
   private Request.@Nullable Undo undone(Run run) {
     JournalRecord.RunStarted start = run.started();
-    PlanRecord plan = start == null ? null : plans.findRequestPlan(start.plan());
-    return plan != null && plan.request() instanceof Request.Undo undo ? undo : null;
+    PlanRecord plan = start == null ? null : plans.find(start.plan());
+    return plan != null && plan.asked().request() instanceof Request.Undo undo ? undo : null;
   }
 
   private boolean isComplete(Run run) {

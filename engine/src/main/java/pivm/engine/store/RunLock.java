@@ -64,8 +64,9 @@ final class RunLock implements Store.Held {
   static synchronized @Nullable String holder(Path state) {
     try {
       Path path = state.toRealPath().resolve(FILE);
-      if (HELD.containsKey(path)) {
-        return HELD.get(path);
+      String own = HELD.get(path);
+      if (own != null) {
+        return own;
       }
       String holder = Files.readString(path).strip();
       Matcher process = PROCESS.matcher(holder);

@@ -16,6 +16,9 @@ import pivm.engine.kinds.image.source.ImageRecords;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.live.StagedStore;
 import pivm.engine.manager.SourceNotice.SourceComment;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.run.history.DriftLog;
@@ -149,16 +152,17 @@ class StoredDocumentsTest {
             + "\"reason\":\"new memory\",\"staying\":{\"shutDown\":[210],\"running\":[]},\"window\":true},"
             + "\"by\":\"human:root\",\"opens\":\"2026-12-24T12:00:00Z\",\"problem\":\"\"}}";
     put("maintenance", waiting);
-    var schedule = new MaintenanceSchedule(store);
-    ScheduledMaintenance scheduled = schedule.all().getFirst();
-    assertThat(scheduled.request().node()).isEqualTo("pve-2");
-    assertThat(scheduled.isDue(AT)).isTrue();
-    schedule.failed(scheduled, "no quorum");
-    assertThat(text("maintenance"))
-        .isEqualTo(waiting.replace("\"problem\":\"\"", "\"problem\":\"no quorum\""));
+    List<PlanRecord> due = new ScheduledPlans(store).due(AT);
+    assertThat(due)
+        .extracting(PlanRecord::words)
+        .singleElement()
+        .asString()
+        .startsWith("empty node pve-2 on ");
+    assertThat(new PlanRecords(store).all()).isEqualTo(due);
+    assertThat(text("maintenance")).isEqualTo("{}");
 
     put("maintenance", "{\"pve-2\":{\"request\":{\"request\":\"start-cluster\"}}}");
-    assertThat(schedule.all()).isEmpty();
+    assertThat(new PlanRecords(store).all()).isEqualTo(due);
   }
 
   @Test

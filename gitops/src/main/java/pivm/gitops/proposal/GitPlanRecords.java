@@ -2,18 +2,20 @@ package pivm.gitops.proposal;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.order.AssistantChanges;
+import pivm.engine.manager.assistant.HourlyCount;
+import pivm.engine.manager.order.EditChanges;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderForm;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.TextDigest;
@@ -21,8 +23,6 @@ import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
 /**
  * Turns assistants' requests into proposals when the cluster follows a git repository. People then
@@ -33,6 +33,9 @@ import pivm.proxmox.json.JsonText;
 public record GitPlanRecords(
     Workspace settings, PlanRecords records, ManagerCaller caller, TimeSource time) {
   private static final int DIGITS = 6;
+
+  /** A person has to review each proposal, and they all stay in the repository. */
+  private static final int MOST_AN_HOUR = 20;
 
   /**
    * A request that was proposed.
@@ -47,21 +50,22 @@ public record GitPlanRecords(
    * Proposes a request.
    *
    * @param asked the request as the assistant sent it
-   * @param resolved the complete request
+   * @param order the complete order
    * @throws pivm.engine.PivmException if the request can't be expressed in manifests, if the
    *     manifests already declare it, or if PIVM has no login for sending proposals
    */
-  public Proposed propose(Json.Obj asked, Json.Obj resolved) throws InterruptedException {
+  public Proposed propose(Order asked, Order order) throws InterruptedException {
     GitProposals proposals = proposals();
     Proposals.Draft draft =
-        proposals.draft(AssistantChanges.of(resolved), PlanTopic.title(resolved), caller.actor());
+        proposals.draft(
+            EditChanges.of(order.edits()), PlanTopic.title(order.words()), caller.actor());
     String outside =
-        ApprovalNeed.outside(AssistantPolicy.of(records.store()), resolved, draft.planned());
+        ApprovalNeed.outside(AssistantPolicy.of(records.store()), order, draft.planned());
     if (outside != null) {
       throw new PivmException(ExitCode.NOT_PERMITTED, List.of(outside), null);
     }
     Instant now = time.now();
-    if (!records.proposes(now)) {
+    if (!HourlyCount.proposals(records.store()).add(MOST_AN_HOUR, now)) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
@@ -69,25 +73,12 @@ public record GitPlanRecords(
           null);
     }
     Proposals.SentProposal sentProposal = proposals.send(draft);
-    String id = TextDigest.of(JsonText.write(resolved) + "\n" + draft.commit().id(), DIGITS);
+    String id = TextDigest.of(OrderForm.text(order) + "\n" + draft.commit().id(), DIGITS);
+    PlanRecord plan = PlanRecord.of(id, asked, List.of(order), settings, caller.actor(), "", now);
+    String merging = Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging());
     PlanRecord planRecord =
-        PlanTopic.keep(
-            records,
-            new PlanRecord(
-                id,
-                asked,
-                resolved,
-                caller.actor().label(),
-                "",
-                now,
-                settings.directory(),
-                Map.of(),
-                PlanRecord.State.PROPOSED,
-                "",
-                draft.commit().id(),
-                Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging()),
-                PlanRecord.Needs.PERSON),
-            now);
+        records.keep(
+            plan.with(plan.progress().to(PlanRecord.State.PROPOSED, draft.commit().id(), merging)));
     return new Proposed(planRecord, draft.lines(), draft.planned());
   }
 

@@ -14,7 +14,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NamedGuest;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;

@@ -2,25 +2,30 @@ package pivm.server.manager;
 
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanApprovals;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.AssistantPlanDecline;
-import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanNotes;
-import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
@@ -32,10 +37,7 @@ import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
 import pivm.server.service.AssistantPlan.Effect;
@@ -47,7 +49,7 @@ import pivm.server.service.RequestResult;
  * recomputed before it is shown and again before it is approved, so that an approval covers exactly
  * what was shown.
  */
-record AssistantPlans(ManagerFactory managers, String version) {
+record AssistantPlans(ManagerFactory managers) {
   private static final int DIGITS = 12;
   private static final String CUT_OFF =
       "This plan was started, but its run is no longer active. The history shows which changes were made.";
@@ -94,25 +96,24 @@ record AssistantPlans(ManagerFactory managers, String version) {
       return true;
     }
     List<String> guests = new ArrayList<>();
-    for (Json.Obj change : stored.resolved().get("changes").objects()) {
-      guests.addAll(
-          change.text("kind", "").equals("guest")
-              ? List.of(change.text("id", "").split(","))
-              : List.of(""));
+    for (Order order : stored.orders()) {
+      order
+          .edits()
+          .forEach(edit ->
+              guests.addAll(List.of(edit.isOfGuests() ? edit.id().split(",") : new String[] {""})));
+      Task task = order.task();
+      if (task != null) {
+        guests.addAll(task.targets());
+      } else if (order.request() instanceof Request.Act act) {
+        act.vmids().forEach(vmid -> guests.add(vmid.toString()));
+      } else if (order.request() != null) {
+        guests.add("");
+      }
     }
-    stored.resolved().list("targets").forEach(one -> guests.add(String.valueOf(one.asText())));
     return !guests.isEmpty()
         && guests.stream()
             .allMatch(one ->
                 one.matches("[1-9]\\d{2,8}") && GuestOverview.sees(rights, Integer.parseInt(one)));
-  }
-
-  private PlanDraft draft(ClusterManager manager, PlanRecord stored) throws InterruptedException {
-    return PlanDraft.toApprove(workspace(manager, stored), stored, version);
-  }
-
-  private static Workspace workspace(ClusterManager manager, PlanRecord stored) {
-    return manager.workspace().at(stored.directory(), stored.options());
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -125,12 +126,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
             boolean ended = stored.state() == State.RUNNING && manager.changing() == null;
             return view(stored, ended ? CUT_OFF : state(stored), null);
           }
-          try (PlanDraft draft = draft(manager, stored)) {
-            if (!draft.isStill(stored)) {
-              String why = draft.whyChanged(stored);
-              boolean waited = records.expire(stored.id(), why);
-              PlanRecord now =
-                  Objects.requireNonNullElse(records.findAssistantPlan(stored.id()), stored);
+          try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
+            String why = draft.whyChanged(stored);
+            if (why != null) {
+              boolean waited = records.expire(stored, why);
+              PlanRecord now = records.current(stored);
               return view(
                   now, waited ? why + " Ask the assistant to plan again." : state(now), null);
             }
@@ -143,11 +143,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return new AssistantPlan(
         stored.id(),
         by(stored),
-        PlanTopic.words(stored),
+        stored.words(),
         stored.at(),
         state,
         stored.run(),
-        ScheduledPlans.includes(stored),
+        stored.isScheduled(),
         effect);
   }
 
@@ -162,14 +162,17 @@ record AssistantPlans(ManagerFactory managers, String version) {
       case OPEN ->
           stored.approver()
               + " has approved it. "
-              + (LaterStart.of(stored.resolved()) == null
+              + (stored.order().start() == null
                   ? "The assistant can now apply the plan, but only once."
-                  : LaterStart.isAutomatic(stored.resolved())
+                  : stored.order().isScheduled()
                       ? "The plan starts automatically at that time."
                       : ScheduledPlans.NOT_AUTOMATIC);
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
-      case FAILED -> "Only part of the plan could be applied.";
+      case FAILED ->
+          stored.run().isEmpty()
+              ? "It could not be applied."
+              : "Only part of the plan could be applied.";
       case STALE -> stored.resultText();
       case PROPOSED -> "It is waiting to be merged: " + stored.resultText();
       case DECLINED -> stored.resultText() + " Nothing was done.";
@@ -178,34 +181,41 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static Effect effect(
       ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person) {
-    PreparedPlan prepared = draft.prepared();
-    List<PlanGroup> groups = List.of();
-    List<ConsequenceLine> consequences = List.of();
+    List<PlanGroup> groups = new ArrayList<>();
+    List<ConsequenceLine> consequences = new ArrayList<>();
     List<String> questions = new ArrayList<>();
-    List<String> notes = new ArrayList<>(PlanNotes.of(draft));
-    if (prepared != null) {
-      PlanningResult planned = prepared.planned();
-      var dates = new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
-      // The requested change may require moving other guests.
-      var filter = new PlanFilter(planned, person.rights());
-      groups = filter.of(PlanGroup.of(report(planned), dates));
-      consequences = filter.consequences(planned);
-      PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
-      notes.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
-      notes.replaceAll(filter::text);
+    List<String> notes = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
+    for (OrderDraft order : draft.orders()) {
+      List<String> own = new ArrayList<>(PlanNotes.of(order));
+      PreparedPlan prepared = order.prepared();
+      if (prepared != null) {
+        PlanningResult planned = prepared.planned();
+        var dates = new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
+        // The requested change may require moving other guests.
+        var filter = new PlanFilter(planned, person.rights());
+        groups.addAll(filter.of(PlanGroup.of(report(planned), dates)));
+        consequences.addAll(filter.consequences(planned));
+        PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
+        own.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
+        own.replaceAll(filter::text);
+      }
+      notes.addAll(own);
+      lines.addAll(order.lines());
     }
+    List<PreparedPlan> prepared = draft.prepared();
     return new Effect(
         groups,
         consequences,
-        draft.lines(),
-        ApprovalNeed.permissions(stored.resolved()),
+        lines,
+        PlanNotes.permanent(draft),
         notes,
-        PlanNotes.onceApproved(workspace(manager, stored), stored),
+        PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
         questions,
         lost(prepared),
         backup(prepared),
         seen(draft, stored),
-        against(draft, person));
+        against(draft, stored, person));
   }
 
   private static PlanReport report(PlanningResult planned) {
@@ -213,12 +223,17 @@ record AssistantPlans(ManagerFactory managers, String version) {
         planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
-  private static String against(PlanDraft draft, Person person) {
+  /** Says why the person can't approve the plan; empty if they can. */
+  private static String against(PlanDraft draft, PlanRecord stored, Person person) {
     String against = new UserRights(person.visitor().user(), person.rights()).against(draft);
-    PreparedPlan prepared = draft.prepared();
-    return prepared == null
-        ? against
-        : new PlanFilter(prepared.planned(), person.rights()).text(against);
+    String why =
+        against.isEmpty() && !stored.approved()
+            ? Objects.toString(draft.whyBlocked(stored), "")
+            : against;
+    for (PreparedPlan prepared : draft.prepared()) {
+      why = new PlanFilter(prepared.planned(), person.rights()).text(why);
+    }
+    return why;
   }
 
   /**
@@ -226,26 +241,19 @@ record AssistantPlans(ManagerFactory managers, String version) {
    * destroys.
    */
   private static String seen(PlanDraft draft, PlanRecord stored) {
-    PreparedPlan prepared = draft.prepared();
-    List<Question> questions =
-        prepared == null ? List.of() : PlanApprovals.questions(prepared.planned());
-    List<String> keys = questions.stream().map(Question::key).sorted().toList();
+    List<String> keys = questions(draft.prepared()).map(Question::key).sorted().toList();
     return TextDigest.of(
-        draft.id(stored.by(), stored.user())
-            + JsonText.write(stored.resolved())
-            + keys
-            + draft.lines(),
+        draft.id(stored.user()) + keys + draft.orders().stream().map(OrderDraft::lines).toList(),
         DIGITS);
   }
 
+  private static Stream<Question> questions(List<PreparedPlan> prepared) {
+    return prepared.stream().flatMap(one -> PlanApprovals.questions(one.planned()).stream());
+  }
+
   /** Returns the backup offer. The user's answer applies to all data that the plan destroys. */
-  private static BackupFirst.@Nullable Offer backup(@Nullable PreparedPlan prepared) {
-    List<BackupFirst.Offer> offers =
-        saved(prepared).stream()
-            .map(question ->
-                BackupFirst.offer(question, Objects.requireNonNull(prepared).planned().request()))
-            .filter(Objects::nonNull)
-            .toList();
+  private static BackupFirst.@Nullable Offer backup(List<PreparedPlan> prepared) {
+    List<BackupFirst.Offer> offers = List.copyOf(offers(prepared).values());
     if (offers.isEmpty()) {
       return null;
     }
@@ -258,40 +266,35 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /** Returns the questions about data that can be backed up before it is destroyed. */
-  private static List<Question> saved(@Nullable PreparedPlan prepared) {
-    return prepared == null
-        ? List.of()
-        : PlanApprovals.questions(prepared.planned()).stream()
-            .filter(one -> BackupFirst.offer(one, prepared.planned().request()) != null)
-            .toList();
+  private static Map<Question, BackupFirst.Offer> offers(List<PreparedPlan> prepared) {
+    var offers = new LinkedHashMap<Question, BackupFirst.Offer>();
+    for (PreparedPlan one : prepared) {
+      PlanApprovals.questions(one.planned())
+          .forEach(question ->
+              offers.computeIfAbsent(
+                  question, _ -> BackupFirst.offer(question, one.planned().request())));
+    }
+    return offers;
   }
 
   /** Returns the names of the guests that would lose data; the approver has to type these names. */
-  private static List<String> lost(@Nullable PreparedPlan prepared) {
-    return prepared == null
-        ? List.of()
-        : PlanApprovals.questions(prepared.planned()).stream()
-            .filter(Question::takesName)
-            .map(Question::name)
-            .distinct()
-            .toList();
+  private static List<String> lost(List<PreparedPlan> prepared) {
+    return questions(prepared).filter(Question::takesName).map(Question::name).distinct().toList();
   }
 
   /** Approves each change for which the user typed the guest's name. */
   private static List<Answer> answers(
-      @Nullable PreparedPlan prepared, List<String> typed, boolean backup) {
-    List<Question> saved = saved(prepared);
-    return prepared == null
-        ? List.of()
-        : PlanApprovals.questions(prepared.planned()).stream()
-            .flatMap(question ->
-                typed.stream()
-                    .filter(question::isApprovedBy)
-                    .limit(1)
-                    .map(name ->
-                        Answer.typed(question, Answer.When.NOW, name)
-                            .withBackup(backup && saved.contains(question))))
-            .toList();
+      List<PreparedPlan> prepared, List<String> typed, boolean backup) {
+    Set<Question> saved = offers(prepared).keySet();
+    return questions(prepared)
+        .flatMap(question ->
+            typed.stream()
+                .filter(question::isApprovedBy)
+                .limit(1)
+                .map(name ->
+                    Answer.typed(question, Answer.When.NOW, name)
+                        .withBackup(backup && saved.contains(question))))
+        .toList();
   }
 
   /**
@@ -316,21 +319,20 @@ record AssistantPlans(ManagerFactory managers, String version) {
           if (stored.state() != State.OPEN || stored.approved()) {
             return new RequestResult(false, "It can no longer be approved. " + state(stored));
           }
-          try (PlanDraft draft = draft(manager, stored)) {
+          try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
             if (!seen(draft, stored).equals(seen)) {
               return new RequestResult(
                   false,
                   "The plan has changed since it was shown. Nothing was approved; review"
                       + " it again.");
             }
-            String against = against(draft, person);
+            String against = against(draft, stored, person);
             if (!against.isEmpty()) {
               return new RequestResult(false, against + " Nothing was approved.");
             }
-            PreparedPlan prepared = draft.prepared();
-            List<Answer> answers = answers(prepared, typed, backup);
+            List<Answer> answers = answers(draft.prepared(), typed, backup);
             Question missing =
-                prepared == null ? null : PlanApprovals.unanswered(prepared, answers);
+                PlanApprovals.unanswered(questions(draft.prepared()).toList(), answers);
             if (missing != null) {
               return new RequestResult(
                   false,
@@ -338,9 +340,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
                       + missing.name()
                       + " to approve the loss of its data. Nothing was approved.");
             }
-            return draft.approve(records, stored, person.actor(), answers)
+            return draft.approve(stored, person.actor(), answers)
                 ? new RequestResult(
-                    true, PlanNotes.onceApproved(workspace(manager, stored), stored))
+                    true, PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored))
                 : new RequestResult(
                     false,
                     "The plan has just been withdrawn, replaced or started. Nothing was approved.");
@@ -360,9 +362,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
         id,
         (manager, records, stored) -> {
           // A user with all permissions can also cancel a plan that can no longer be computed.
-          if (ScheduledPlans.includes(stored) && !rights.everything()) {
-            try (PlanDraft draft = draft(manager, stored)) {
-              String against = against(draft, person);
+          if (stored.state() == State.OPEN && stored.approved() && !rights.everything()) {
+            try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
+              String against = against(draft, stored, person);
               if (!against.isEmpty()) {
                 return new RequestResult(false, against + " Nothing was cancelled.");
               }
@@ -372,8 +374,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             case DECLINED -> new RequestResult(true, "Declined.");
             case CANCELLED -> new RequestResult(true, "Cancelled.");
             case TOO_LATE -> {
-              PlanRecord now =
-                  Objects.requireNonNullElse(records.findAssistantPlan(stored.id()), stored);
+              PlanRecord now = records.current(stored);
               yield new RequestResult(false, "It can no longer be declined. " + state(now));
             }
           };

@@ -2,11 +2,10 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanTopic;
-import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.store.Store;
 import pivm.server.service.AccessRefused;
@@ -39,7 +38,7 @@ final class Assistants {
             .toList();
     List<PendingPlan> scheduled =
         plans.stream()
-            .filter(one -> ScheduledPlans.includes(one) && AssistantPlans.sees(rights, one))
+            .filter(one -> one.isScheduled() && AssistantPlans.sees(rights, one))
             .map(Assistants::line)
             .toList();
     return new Overview.Assistants(
@@ -47,7 +46,7 @@ final class Assistants {
   }
 
   private static PendingPlan line(PlanRecord plan) {
-    return new PendingPlan(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan));
+    return new PendingPlan(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan.words()));
   }
 
   /**

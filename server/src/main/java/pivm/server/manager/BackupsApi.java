@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.BackupCoverage;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -111,7 +112,7 @@ record BackupsApi(ClusterCache cache) {
             ? List.of()
             : copy.lacking().stream().map(key -> lacking(key, guest.guest(), edits)).toList(),
         left != null && left.rehearsalCopy() && left.name().equals(guest.guest().name()),
-        PageRequests.may(new PageRequest(PageRequest.Verb.REHEARSE, vmid), rights));
+        PageRequests.may(new PageRequest(Action.REHEARSE, vmid), rights));
   }
 
   private static RehearsalView.LackingDisk lacking(String key, ObservedGuest guest, boolean edits) {
@@ -194,9 +195,9 @@ record BackupsApi(ClusterCache cache) {
                   && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
           case NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY -> false;
           case OVERDUE, DAMAGED, NO_BACKUP_YET ->
-              PageRequests.may(new PageRequest(PageRequest.Verb.BACK_UP, guest.vmid()), rights);
+              PageRequests.may(new PageRequest(Action.BACK_UP, guest.vmid()), rights);
           case FAILED_REHEARSAL, UNPROVEN ->
-              PageRequests.may(new PageRequest(PageRequest.Verb.REHEARSE, guest.vmid()), rights);
+              PageRequests.may(new PageRequest(Action.REHEARSE, guest.vmid()), rights);
         };
     return new BackupsView.Row(
         guest.vmid(),

@@ -96,7 +96,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), board);
     this.proposals = new ProposalApi(visitors, cache, index);
     this.starter = new RunStarter(managers, cache, board, proposals);
-    this.timer = new MaintenanceTimer(cache, starter, board, time, version);
+    this.timer = new MaintenanceTimer(cache, starter, board, time);
     this.plans = new PlanApi(managers, visitors, cache, index.commits(), starter, time);
     this.runs = new RunApi(visitors, cache, index, board, starter);
     this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
@@ -105,7 +105,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.networks = new NetworkApi(managers, cache, time);
     this.updates = new UpdateApi(cache, time);
     this.history = new HistoryApi(cache, time);
-    this.assistants = new AssistantPlans(managers, version);
+    this.assistants = new AssistantPlans(managers);
   }
 
   @Override

@@ -8,7 +8,8 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.manager.order.ScheduledMaintenance;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.DrainOperation;
@@ -51,9 +52,7 @@ record MaintenanceApi(
   @Override
   public MaintenanceView forecast(LoggedInUser visitor, String node, boolean returns) {
     AccessRights rights = visitors.rights(visitor);
-    var asked =
-        new PageRequest(
-            returns ? PageRequest.Verb.BRING_BACK_NODE : PageRequest.Verb.EMPTY_NODE, node, "");
+    var asked = new PageRequest(returns ? Action.BRING_BACK_NODE : Action.EMPTY_NODE, node, "");
     PageRequests.check(asked, rights);
     var request = (Request.Maintenance) PageRequests.request(asked);
     MaintenanceForecast seen = forecast(request);
@@ -213,8 +212,7 @@ record MaintenanceApi(
 
   @Override
   public RequestResult cancel(LoggedInUser visitor, String node) {
-    PageRequests.check(
-        new PageRequest(PageRequest.Verb.EMPTY_NODE, node, ""), visitors.rightsNow(visitor));
+    PageRequests.check(new PageRequest(Action.EMPTY_NODE, node, ""), visitors.rightsNow(visitor));
     return timer.schedule().cancel(node)
         ? new RequestResult(true, "Cancelled.")
         : new RequestResult(

@@ -16,6 +16,7 @@ import pivm.engine.kinds.network.live.StagedStore;
 import pivm.engine.kinds.network.live.UnfinishedNetworkChange;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NetworkParts;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -48,7 +49,7 @@ import pivm.server.service.RequestResult;
 final class NetworkApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofSeconds(20);
 
-  private static final PageRequest APPLY = new PageRequest(PageRequest.Verb.APPLY_NETWORK, "", "");
+  private static final PageRequest APPLY = new PageRequest(Action.APPLY_NETWORK, "", "");
   private static final String AUDIT = "Sys.Audit";
   private static final String MODIFY = "Sys.Modify";
 

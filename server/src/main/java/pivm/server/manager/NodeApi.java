@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
 import pivm.engine.model.load.LoadSeries;
@@ -34,8 +35,7 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
     List<GuestLine> guests =
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
     Loads loads = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
-    boolean maintains =
-        PageRequests.may(new PageRequest(PageRequest.Verb.EMPTY_NODE, name, ""), rights);
+    boolean maintains = PageRequests.may(new PageRequest(Action.EMPTY_NODE, name, ""), rights);
     if (loads == null) {
       return new NodeDetails(node, guests, null, maintains);
     }

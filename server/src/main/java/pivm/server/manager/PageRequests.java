@@ -8,21 +8,19 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.manager.ActionRequests;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.RequestAction;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingType;
-import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.MaintenanceChoices;
@@ -39,30 +37,26 @@ final class PageRequests {
    * @throws AccessRefused if a detail is wrong
    */
   static Request request(PageRequest request) {
-    if (request.verb() == PageRequest.Verb.UNDO) {
-      return new Request.Undo(request.object(), new TreeSet<>());
-    }
-    RequestAction action = action(request.verb());
-    if (action == null) {
+    Action action = request.action();
+    if (action == Action.APPLY) {
       return request.isAll() ? ClusterCache.ALL : guests(new TreeSet<>(List.of(vmid(request))));
     }
     var guests = new TreeSet<Integer>();
-    if (vmid(request) != 0) {
+    if (vmid(request) != 0 && action != Action.UNDO) {
       guests.add(vmid(request));
     }
     MaintenanceChoices chosen =
-        MaintenanceChoices.of(
-            request.verb().detail() == PageRequest.Detail.CHOICES ? request.detail() : "");
+        MaintenanceChoices.of(action.is(Action.Trait.MOVES_ALL_GUESTS) ? request.detail() : "");
     try {
       Request created =
-          action.request(
-              new RequestAction.Details(
+          ActionRequests.of(
+              action,
+              new ActionRequests.Details(
                   guests,
                   request.object().isEmpty() ? List.of() : List.of(request.object()),
-                  request.detail(),
+                  request.values(),
                   chosen.reason(),
                   NetworkOptions.DEFAULT,
-                  RestoreOptions.of(backup(request), null),
                   new StayingGuests(chosen.shutDown(), chosen.stay())));
       return chosen.window() && created instanceof Request.Maintenance one
           ? one.inWindow()
@@ -77,45 +71,6 @@ final class PageRequests {
     }
   }
 
-  /** Returns the engine's action for a verb; null for applying the manifests and for an undo. */
-  private static @Nullable RequestAction action(PageRequest.Verb verb) {
-    return switch (verb) {
-      case APPLY, UNDO -> null;
-      case START -> RequestAction.START;
-      case SHUTDOWN -> RequestAction.SHUTDOWN;
-      case RESTART -> RequestAction.RESTART;
-      case POWER_OFF -> RequestAction.POWER_OFF;
-      case SNAPSHOT -> RequestAction.SNAPSHOT;
-      case ROLL_BACK -> RequestAction.ROLL_BACK;
-      case BACK_UP -> RequestAction.BACK_UP;
-      case REHEARSE -> RequestAction.REHEARSE;
-      case TRY -> RequestAction.TRY;
-      case RESTORE -> RequestAction.RESTORE;
-      case RESTORE_COPY -> RequestAction.RESTORE_COPY;
-      case FETCH_IMAGES -> RequestAction.FETCH_IMAGES;
-      case APPLY_NETWORK -> RequestAction.APPLY_NETWORK;
-      case REVERT_NETWORK -> RequestAction.REVERT_NETWORK;
-      case EMPTY_NODE -> RequestAction.EMPTY_NODE;
-      case BRING_BACK_NODE -> RequestAction.BRING_BACK_NODE;
-      case UPDATE_NODES -> RequestAction.UPDATE_NODES;
-      case UPDATE_CONTAINERS -> RequestAction.UPDATE_CONTAINERS;
-    };
-  }
-
-  /**
-   * Returns the backup named in a request; null if the request names no backup. The backup must
-   * belong to the guest.
-   */
-  private static @Nullable String backup(PageRequest request) {
-    if (request.verb().detail() != PageRequest.Detail.BACKUP || request.detail().isEmpty()) {
-      return null;
-    }
-    if (!Objects.equals(BackupName.owner(request.detail()), vmid(request))) {
-      throw new IllegalArgumentException("that is not a backup of this guest");
-    }
-    return request.detail();
-  }
-
   /**
    * Creates a request to apply the declarations of some guests.
    *
@@ -126,9 +81,10 @@ final class PageRequests {
       throw new AccessRefused(
           false, "There is no such guest, or you don't have permission to see it.");
     }
-    var guests = new TreeSet<ResourceKind<?>>();
-    guests.add(ResourceKinds.GUESTS);
-    return new Request.Reconcile(guests, vmids).askingRestarts();
+    return ActionRequests.of(
+        Action.APPLY,
+        new ActionRequests.Details(
+            vmids, List.of(), Map.of(), "", NetworkOptions.DEFAULT, StayingGuests.NONE));
   }
 
   /**
@@ -143,16 +99,29 @@ final class PageRequests {
     }
     String guest = "/vms" + (request.object().isEmpty() ? "" : "/" + vmid(request));
     String node = "/nodes" + (request.object().isEmpty() ? "" : "/" + request.object());
-    switch (request(request)) {
-      case Request.Act(_, var action, _) -> {
-        List<String> privileges = action.privileges();
+    Action action = request.action();
+    Request asked = request(request);
+    String first = action.privileges().isEmpty() ? "" : action.privileges().getFirst();
+    switch (action.target()) {
+      case GUEST, GUESTS, GUESTS_OR_ALL ->
+          need(
+              (request.object().isEmpty()
+                      ? rights.has(guest, "VM.Audit")
+                      : seesGuest(request, rights))
+                  && action.privileges().stream()
+                      .anyMatch(privilege -> rights.has(guest, privilege)),
+              first);
+      case NODE, NODES_OR_ALL -> {
         need(
-            seesGuest(request, rights)
-                && privileges.stream().anyMatch(privilege -> rights.has(guest, privilege)),
-            privileges.getFirst());
+            request.object().matches("[A-Za-z0-9-]*")
+                && action.privileges().stream().anyMatch(privilege -> rights.has(node, privilege)),
+            first);
+        need(
+            !action.is(Action.Trait.MOVES_ALL_GUESTS) || rights.has("/vms", "VM.Audit"),
+            "VM.Audit");
       }
-      case Request.Reconcile declared ->
-          declared
+      case DECLARED ->
+          ((Request.Reconcile) asked)
               .resources()
               .forEach(kind ->
                   need(
@@ -160,39 +129,10 @@ final class PageRequests {
                           ? seesGuest(request, rights)
                           : kind.toSee().holds(rights),
                       kind.toSee().privileges().getFirst()));
-      case Request.RevertNetwork _, Request.UpdateHosts _ ->
-          need(
-              request.object().matches("[A-Za-z0-9-]*") && rights.has(node, "Sys.Modify"),
-              "Sys.Modify");
-      case Request.UpdateVms _ ->
-          need(
-              (request.object().isEmpty() || seesGuest(request, rights))
-                  && rights.has(guest, "VM.GuestAgent.Unrestricted"),
-              "VM.GuestAgent.Unrestricted");
-      case Request.UpdateContainers _ ->
-          need(
-              (request.object().isEmpty() || seesGuest(request, rights))
-                  && rights.has(guest, "VM.Console"),
-              "VM.Console");
-      case Request.TryOut _ ->
-          need(rights.has(guest, "VM.Audit") && rights.has(guest, "VM.Backup"), "VM.Backup");
-      case Request.BackUp _, Request.Rehearse _, Request.Restore _ ->
-          need(seesGuest(request, rights) && rights.has(guest, "VM.Backup"), "VM.Backup");
-      case Request.Maintenance _ -> {
-        need(rights.has(node, "Sys.Modify"), "Sys.Modify");
-        need(rights.has("/vms", "VM.Audit"), "VM.Audit");
-      }
-      case Request.Undo _ -> {
+      case RUN -> {
         // The run's record lists the guests; see PastRuns.checkUndo.
       }
-      case Request.UpdateAll _,
-          Request.RebootNode _,
-          Request.ShutDownCluster _,
-          Request.StartCluster _,
-          Request.ChangeOnce _,
-          Request.Recreate _,
-          Request.Resume _ ->
-          throw new AccessRefused(false, "This action isn't available on the web page.");
+      case ANY -> throw new AccessRefused(false, "This action isn't available on the web page.");
     }
   }
 
@@ -207,15 +147,11 @@ final class PageRequests {
   }
 
   /** Returns the actions on a guest that a person may request. */
-  static List<PageRequest.Verb> offered(AccessRights rights, int vmid) {
-    return Arrays.stream(PageRequest.Verb.values())
-        .filter(verb -> {
-          String detail = verb.detail() == PageRequest.Detail.BACKUP ? "" : "any";
-          RequestAction action = action(verb);
-          return action != null
-              && action.isOnGuests()
-              && may(new PageRequest(verb, Integer.toString(vmid), detail), rights);
-        })
+  static List<Action> offered(AccessRights rights, int vmid) {
+    return Arrays.stream(Action.values())
+        .filter(action -> action.isOnGuests() && GuestOverview.sees(rights, vmid))
+        .filter(
+            action -> action.privileges().stream().anyMatch(one -> rights.has("/vms/" + vmid, one)))
         .toList();
   }
 

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeSummary;
@@ -229,7 +230,7 @@ final class PastRuns {
             .filter(first ->
                 seen.cluster().isOutOfService(first.node())
                     && PageRequests.may(
-                        new PageRequest(PageRequest.Verb.EMPTY_NODE, first.node(), ""), rights))
+                        new PageRequest(Action.EMPTY_NODE, first.node(), ""), rights))
             .map(first ->
                 new RunView.OpenDrain(first.node(), !(first instanceof MaintenanceOperation.Empty)))
             .orElse(null);

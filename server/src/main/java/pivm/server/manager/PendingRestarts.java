@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -30,15 +31,13 @@ final class PendingRestarts {
   static @Nullable RestartOffer of(ClusterCache.View view, int vmid, AccessRights rights) {
     Inventory seen = view.planned().inventory();
     ObservedGuest guest = seen.guest(vmid);
-    var restart = new PageRequest(PageRequest.Verb.RESTART, vmid);
+    var restart = new PageRequest(Action.RESTART, vmid);
     if (guest == null || !PageRequests.may(restart, rights)) {
       return null;
     }
     return new RestartOffer(
         vmid,
         guest.name().isEmpty() ? Integer.toString(vmid) : guest.name(),
-        PendingRestart.isReboot(vmid, seen)
-            ? restart
-            : new PageRequest(PageRequest.Verb.APPLY, vmid));
+        PendingRestart.isReboot(vmid, seen) ? restart : new PageRequest(Action.APPLY, vmid));
   }
 }

@@ -11,6 +11,7 @@ import pivm.engine.manager.PermissionCheck;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Step;
@@ -133,7 +134,7 @@ final class PlanApi implements PlanService {
 
   private void check(PageRequest request, AccessRights rights) {
     PageRequests.check(request, rights);
-    if (request.verb() == PageRequest.Verb.UNDO) {
+    if (request.action() == Action.UNDO) {
       PastRuns.checkUndo(cache.view().store(), request.object(), rights);
     }
   }
@@ -337,7 +338,7 @@ final class PlanApi implements PlanService {
       return null;
     }
     String done =
-        switch (request.verb()) {
+        switch (request.action()) {
           case START -> "started by ";
           case POWER_OFF -> "powered off by ";
           default -> "shut down by ";

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -145,7 +146,7 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
   private boolean runs() {
     List<PlanReport.StepLine> steps = sheet.report().steps();
     long blocked = steps.stream().filter(one -> one.state() == StepState.BLOCKED).count();
-    return request.verb() == PageRequest.Verb.APPLY_NETWORK
+    return request.action() == Action.APPLY_NETWORK
         ? blocked == 0 && !steps.isEmpty()
         : blocked < steps.size();
   }
@@ -158,7 +159,7 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
   }
 
   private String title(boolean runs) {
-    if (request.verb() == PageRequest.Verb.UNDO) {
+    if (request.action() == Action.UNDO) {
       return request.heading(
           seen.dates().moment(PastRuns.start(PastRuns.find(seen.store(), request.object())).at()));
     }
@@ -219,7 +220,7 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
    * changed.
    */
   private String emptyReason() {
-    if (request.verb() == PageRequest.Verb.UNDO && sheet.report().isEmpty()) {
+    if (request.action() == Action.UNDO && sheet.report().isEmpty()) {
       return "This run has no changes left to undo on the cluster.";
     }
     List<String> sentences = new ArrayList<>(seen.prepared().settled());

@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ClusterQueries;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
@@ -74,8 +75,8 @@ final class UpdateApi implements ManagedKinds.Source {
             .toList(),
         waiting,
         updates.held(),
-        PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_NODES, "", ""), rights),
-        PageRequests.may(new PageRequest(PageRequest.Verb.UPDATE_CONTAINERS, "", ""), rights));
+        PageRequests.may(new PageRequest(Action.UPDATE_NODES, "", ""), rights),
+        PageRequests.may(new PageRequest(Action.UPDATE_CONTAINERS, "", ""), rights));
   }
 
   private CachedUpdates seen(ClusterManager manager, Inventory inventory) {

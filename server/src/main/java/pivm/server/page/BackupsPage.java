@@ -3,6 +3,7 @@ package pivm.server.page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
@@ -185,12 +186,12 @@ public final class BackupsPage {
                   row.name(),
                   job));
       case NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY -> Html.NONE;
-      case OVERDUE, DAMAGED, NO_BACKUP_YET -> link(PageRequest.Verb.BACK_UP, row);
-      case FAILED_REHEARSAL, UNPROVEN -> link(PageRequest.Verb.REHEARSE, row);
+      case OVERDUE, DAMAGED, NO_BACKUP_YET -> link(Action.BACK_UP, row);
+      case FAILED_REHEARSAL, UNPROVEN -> link(Action.REHEARSE, row);
     };
   }
 
-  private static Html link(PageRequest.Verb verb, BackupsView.Row row) {
+  private static Html link(Action verb, BackupsView.Row row) {
     return Html.of(
         "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"{}: {}\">{}</a></div>",
         PageRequestForm.address(new PageRequest(verb, row.vmid())),

@@ -1,16 +1,16 @@
 package pivm.server.page;
 
+import pivm.engine.model.action.Action;
 import pivm.server.service.GuestView;
-import pivm.server.service.PageRequest.Verb;
 
 /** The forms and buttons that request actions for a guest. */
 record GuestForms(GuestView seen, PageFrame frame) {
 
-  boolean may(Verb verb) {
+  boolean may(Action verb) {
     return seen.verbs().contains(verb);
   }
 
-  static Html button(Verb verb, String kind, Html inside) {
+  static Html button(Action verb, String kind, Html inside) {
     return Html.of(
         "<button name=\"do\" value=\"{}\"{}>{}</button>",
         PageRequestForm.word(verb),

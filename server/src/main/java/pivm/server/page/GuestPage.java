@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import pivm.engine.model.action.Action;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.LoadView;
-import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.PlanView;
 import pivm.server.service.RestartOffer;
 
@@ -128,11 +128,11 @@ public final class GuestPage {
                 console(),
                 Icons.icon("term"));
     Html snapshot =
-        forms.may(Verb.SNAPSHOT)
-            ? GuestForms.button(Verb.SNAPSHOT, "", Html.of("{}Take snapshot", Icons.icon("cam")))
+        forms.may(Action.SNAPSHOT)
+            ? GuestForms.button(Action.SNAPSHOT, "", Html.of("{}Take snapshot", Icons.icon("cam")))
             : Html.NONE;
     Html hold =
-        forms.may(Verb.START) && guest.state() != GuestState.FOREIGN
+        forms.may(Action.START) && guest.state() != GuestState.FOREIGN
             ? Html.of("<a class=\"button\" href=\"#hold\">{}Hold</a>", Icons.icon("wait"))
             : Html.NONE;
     Html edit =
@@ -214,7 +214,7 @@ public final class GuestPage {
   }
 
   private Html manual(List<Field> fields, List<Html> notes) {
-    boolean may = guest.unseen() == null && (seen.edits() || forms.may(Verb.START));
+    boolean may = guest.unseen() == null && (seen.edits() || forms.may(Action.START));
     return Html.of(
         """
         <section class="answer"><div class="differs">{}<div>{}{}{}</div></div>{}</section>
@@ -247,14 +247,14 @@ public final class GuestPage {
                         : applied(),
                     seen.edits() && seen.proposes() && seen.requested() == null
                         ? proposed()
-                        : forms.may(Verb.START) ? held() : Html.NONE))));
+                        : forms.may(Action.START) ? held() : Html.NONE))));
   }
 
   private Html applied() {
     return Html.of(
         "<li>{}<small>{}</small></li>",
         GuestForms.button(
-            Verb.APPLY, "main", new Html(seen.since() == null ? "Apply now" : "Reset to git")),
+            Action.APPLY, "main", new Html(seen.since() == null ? "Apply now" : "Reset to git")),
         guest.why().isEmpty()
             ? "Applies what git declares."
             : guest.why()

@@ -3,6 +3,7 @@ package pivm.server.page;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.RehearsalText;
@@ -11,7 +12,6 @@ import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.HoldView;
 import pivm.server.service.GuestView.RestorePoint;
 import pivm.server.service.PageRequest;
-import pivm.server.service.PageRequest.Verb;
 
 /** The right-hand side of a guest's page: its node, power, hold, snapshots and backups. */
 final class GuestSidebar {
@@ -43,7 +43,7 @@ final class GuestSidebar {
 
   private Html power() {
     HoldView view = seen.hold();
-    if (!forms.may(Verb.START) || (view != null && !view.switches())) {
+    if (!forms.may(Action.START) || (view != null && !view.switches())) {
       return Html.NONE;
     }
     boolean differsFromGit = !seen.power().equals(guest.running() ? "running" : "stopped");
@@ -62,10 +62,10 @@ final class GuestSidebar {
         guest.running()
             ? Html.of(
                 "{}{}{}",
-                GuestForms.button(Verb.SHUTDOWN, "", new Html("Shut down")),
-                GuestForms.button(Verb.RESTART, "", new Html("Restart")),
-                GuestForms.button(Verb.POWER_OFF, "danger", new Html("Power off immediately")))
-            : GuestForms.button(Verb.START, "", new Html("Start"));
+                GuestForms.button(Action.SHUTDOWN, "", new Html("Shut down")),
+                GuestForms.button(Action.RESTART, "", new Html("Restart")),
+                GuestForms.button(Action.POWER_OFF, "danger", new Html("Power off immediately")))
+            : GuestForms.button(Action.START, "", new Html("Start"));
     return Html.of(
         "<section><h2>Power</h2>{}</section>",
         forms.form("", Html.of("{}<p class=\"row slim after\">{}</p>", until, buttons)));
@@ -91,7 +91,7 @@ final class GuestSidebar {
 
   private Html hold() {
     HoldView view = seen.hold();
-    if (guest.state() == GuestState.FOREIGN || !forms.may(Verb.START)) {
+    if (guest.state() == GuestState.FOREIGN || !forms.may(Action.START)) {
       return Html.NONE;
     }
     if (view != null) {
@@ -131,7 +131,7 @@ final class GuestSidebar {
         lines.isEmpty()
             ? Html.of("<p class=\"soft\">{}</p>", guest.unseen() == null ? "none" : "unknown")
             : Html.all(lines),
-        Html.when(!snapshots && forms.may(Verb.BACK_UP), backUp()));
+        Html.when(!snapshots && forms.may(Action.BACK_UP), backUp()));
   }
 
   private Html backUp() {
@@ -140,8 +140,8 @@ final class GuestSidebar {
         "row slim after",
         Html.of(
             "{}{}",
-            GuestForms.button(Verb.BACK_UP, "", new Html("Back up now")),
-            Html.when(any, GuestForms.button(Verb.REHEARSE, "", new Html("Rehearse")))));
+            GuestForms.button(Action.BACK_UP, "", new Html("Back up now")),
+            Html.when(any, GuestForms.button(Action.REHEARSE, "", new Html("Rehearse")))));
   }
 
   private Html rehearsed() {
@@ -158,7 +158,7 @@ final class GuestSidebar {
         MomentText.past(last.at()));
   }
 
-  private Html restore(Verb verb, RestorePoint backup) {
+  private Html restore(Action verb, RestorePoint backup) {
     return Html.of(
         "<a href=\"{}\">{}</a>",
         PageRequestForm.address(
@@ -168,16 +168,18 @@ final class GuestSidebar {
 
   private Html saved(RestorePoint one) {
     Html back =
-        one.snapshot() && forms.may(Verb.ROLL_BACK)
+        one.snapshot() && forms.may(Action.ROLL_BACK)
             ? Html.of(
                 "<br><a href=\"{}\">Roll back</a> <span class=\"soft\">discards all changes made since"
                     + " then</span>",
                 PageRequestForm.address(
-                    new PageRequest(Verb.ROLL_BACK, Integer.toString(guest.vmid()), one.name())))
+                    new PageRequest(Action.ROLL_BACK, Integer.toString(guest.vmid()), one.name())))
             : Html.when(
-                !one.snapshot() && forms.may(Verb.RESTORE),
+                !one.snapshot() && forms.may(Action.RESTORE),
                 Html.of(
-                    "<br>{} · {}", restore(Verb.RESTORE, one), restore(Verb.RESTORE_COPY, one)));
+                    "<br>{} · {}",
+                    restore(Action.RESTORE, one),
+                    restore(Action.RESTORE_COPY, one)));
     return Html.of("<p class=\"fold\">{}{}{}</p>", one.name(), when(one.at()), back);
   }
 

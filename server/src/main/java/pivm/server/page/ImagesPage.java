@@ -9,6 +9,7 @@ import java.util.Objects;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState.State;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
@@ -153,7 +154,7 @@ public final class ImagesPage {
         : Html.of(
             "<section><h2>Fetch now</h2><p class=\"with-note\"><a class=\"button\""
                 + " href=\"{}\">Fetch {}</a><small>Shows the download sources first. No guests are changed.</small></p></section>",
-            PageRequestForm.address(new PageRequest(PageRequest.Verb.FETCH_IMAGES, "", "")),
+            PageRequestForm.address(new PageRequest(Action.FETCH_IMAGES, "", "")),
             CountedNouns.of(missing, "file"));
   }
 

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.report.GuestState;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
@@ -17,7 +18,6 @@ import pivm.server.service.Overview.Drift;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.PendingPlan;
 import pivm.server.service.Overview.Wait;
-import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.PastMoment;
 import pivm.server.service.StateCount;
 
@@ -269,7 +269,7 @@ public final class MapPage {
         frame.field(),
         guest.vmid(),
         proposes ? "" : " two",
-        PageRequestForm.word(Verb.APPLY),
+        PageRequestForm.word(Action.APPLY),
         effect(guest, drift.fields()),
         proposes
             ? PROPOSED

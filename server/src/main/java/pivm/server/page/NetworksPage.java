@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestState;
 import pivm.server.service.NetworksView;
@@ -85,7 +86,7 @@ public final class NetworksPage {
                 ? Html.of(
                     "<a class=\"button\" href=\"{}\">Revert</a>",
                     PageRequestForm.address(
-                        new PageRequest(PageRequest.Verb.REVERT_NETWORK, node.name(), "")))
+                        new PageRequest(Action.REVERT_NETWORK, node.name(), "")))
                 : Html.NONE);
   }
 
@@ -122,7 +123,7 @@ public final class NetworksPage {
         <p class="with-note after"><a class="button" href="{}">Review and apply</a><small>Shows what could go wrong, and asks you to approve each node’s change.</small></p></section>
         """,
         Html.all(nodes),
-        PageRequestForm.address(new PageRequest(PageRequest.Verb.APPLY_NETWORK, "", "")));
+        PageRequestForm.address(new PageRequest(Action.APPLY_NETWORK, "", "")));
   }
 
   static long left(Unconfirmed open) {

@@ -5,8 +5,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
 import pivm.server.service.PageRequest;
-import pivm.server.service.PageRequest.Verb;
 
 /** Converts requests to URLs and form fields, and back. */
 public final class PageRequestForm {
@@ -16,7 +17,7 @@ public final class PageRequestForm {
   /** The special duration value that requests a permanent change of the power state in git. */
   public static final String FOR_GOOD = "git";
 
-  static String word(Verb verb) {
+  static String word(Action verb) {
     return verb.word();
   }
 
@@ -30,7 +31,7 @@ public final class PageRequestForm {
     return Html.of(
         "<input type=\"hidden\" name=\"do\" value=\"{}\"><input type=\"hidden\" name=\"of\""
             + " value=\"{}\"><input type=\"hidden\" name=\"with\" value=\"{}\">",
-        word(request.verb()),
+        word(request.action()),
         request.object(),
         request.detail());
   }
@@ -45,13 +46,15 @@ public final class PageRequestForm {
     if (verb.isEmpty()) {
       return PageRequest.ALL;
     }
-    for (Verb one : Verb.values()) {
-      if (word(one).equals(verb)) {
-        return switch (one.detail()) {
-          case NONE -> new PageRequest(one, object, "");
-          case NEW_SNAPSHOT -> new PageRequest(one, object, detail.isEmpty() ? name(now) : detail);
-          case UNTIL, CHOICES, SNAPSHOT, BACKUP -> new PageRequest(one, object, detail);
-        };
+    for (Action one : Action.values()) {
+      if (word(one).equals(verb) && !one.title().isEmpty()) {
+
+        boolean takes =
+            !one.parameters().isEmpty()
+                || one.is(Action.Trait.SWITCHES_POWER)
+                || one.is(Action.Trait.MOVES_ALL_GUESTS);
+        boolean unnamed = one.parameters().contains(Parameter.NEW_SNAPSHOT) && detail.isEmpty();
+        return new PageRequest(one, object, unnamed ? name(now) : takes ? detail : "");
       }
     }
     return null;

@@ -67,7 +67,7 @@ final class PlanForm {
    * them now.
    */
   private static Html buttons(PlanView plan) {
-    String approve = plan.request().isAll() ? "Approve" : plan.request().verb().title();
+    String approve = plan.request().isAll() ? "Approve" : plan.request().action().title();
     return plan.opens().isEmpty()
         ? Html.of("<button class=\"main\" name=\"answer\" value=\"approve\">{}</button>", approve)
         : Html.of(
@@ -83,7 +83,7 @@ final class PlanForm {
 
   /** Returns the button for a request that needs no approval. */
   static Html applyButton(PlanView plan, PageFrame frame) {
-    return apply(plan, "verdict after", "main", plan.request().verb().title(), frame);
+    return apply(plan, "verdict after", "main", plan.request().action().title(), frame);
   }
 
   private static Html apply(

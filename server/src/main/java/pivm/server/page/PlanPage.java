@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.report.BlockCause;
 import pivm.engine.report.ConsequenceLine;
@@ -253,7 +254,7 @@ public final class PlanPage {
     return Html.of(
         "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
         PageRequestForm.address(PageRequest.TRY_ALL),
-        PageRequest.Verb.TRY.title());
+        Action.TRY.title());
   }
 
   private static Html noteSection(PlanView.NoteSection section) {

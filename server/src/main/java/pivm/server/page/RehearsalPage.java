@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.backup.RehearsedCopy.CopyPhase;
@@ -52,8 +53,7 @@ public final class RehearsalPage {
             seen.mayRepeat(),
             Html.of(
                 "<p class=\"with-note row after slim\"><a class=\"button\" href=\"{}\">Rehearse again</a><small>uses the latest backup</small></p>",
-                PageRequestForm.address(
-                    new PageRequest(PageRequest.Verb.REHEARSE, result.vmid())))));
+                PageRequestForm.address(new PageRequest(Action.REHEARSE, result.vmid())))));
   }
 
   /** Records written by earlier versions only show whether the copy was restored. */

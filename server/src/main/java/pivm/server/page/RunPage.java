@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.StepOmission;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RunView;
@@ -95,7 +96,7 @@ public final class RunPage {
         ? Html.NONE
         : Html.of(
             "<p class=\"with-note\"><small>shows the plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
-            PageRequestForm.address(new PageRequest(PageRequest.Verb.UNDO, run.id(), "")));
+            PageRequestForm.address(new PageRequest(Action.UNDO, run.id(), "")));
   }
 
   private static Html note(RunView.Note note) {

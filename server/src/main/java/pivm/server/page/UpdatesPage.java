@@ -3,12 +3,12 @@ package pivm.server.page;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.UpdateStatus.LastUpdate;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.server.service.PageRequest;
-import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.UpdatesView;
 
 /** Updates of nodes and containers. */
@@ -40,7 +40,7 @@ public final class UpdatesPage {
             Html.of(
                 "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
                     + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
-                PageRequestForm.address(new PageRequest(Verb.UPDATE_NODES, "", "")))),
+                PageRequestForm.address(new PageRequest(Action.UPDATE_NODES, "", "")))),
         seen.guests().isEmpty()
             ? "Guests"
             : "Guests: " + good + " of " + seen.guests().size() + " updated successfully",
@@ -50,7 +50,7 @@ public final class UpdatesPage {
             Html.of(
                 "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
                     + " containers now</a><small>Lists the containers first. PIVM takes a snapshot of each container before updating it.</small></p>",
-                PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, "", "")))),
+                PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, "", "")))),
         next(seen.nodesNext()),
         next(seen.containersNext()),
         seen.held().isEmpty() ? "none" : String.join(", ", seen.held()),
@@ -119,7 +119,7 @@ public final class UpdatesPage {
             ? Html.NONE
             : Html.of(
                 "<span class=\"slim\"><a class=\"button\" href=\"{}\">Try again</a></span>",
-                PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, one.vmid()))));
+                PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, one.vmid()))));
   }
 
   private UpdatesPage() {}

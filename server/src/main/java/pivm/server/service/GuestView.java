@@ -3,6 +3,7 @@ package pivm.server.service;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.server.service.Overview.NodeView;
 
@@ -49,7 +50,7 @@ public record GuestView(
     List<RestorePoint> saved,
     @Nullable RehearsalResult rehearsed,
     List<RunLine> history,
-    List<PageRequest.Verb> verbs,
+    List<Action> verbs,
     String console,
     @Nullable NodeView node,
     List<GuestLine> neighbours,

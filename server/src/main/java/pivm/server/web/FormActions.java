@@ -2,6 +2,7 @@ package pivm.server.web;
 
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.action.Action;
 import pivm.engine.rails.Answer;
 import pivm.server.page.PageRequestForm;
 import pivm.server.service.AccessRefused;
@@ -158,7 +159,7 @@ record FormActions(ClusterService service) {
   private Next begin(FormData form, LoggedInUser visitor) {
     PageRequest request = PageViews.request(form);
     if (request.detail().equals(PageRequestForm.FOR_GOOD)) {
-      String state = request.verb() == PageRequest.Verb.START ? "running" : "stopped";
+      String state = request.action() == Action.START ? "running" : "stopped";
       int vmid = PageViews.number(request.object(), 0);
       return propose(
           new EntryEditRequest(EntryEditRequest.Kind.SET, vmid, List.of("state=" + state), ""),

@@ -4,6 +4,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import pivm.engine.model.action.Action;
 import pivm.server.page.MaintenancePage;
 import pivm.server.page.PageFrame;
 import pivm.server.service.AccessRefused;
@@ -68,9 +69,7 @@ record MaintenanceForms(ClusterService service) {
         });
     var request =
         new PageRequest(
-            parts.group(2).equals("back")
-                ? PageRequest.Verb.BRING_BACK_NODE
-                : PageRequest.Verb.EMPTY_NODE,
+            parts.group(2).equals("back") ? Action.BRING_BACK_NODE : Action.EMPTY_NODE,
             parts.group(1),
             new MaintenanceChoices(
                     shutDown, stay, form.text("reason"), form.text("do").equals("window"))

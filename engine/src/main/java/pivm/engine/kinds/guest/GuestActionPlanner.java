@@ -93,19 +93,6 @@ public sealed interface GuestActionPlanner {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /** Returns the privileges that allow this action on the guest; any one of them is sufficient. */
-  default List<String> privileges() {
-    return switch (this) {
-      case Start _, Shutdown _, Stop _, Reboot _ -> List.of("VM.PowerMgmt");
-      case Snapshot _, DeleteSnapshot _ -> List.of("VM.Snapshot");
-      case Rollback _ -> List.of("VM.Snapshot.Rollback", "VM.Snapshot");
-      case SendSecret _ -> List.of("VM.Config.Cloudinit");
-      case Destroy _ -> List.of("VM.Allocate");
-      case Migrate _ -> List.of("VM.Migrate");
-      case SetUp _ -> List.of("VM.Console");
-    };
-  }
-
   /** Returns the power state that the guest is switched to; null if it keeps its state. */
   default DesiredGuest.@Nullable Power power() {
     return switch (this) {

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,6 @@ public final class AnswerStore {
   private static final String STANDING = "standing";
 
   private static final String DOCUMENT = "consents";
-  private static final String RESERVED = "reserved-consents";
 
   /**
    * The maximum number of declined questions to keep. The oldest are deleted first; most of them
@@ -58,7 +58,7 @@ public final class AnswerStore {
                           json.asObject().text("cause"), json.asObject().text("reason", ""))));
 
   private final Store store;
-  private final @Nullable String plan;
+  private final List<Answer> reserved;
 
   private record Entry(String kind, Json.Obj value) {}
 
@@ -67,16 +67,15 @@ public final class AnswerStore {
       String subject, String words, String entry, String by, Instant at) {}
 
   public AnswerStore(Store store) {
-    this(store, null);
+    this(store, List.of());
   }
 
   /**
-   * @param plan the id of a scheduled plan; its approvals are reserved, so that no other run sees
-   *     them
+   * @param reserved the approvals of a stored plan, which only this object knows
    */
-  public AnswerStore(Store store, @Nullable String plan) {
+  public AnswerStore(Store store, List<Answer> reserved) {
     this.store = store;
-    this.plan = plan;
+    this.reserved = new CopyOnWriteArrayList<>(reserved);
   }
 
   /** Stores questions so that they can be answered by id later. Old questions are deleted. */
@@ -200,7 +199,7 @@ public final class AnswerStore {
     // An approval deletes earlier declines, so any decline is newer than the reserved approval.
     return Stream.concat(
             shared.stream(),
-            reserved().stream()
+            reserved.stream()
                 .filter(own ->
                     shared.stream()
                         .noneMatch(
@@ -230,51 +229,41 @@ public final class AnswerStore {
    * because a person has withdrawn the approvals.
    */
   public void forget(Collection<Question> questions) {
-    List<Answer> reserved = reserved();
-    List<Answer> left =
-        reserved.stream()
-            .filter(one -> questions.stream().noneMatch(one.question()::sameQuestion))
-            .toList();
-    if (plan != null && left.size() < reserved.size()) {
-      reserve(plan, left);
-    }
+    reserved.removeIf(one -> questions.stream().anyMatch(one::answers));
     if (read().stream().anyMatch(one -> isApproved(one, questions))) {
       change(entries -> entries.stream().filter(one -> !isApproved(one, questions)).toList());
     }
   }
 
   private static boolean isApproved(Entry entry, Collection<Question> questions) {
-    return entry.kind().equals(APPROVAL)
-        && questions.stream().anyMatch(question -> isAnswerTo(entry, question));
+    return entry.kind().equals(APPROVAL) && questions.stream().anyMatch(answer(entry)::answers);
   }
 
-  /** Stores approvals: for the scheduled plan if there is one, and otherwise for the next run. */
-  public void approve(List<Answer> approvals, Instant now) {
-    if (plan == null) {
-      answer(approvals, now);
-    } else {
-      withdraw(approvals.stream().map(Answer::question).toList());
-      reserve(plan, approvals);
-    }
+  /** Stores approvals again that a run has taken, but not used. Later answers are kept. */
+  public void giveBack(Collection<Answer> approvals) {
+    change(entries ->
+        Stream.concat(
+                entries.stream(),
+                approvals.stream()
+                    .filter(
+                        back -> entries.stream().noneMatch(one -> isAnswerTo(one, back.question())))
+                    .map(AnswerStore::entry))
+            .toList());
   }
 
-  private void reserve(String id, List<Answer> approvals) {
-    store.change(
-        RESERVED,
-        all -> all.asObject().with(id, Json.array(approvals.stream().map(CODEC::write).toList())));
+  /** True if an approval belongs to a stored plan. */
+  public boolean isReserved(Answer approval) {
+    return reserved.contains(approval);
   }
 
-  private List<Answer> reserved() {
-    return plan == null
-        ? List.of()
-        : store.read(RESERVED).asObject().get(plan).objects().stream()
-            .map(form -> CODEC.read(Answer.class, form))
-            .toList();
+  /** Returns the stored form of an approval. */
+  public static Json form(Answer approval) {
+    return CODEC.write(approval);
   }
 
-  /** Deletes the reserved approvals of all plans except the given ones. */
-  public void keepReserved(Collection<String> plans) {
-    store.change(RESERVED, all -> all.asObject().only(plans));
+  /** Reads the result of {@link #form(Answer)}. */
+  public static Answer approval(Json.Obj form) {
+    return CODEC.read(Answer.class, form);
   }
 
   public SortedMap<Integer, Hold> holds() {

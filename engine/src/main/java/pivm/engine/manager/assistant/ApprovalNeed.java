@@ -2,28 +2,37 @@ package pivm.engine.manager.assistant;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.ActionRequests;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.manager.order.AssistantChanges;
-import pivm.engine.manager.order.AssistantRequests;
-import pivm.engine.manager.order.LaterStart;
-import pivm.engine.manager.order.PlanDraft;
-import pivm.engine.manager.order.RequestedChanges;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.SetupOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.ReviewedPlan;
-import pivm.proxmox.json.Json;
 
 /**
  * The approval that a plan needs before it can be applied.
@@ -32,6 +41,8 @@ import pivm.proxmox.json.Json;
  * @param inPlan true if the reason is a blocked change, which the plan itself shows
  */
 public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
+  private static final String MORE_THAN_APPROVED =
+      "The plan would now stop or destroy more than when it was approved.";
   private static final String FEATURES = "options.features";
 
   /**
@@ -74,22 +85,14 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
           "options.tags",
           "options.description");
 
-  /**
-   * The tasks that only need a person's approval if a safety rail asks for it. All others always
-   * need approval.
-   */
-  private static final Set<String> USUAL_TASKS =
-      Set.of(
-          "update",
-          "start",
-          "shut_down",
-          "restart",
-          "move",
-          "snapshot",
-          "roll_back",
-          "fetch_images",
-          "revert_network",
-          "undo");
+  /** The same fields as plans name them, for entries that an assistant has edited in its shell. */
+  private static final Pattern PLANNED_FIELD =
+      Pattern.compile("memory|swap|cores|sockets|power|onboot|tags|description");
+
+  private static final Pattern PLANNED_FIELD_OF_NEW =
+      Pattern.compile(
+          PLANNED_FIELD.pattern()
+              + "|hostname|name|template|image|net0(\\..*)?|ipconfig0|rootfs|scsi0|ide2|scsihw|boot|ostype|unprivileged|agent|serial0|vga");
 
   /** The total size of new disks, in GiB, that a plan may create without approval. */
   private static final int MOST_DISK = 100;
@@ -107,68 +110,82 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
     this(needs, why, false);
   }
 
-  public static ApprovalNeed of(
-      PlanDraft draft, PlanRecord planRecord, PlanRecords records, Instant now) {
-    PreparedPlan prepared = draft.prepared();
-    AssistantPolicy policy = AssistantPolicy.of(records.store());
-    String outside = outside(policy, draft);
-    if (outside != null) {
-      return new ApprovalNeed(Needs.RIGHT, outside);
-    }
-    ApprovalNeed blocked = prepared == null ? null : blocked(prepared);
-    if (blocked != null) {
-      return blocked;
-    }
+  /** Returns what keeps assistants from changing anything at all; null if nothing does. */
+  static @Nullable ApprovalNeed ofAnyChange(AssistantPolicy policy) {
     if (policy.mode() == Mode.OBSERVE) {
       return new ApprovalNeed(Needs.RIGHT, "Assistants only have read access here.");
     }
-    if (policy.stopped()) {
-      return new ApprovalNeed(
-          Needs.PERSON,
-          "A person has stopped all assistants. They stay stopped until a person allows them to continue.");
+    return policy.stopped()
+        ? new ApprovalNeed(
+            Needs.PERSON,
+            "A person has stopped all assistants. They stay stopped until a person allows them to continue.")
+        : null;
+  }
+
+  /**
+   * Judges one order of a plan.
+   *
+   * @param prepared null if there is no plan for the cluster
+   * @param asks true if the order can't run without answers that it doesn't have
+   * @param next false if other orders run first, which may remove what blocks this one
+   */
+  public static ApprovalNeed of(
+      Order order,
+      @Nullable PreparedPlan prepared,
+      PlanRecord plan,
+      boolean asks,
+      boolean next,
+      PlanRecords records,
+      Instant now) {
+    AssistantPolicy policy = AssistantPolicy.of(records.store());
+    boolean assistant = plan.actor() instanceof Actor.Assistant;
+    String outside =
+        assistant ? outside(policy, order, prepared == null ? null : prepared.planned()) : null;
+    if (outside != null) {
+      return new ApprovalNeed(Needs.RIGHT, outside);
     }
-    boolean asks = asks(draft);
-    if (planRecord.approved()) {
+    ApprovalNeed refused = prepared == null || !next ? null : blocked(prepared);
+    if (refused == null && assistant) {
+      refused = ofAnyChange(policy);
+    }
+    if (refused != null) {
+      return refused;
+    }
+    if (plan.approved()) {
       return asks
-          ? new ApprovalNeed(Needs.PERSON, "The plan would now destroy more than was approved.")
+          ? new ApprovalNeed(Needs.PERSON, MORE_THAN_APPROVED)
           : new ApprovalNeed(Needs.NOTHING, "");
     }
     // An answer given for another plan, or on another day, doesn't count for this plan.
-    asks |= prepared != null && !reviewed(prepared).usedAnswers().isEmpty();
-    String why =
-        person(policy, planRecord, prepared == null ? null : prepared.planned(), records, now);
-    return asks || why != null
+    boolean questions =
+        prepared != null
+            && !(reviewed(prepared).usedAnswers().isEmpty()
+                && reviewed(prepared).openConfirmations().isEmpty());
+    String why = person(policy, order, prepared, records, now);
+    return questions || why != null
         ? new ApprovalNeed(Needs.PERSON, why == null ? "" : why)
         : new ApprovalNeed(Needs.NOTHING, "");
   }
 
-  private static boolean asks(PlanDraft draft) {
-    PreparedPlan prepared = draft.prepared();
-    return prepared != null
-        && !LaterStart.adapts(draft.resolved())
-        && !reviewed(prepared).openConfirmations().isEmpty();
+  /** Returns the need of a plan from those of its orders. */
+  public static ApprovalNeed ofAll(List<ApprovalNeed> needs) {
+    List<Needs> worstFirst =
+        List.of(Needs.RIGHT, Needs.RETRY, Needs.WINDOW, Needs.PERSON, Needs.NOTHING);
+    return Collections.min(needs, Comparator.comparingInt(one -> worstFirst.indexOf(one.needs())));
+  }
+
+  /** True if an approved plan needs a new approval. */
+  public boolean exceedsApproval() {
+    return why.equals(MORE_THAN_APPROVED);
   }
 
   /**
-   * Returns true if the plan would now destroy more than a person approved, so that a new approval
-   * is needed.
-   */
-  public static boolean exceedsApproval(PlanDraft draft, PlanRecord planRecord) {
-    return planRecord.approved() && asks(draft);
-  }
-
-  /**
-   * Returns the reason why an assistant may not apply the plan even with approval; null if an
+   * Returns the reason why an assistant may not apply an order even with approval; null if an
    * approval would be enough.
    */
-  public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
-    PreparedPlan prepared = draft.prepared();
-    return outside(policy, draft.resolved(), prepared == null ? null : prepared.planned());
-  }
-
   public static @Nullable String outside(
-      AssistantPolicy policy, Json.Obj resolved, @Nullable PlanningResult planned) {
-    String violation = policy.limits().outside(resolved, planned);
+      AssistantPolicy policy, Order order, @Nullable PlanningResult planned) {
+    String violation = policy.limits().outside(order, planned);
     return violation == null
         ? null
         : violation + ", and assistants are limited to " + policy.limits().words() + " here.";
@@ -216,69 +233,65 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
    */
   private static @Nullable String person(
       AssistantPolicy policy,
-      PlanRecord planRecord,
-      @Nullable PlanningResult planned,
+      Order order,
+      @Nullable PreparedPlan prepared,
       PlanRecords records,
       Instant now) {
     if (policy.mode() != Mode.OPERATE) {
-      List<String> permissions = permissions(planRecord.resolved());
+      List<String> permissions = permissions(order);
       return permissions.isEmpty()
           ? ""
           : "It permanently sets: " + String.join(", ", permissions) + ".";
     }
-    if (LaterStart.of(planRecord.resolved()) != null) {
+    if (order.start() != null) {
       return "";
     }
     if (policy.hasRead()) {
       return "An assistant has read untrusted text.";
     }
-    if (planned != null
-        && planned.plan().changes().stream()
-            .anyMatch(one -> !RequestedChanges.unrequested(planRecord.resolved(), one).isEmpty())) {
-      return "The plan also reverts manual changes.";
-    }
-    if (planned != null && !planRecord.resolved().has("task") && takes(planned)) {
+    Request request = prepared == null ? null : prepared.request();
+    boolean declares =
+        request instanceof Request.Reconcile || request instanceof Request.ChangeOnce;
+    if (prepared != null && declares && takes(prepared.planned())) {
       return "The plan reduces a guest's memory or CPU count.";
     }
-    String task = planRecord.resolved().text("task", "");
-    if (!task.isEmpty() && !USUAL_TASKS.contains(task)) {
-      return task + " needs a person's decision.";
+    Task task = order.task();
+    String unusual =
+        task != null
+            ? (task.action().is(Action.Trait.ROUTINE) ? null : task.action().task())
+            : prepared == null || order.request() == null
+                ? unusual(order.edits())
+                : ActionRequests.routine(prepared.request()) != null
+                    ? null
+                    : declares ? unusual(prepared.planned()) : order.words();
+    if (unusual != null) {
+      return unusual + " needs a person's decision.";
     }
-    String field = unusual(planRecord.resolved());
-    if (field != null) {
-      return field + " needs a person's decision.";
-    }
-    if (undoesPeople(planRecord.resolved(), records)) {
+    if (request instanceof Request.Undo undo && !wasUnapproved(undo.run(), records)) {
       return "The plan reverts a change that a person made or approved.";
     }
     int most = policy.limits().perHour();
-    return records.unattended(now) >= most
+    return HourlyCount.unapprovedRuns(records.store()).at(now) >= most
         ? CountedNouns.of(most, "plan was", "plans were")
             + " already applied without approval in the last hour."
         : null;
   }
 
-  /**
-   * Returns true if the plan undoes a run. Runs that an assistant applied without approval don't
-   * count.
-   */
-  private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
-    return resolved.text("task", "").equals("undo")
-        && records.assistantPlans().stream()
-            .filter(one -> !one.approved() && !one.run().isEmpty())
-            .noneMatch(one -> AssistantRequests.targets(resolved).equals(List.of(one.run())));
+  /** True if an assistant has made a run without approval. */
+  private static boolean wasUnapproved(String run, PlanRecords records) {
+    return records.assistantPlans().stream()
+        .anyMatch(one -> !one.approved() && one.progress().runs().contains(run));
   }
 
   /**
    * Returns the fields that have a permanent effect, each preceded by the object it belongs to:
    * {@code 106 restart=allowed}. Approval pages list them by name.
    */
-  public static List<String> permissions(Json.Obj resolved) {
+  public static List<String> permissions(Order order) {
     List<String> found = new ArrayList<>();
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      String kind = change.text("kind", "");
-      String object = kind.equals("guest") ? change.text("id", "") : kind.replace('_', ' ');
-      for (String word : AssistantChanges.words(change)) {
+    for (Edit edit : order.edits()) {
+      String object = edit.isOfGuests() ? edit.id() : edit.kindWords();
+      for (String word : edit.set()) {
         if (PERMISSION_FIELD.matcher(word).matches()) {
           found.add(object + " " + word);
         }
@@ -288,22 +301,21 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
   }
 
   /** Returns the part of a request that needs a person's approval; null if there is none. */
-  private static @Nullable String unusual(Json.Obj resolved) {
+  private static @Nullable String unusual(List<Edit> edits) {
     long disks = 0;
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      String action = change.text("action", "");
-      if (!change.text("kind", "").equals("guest")) {
-        return change.text("kind", "").replace('_', ' ');
+    for (Edit edit : edits) {
+      if (!edit.isOfGuests()) {
+        return edit.kindWords();
       }
-      if (action.equals("ignore")) {
+      if (edit.verb() == Edit.Verb.IGNORE) {
         return "What git ignores";
       }
-      if (action.equals("reset_to_git")) {
+      if (edit.verb() == Edit.Verb.RESET_TO_GIT) {
         return "A manual change";
       }
-      Set<String> plain = action.equals("create") ? OF_NEW : OF_EXISTING;
-      for (String word : AssistantChanges.words(change)) {
-        String field = word.replaceFirst("=.*", "");
+      Set<String> plain = edit.createsGuest() ? OF_NEW : OF_EXISTING;
+      for (String word : edit.set()) {
+        String field = Edit.field(word);
         // Other features would give the container access to the node.
         boolean opens = field.equals(FEATURES) && !word.equals(FEATURES + "=nesting=1");
         if (opens || !plain.contains(field)) {
@@ -316,10 +328,41 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
     return disks > MOST_DISK ? "Disk space of " + disks + " GiB" : null;
   }
 
+  /** Judges the entries that a command applies by the same rules, from what its plan changes. */
+  private static @Nullable String unusual(PlanningResult planned) {
+    long disks = 0;
+    for (Step step : planned.plan().steps()) {
+      if (!step.onGuest() || step.operation() instanceof SetupOperation) {
+        return step.id();
+      }
+    }
+    for (Change change : planned.plan().changes()) {
+      boolean fresh = change.action() == ChangeAction.CREATE;
+      for (FieldChange field : change.fields()) {
+        if (field.effect() == ChangeEffect.REPORTED || change.action() == ChangeAction.PENDING) {
+          continue;
+        }
+        boolean nesting =
+            fresh && field.path().equals("features") && "nesting=1".equals(field.to());
+        if (!nesting
+            && !(fresh ? PLANNED_FIELD_OF_NEW : PLANNED_FIELD).matcher(field.path()).matches()) {
+          return field.path();
+        }
+        Matcher size = SIZE.matcher("storage=" + field.to());
+        disks +=
+            fresh && field.path().matches("rootfs|scsi0") && size.matches()
+                ? Long.parseLong(size.group(1))
+                : 0;
+      }
+    }
+    return disks > MOST_DISK ? "Disk space of " + disks + " GiB" : null;
+  }
+
   /** Returns true if an existing guest gets less memory or fewer processors. */
   private static boolean takes(PlanningResult planned) {
     return planned.plan().changes().stream()
         .flatMap(change -> change.fields().stream())
+        .filter(field -> field.effect() != ChangeEffect.REPORTED)
         .filter(field -> field.path().matches("memory|swap|balloon|cores|sockets"))
         .anyMatch(field -> number(field.to()) < number(field.from()));
   }

@@ -11,7 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.order.AssistantRequests;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -101,13 +102,12 @@ public record AssistantLimits(
    *
    * @param planned null if only manifests change
    */
-  @Nullable String outside(Json.Obj resolved, @Nullable PlanningResult planned) {
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      String kind = change.text("kind", "");
-      if (!reaches(kind)) {
-        return "This affects " + kind.replace('_', ' ');
+  @Nullable String outside(Order order, @Nullable PlanningResult planned) {
+    for (Edit edit : order.edits()) {
+      if (!reaches(edit.kind())) {
+        return "This affects " + edit.kindWords();
       }
-      String wide = wide(kind, change.text("id", ""));
+      String wide = wide(edit.kind(), edit.id());
       if (wide != null) {
         return "This affects " + wide;
       }
@@ -121,7 +121,7 @@ public record AssistantLimits(
         return outside;
       }
     }
-    return declared(resolved, planned);
+    return declared(order, planned);
   }
 
   /**
@@ -148,12 +148,9 @@ public record AssistantLimits(
    * The limits cover a guest's declared values even if nothing changes now, since those values will
    * be applied later.
    */
-  private @Nullable String declared(Json.Obj resolved, PlanningResult planned) {
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      if (!change.text("kind", "").equals("guest")) {
-        continue;
-      }
-      for (int vmid : AssistantRequests.guests(change)) {
+  private @Nullable String declared(Order order, PlanningResult planned) {
+    for (Edit edit : order.edits()) {
+      for (int vmid : edit.guests()) {
         ObservedGuest seen = planned.inventory().guest(vmid);
         DesiredGuest entry = planned.desired().guest(vmid);
         String node = seen != null ? seen.node() : entry != null ? entry.node() : null;

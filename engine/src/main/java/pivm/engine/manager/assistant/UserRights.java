@@ -2,20 +2,21 @@ package pivm.engine.manager.assistant;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.PermissionCheck;
-import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.order.AssistantRequests;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.Task;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.UserPermissions;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.json.Json;
 
 /**
  * The rights of a Proxmox user who either works through an assistant or approves an assistant's
@@ -52,7 +53,25 @@ public record UserRights(String user, AccessRights rights) {
    * Returns the reason why the user isn't allowed to apply a plan; empty if the user is allowed to.
    */
   public String against(PlanDraft draft) {
-    String declared = declaring(draft.resolved());
+    return draft.orders().stream()
+        .map(this::against)
+        .filter(why -> !why.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private String against(OrderDraft draft) {
+    Task task = draft.order().task();
+    if (draft.isDeferred() && task != null) {
+      return task.targets().stream()
+                  .allMatch(vmid ->
+                      task.action().privileges().stream()
+                          .anyMatch(one -> rights.has("/vms/" + vmid, one)))
+              || rights.everything()
+          ? ""
+          : user + " isn't allowed to " + draft.order().words() + ".";
+    }
+    String declared = declaring(draft.order());
     PreparedPlan prepared = draft.prepared();
     if (!declared.isEmpty() || prepared == null) {
       return declared;
@@ -66,43 +85,42 @@ public record UserRights(String user, AccessRights rights) {
    * is allowed to. This check is needed because PIVM later applies those values with its own
    * rights. The web page performs the same check for proposals.
    *
-   * @param resolved the request, with its guests resolved to VMIDs
+   * @param order a complete order
    */
-  public String declaring(Json.Obj resolved) {
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      String kind = change.text("kind", "");
+  public String declaring(Order order) {
+    for (Edit edit : order.edits()) {
       boolean may =
-          switch (kind) {
-            case "guest" ->
-                Stream.of(change.text("id", "").split(","))
-                    .allMatch(vmid -> mayDeclare("/vms/" + vmid, change));
+          switch (edit.kind()) {
+            case Edit.GUEST ->
+                edit.guests().stream().allMatch(vmid -> mayDeclare("/vms/" + vmid, edit));
             case "image" ->
                 rights.everything()
                     || rights.byPath().values().stream()
                         .anyMatch(all -> all.contains("Datastore.AllocateTemplate"));
             case "container_updates" -> rights.has("/vms", "VM.Console");
             default -> {
-              ClusterCollection row = ClusterCollections.ofEntry(kind);
+              ClusterCollection row = ClusterCollections.ofEntry(edit.kind());
               yield row == null
                   ? rights.has("/nodes", "Sys.Modify")
-                  : row.toChange(change.text("id", "")).holds(rights);
+                  : row.toChange(edit.id()).holds(rights);
             }
           };
       if (!may) {
-        String subject = (kind + " " + change.text("id", "")).replace('_', ' ').strip();
-        return user + " isn't allowed to change the declaration of " + subject + ".";
+        return user
+            + " isn't allowed to change the declaration of "
+            + (edit.kindWords() + " " + edit.id()).strip()
+            + ".";
       }
     }
     return "";
   }
 
-  private boolean mayDeclare(String guest, Json.Obj change) {
-    String action = change.text("action", "");
-    return (action.equals("create") || AssistantRequests.removesOne(change))
+  private boolean mayDeclare(String guest, Edit edit) {
+    return (edit.createsGuest() || edit.removesGuests())
         ? rights.has(guest, "VM.Allocate")
         : rights.everything()
             // This action declares nothing.
-            || action.equals("reset_to_git")
+            || edit.verb() == Edit.Verb.RESET_TO_GIT
             || rights.on(guest).stream().anyMatch(one -> one.startsWith("VM.Config."));
   }
 }

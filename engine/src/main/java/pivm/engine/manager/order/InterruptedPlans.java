@@ -6,13 +6,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.History;
@@ -75,7 +72,7 @@ record InterruptedPlans(ClusterManager manager) {
       if (words == null) {
         idle.put(plan.id(), since);
       } else if (records.end(plan, words.state(), words.run(), words.told())) {
-        ended.add(Objects.requireNonNullElse(records.findAssistantPlan(plan.id()), plan));
+        ended.add(records.current(plan));
       }
     }
     store.change(IDLE, _ -> RecordCodec.COMMON.json(idle));

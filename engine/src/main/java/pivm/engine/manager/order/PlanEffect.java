@@ -1,102 +1,170 @@
 package pivm.engine.manager.order;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import pivm.engine.manager.PlanRecord;
+import java.util.stream.Collectors;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.GuestRunChanges;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
-import pivm.engine.report.NameList;
-import pivm.engine.report.PrintableText;
-import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
-import pivm.engine.run.history.RunChanges;
-import pivm.proxmox.json.Json;
 
 /**
- * Identifies the effect of an assistant's plan, and explains why that effect has changed since the
- * plan was made.
+ * What a plan does, object by object. An approval covers a later plan of the same order if each
+ * object in that plan has the same fingerprint, so work that has been done in the meantime is
+ * simply skipped.
+ *
+ * @param objects the fingerprints by VMID, node or other object
  */
-final class PlanEffect {
-  private static final int MOST_NAMED = 4;
+public record PlanEffect(SortedMap<String, String> objects) {
 
-  /** Tasks whose effect doesn't depend on the rest of a guest's configuration. */
-  private static final Set<String> WITHOUT_CONFIG =
-      Set.of("update", "start", "shut_down", "restart", "snapshot", "empty_node");
+  /** The fingerprint of a guest that an earlier order of the same plan creates. */
+  private static final String NEW = "new";
 
-  /**
-   * Returns a string that stays the same as long as the plan makes the same changes to the same
-   * guests. Unlike the plan's id, the string isn't affected by guest changes that are irrelevant to
-   * the task.
-   */
-  static String of(Json.Obj resolved, PlanningResult planned) {
-    Plan plan = planned.plan();
-    if (!WITHOUT_CONFIG.contains(resolved.text("task", ""))) {
-      return plan.id();
-    }
-    var parts = new TreeSet<String>();
-    plan.steps()
-        .forEach(step -> parts.add(step.id() + step.after() + step.node() + approved(step)));
-    // The fields include any pending changes that would take effect on a restart.
-    plan.changes().stream()
-        .filter(change -> change.vmid() != null)
-        .forEach(change -> parts.add(change.subject() + change.fields()));
-    for (PlanBasis basis : plan.basis().values()) {
-      ObservedGuest guest = planned.inventory().guest(basis.vmid());
-      parts.add(basis.vmid() + basis.power() + (guest == null ? "" : GuestIdentity.of(guest)));
-    }
-    return String.join("\n", parts);
-  }
+  /** How much about an object must stay the same. */
+  public enum Depth {
+    /** It is the same guest or node. The order does whatever is left to do on it. */
+    IDENTITY,
+    /** It also gets the same steps. */
+    STEPS,
+    /** Its configuration and node are unchanged too. */
+    CONFIG;
 
-  /**
-   * Uses the run history to explain why a plan is out of date.
-   *
-   * @param now the current plan for the same request
-   */
-  static String whyChanged(PlanRecord planRecord, Plan now, History history) {
-    if (now.isEmpty()) {
-      return "There is nothing left to do.";
-    }
-    List<String> causes = new ArrayList<>();
-    for (Run run : history.latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(planRecord.at())) {
-        break;
+    /**
+     * @param follows true if other orders run first, and may change the guests
+     */
+    static Depth of(Order order, boolean follows) {
+      if (order.isScheduled() || (follows && order.is(Action.Trait.SCHEDULABLE))) {
+        return IDENTITY;
       }
-      RunChanges.of(run).guests().entrySet().stream()
-          .filter(one -> now.basis().containsKey(one.getKey()))
-          .forEach(one -> causes.add(one.getKey() + " (" + describe(one.getValue()) + ")"));
+      return follows || order.request() != null || order.is(Action.Trait.SCHEDULABLE)
+          ? STEPS
+          : CONFIG;
     }
-    return causes.isEmpty()
-        ? "The cluster or a manifest has changed since the plan was made; check for manual changes and commits."
-        : "Since the plan was made, other runs have changed "
-            + NameList.some(causes.stream().distinct().toList(), MOST_NAMED)
-            + ".";
+  }
+
+  public PlanEffect {
+    objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
+  }
+
+  static PlanEffect ofNew(Collection<Integer> vmids) {
+    var objects = new TreeMap<String, String>();
+    vmids.forEach(vmid -> objects.put(vmid.toString(), NEW));
+    return new PlanEffect(objects);
   }
 
   /**
-   * Returns the text that an approval covers. For example, it omits the guests' target nodes, which
-   * vary with the free memory.
+   * Returns the effect of edits that only change manifests.
+   *
+   * @param before the present text of each edited file
    */
-  private static String approved(Step step) {
-    return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
+  static PlanEffect ofFiles(SortedMap<String, String> before) {
+    var objects = new TreeMap<>(before);
+    objects.replaceAll((_, text) -> TextDigest.of(text, 8));
+    return new PlanEffect(objects);
   }
 
-  private static String describe(GuestRunChanges done) {
-    return done.made()
-        ? "created"
-        : done.fields().isEmpty()
-            ? "its state"
-            : PrintableText.line(NameList.some(List.copyOf(done.fields().keySet()), MOST_NAMED));
+  public static PlanEffect of(PreparedPlan prepared, Depth depth) {
+    PlanningResult planned = prepared.planned();
+    return depth == Depth.IDENTITY ? identities(prepared) : steps(planned, depth);
   }
 
-  private PlanEffect() {}
+  /** Moving the guests off a node only depends on the answers to its questions. */
+  private static PlanEffect identities(PreparedPlan prepared) {
+    var objects = new TreeMap<String, String>();
+    var guests = new TreeSet<>(named(prepared.request()));
+    for (Step step : prepared.planned().plan().steps()) {
+      if (step.operation() instanceof PatchOperation) {
+        guests.add(step.vmid());
+      } else if (step.operation() instanceof HostOperation.Upgrade upgrade) {
+        objects.put("node " + upgrade.node(), upgrade.node());
+      }
+    }
+    guests.forEach(vmid -> objects.put(vmid.toString(), identity(prepared.planned(), vmid)));
+    return new PlanEffect(objects);
+  }
+
+  private static Set<Integer> named(Request request) {
+    return switch (request) {
+      case Request.Act act -> act.vmids();
+      case Request.BackUp backUp -> backUp.vmids();
+      default -> Set.of();
+    };
+  }
+
+  private static String identity(PlanningResult planned, int vmid) {
+    ObservedGuest guest = planned.inventory().guest(vmid);
+    return guest == null ? "" : GuestIdentity.of(guest);
+  }
+
+  private static PlanEffect steps(PlanningResult planned, Depth depth) {
+    // Without the snapshots and backups that the rails and the answers add.
+    Plan plan =
+        planned
+            .request()
+            .plan(); // The fields include any pending changes that would take effect on a restart.
+    Map<Integer, List<List<FieldChange>>> fields = new HashMap<>();
+    for (Change change : plan.changes()) {
+      Integer vmid = change.vmid();
+      if (vmid != null) {
+        fields.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(change.fields());
+      }
+    }
+    var objects = new TreeMap<String, String>();
+    plan.steps().stream()
+        .collect(
+            Collectors.groupingBy(
+                step -> step.onGuest() ? Integer.toString(step.vmid()) : step.unit()))
+        .forEach((object, steps) -> {
+          int vmid = steps.getFirst().vmid();
+          List<Object> facts =
+              new ArrayList<>(
+                  List.of(identity(planned, vmid), fields.getOrDefault(vmid, List.of())));
+          if (depth == Depth.CONFIG) {
+            facts.add(steps.getFirst().node());
+            Optional.ofNullable(plan.basis().get(vmid)).ifPresent(facts::add);
+          }
+          objects.put(object, Fingerprint.of(steps).and(facts).text());
+        });
+    return new PlanEffect(objects);
+  }
+
+  /** Returns the objects that an approved effect doesn't cover. */
+  public SortedSet<String> beyond(PlanEffect approved) {
+    var beyond = new TreeSet<String>();
+    objects.forEach((object, now) -> {
+      String then = approved.objects.get(object);
+      if (!now.equals(then) && !NEW.equals(then)) {
+        beyond.add(object);
+      }
+    });
+    return beyond;
+  }
+
+  /** Returns the guests among the objects. */
+  SortedSet<Integer> guests() {
+    return objects.keySet().stream()
+        .filter(object -> object.chars().allMatch(Character::isDigit))
+        .map(Integer::valueOf)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
 }

@@ -7,14 +7,16 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.move.MovedData;
+import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 
@@ -23,27 +25,31 @@ public final class PlanNotes {
   private static final int MOST_WARNINGS = 10;
 
   /** Returns the notes, which are the same for the assistant and for the person who approves. */
-  public static List<String> of(PlanDraft draft) {
+  public static List<String> of(OrderDraft draft) {
     return of(draft, PrintableText::line);
   }
 
   /**
    * @param clean applied to the notes that contain guests' names or values
    */
-  public static List<String> of(PlanDraft draft, UnaryOperator<String> clean) {
+  public static List<String> of(OrderDraft draft, UnaryOperator<String> clean) {
     List<String> lines = new ArrayList<>(draft.schedules().of(draft));
     Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.prepared()))
         .limit(MOST_WARNINGS)
         .forEach(one -> lines.add("warning: " + clean.apply(one)));
+    if (draft.isDeferred()) {
+      lines.add(
+          "It is planned once the guest exists, and only runs if it needs no further approval.");
+    }
     PreparedPlan prepared = draft.prepared();
     if (prepared != null) {
       lines.addAll(reboots(prepared.planned().plan().steps()));
       if (prepared.request() instanceof Request.Maintenance emptied
-          && draft.resolved().text("task", "").equals("empty_node")) {
+          && draft.order().is(Action.EMPTY_NODE)) {
         lines.add(emptied.node() + " itself keeps running.");
       }
     }
-    LaterStart later = LaterStart.of(draft.resolved());
+    LaterStart later = draft.order().start();
     if (later != null) {
       lines.addAll(ScheduledPlans.notes(draft, later));
     }
@@ -52,9 +58,26 @@ public final class PlanNotes {
 
   /** Explains how the plan is started once it has been approved. */
   public static String onceApproved(Workspace workspace, PlanRecord plan) {
-    return LaterStart.of(plan.resolved()) == null
+    return plan.order().start() == null
         ? "The assistant can apply the plan once within the next 7 days."
         : ScheduledPlans.outlook(workspace, plan);
+  }
+
+  /**
+   * Returns what a plan sets or permits for good, each with its object. Approval pages list these
+   * by name.
+   */
+  public static List<String> permanent(PlanDraft draft) {
+    List<String> all = new ArrayList<>();
+    for (OrderDraft one : draft.orders()) {
+      all.addAll(ApprovalNeed.permissions(one.order()));
+      PreparedPlan prepared = one.prepared();
+      if (one.order().request() != null && prepared != null) {
+        Rails.permissions(prepared.planned().request())
+            .forEach(permission -> all.add(permission.subject() + ": " + permission.question()));
+      }
+    }
+    return all;
   }
 
   /**

@@ -1,164 +1,70 @@
 package pivm.engine.manager.order;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ActionFollowUp;
-import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.ManifestTexts;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Request;
-import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.TimeSource;
 
-/**
- * Runs plans. A run continues even if the assistant that started it has stopped waiting for the
- * result.
- */
+/** Runs plans in the background, so that a run continues if its assistant stops waiting. */
 public final class PlanRuns implements AutoCloseable {
-  private final TimeSource time;
-  private final Map<String, ActiveRun> running = new ConcurrentHashMap<>();
 
-  private record ActiveRun(Thread thread, WatchedRun watchedRun) {}
+  private final Map<String, ActiveRun> active = new ConcurrentHashMap<>();
 
-  public PlanRuns(TimeSource time) {
-    this.time = time;
-  }
+  /** The reasons why plans that are still open weren't started. */
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+  private record ActiveRun(Thread thread, PlanRun run) {}
 
   /**
-   * Starts a run, unless another caller has started it.
+   * How far a plan has got.
    *
-   * @param planRecord the record as it was checked
-   * @param draft closed at the end of the run
-   * @return true if it was started
+   * @param total 0 if no step has begun
+   * @param waitsFor what it is waiting for; empty once it has its turn
    */
-  public boolean begin(
-      PlanDraft draft,
-      PlanRecord planRecord,
-      PlanRecords records,
-      ManagerCaller caller,
-      RunObserver observer) {
-    int most = AssistantPolicy.of(records.store()).limits().perHour();
-    if (!records.begin(planRecord, most, time.now())) {
-      return false;
+  public record Status(int done, int total, String waitsFor) {}
+
+  /** Queues a plan, unless this process has queued it already. */
+  public synchronized void begin(Workspace workspace, PlanRecord plan, ManagerCaller caller) {
+    if (active.containsKey(plan.id())) {
+      return;
     }
-    PreparedPlan prepared = draft.prepared();
-    String approvedPlanId = prepared == null ? null : prepared.planned().plan().id();
-    var watchedRun =
-        new WatchedRun(
-            approvedPlanId, LaterStart.adapts(draft.resolved()), records.store(), time, observer);
+    failures.remove(plan.id());
+    ClusterManager manager = ClusterManager.open(workspace, caller);
+    var run = new PlanRun(manager, RunObserver.none());
     Thread thread =
         Thread.ofPlatform()
-            .name("run " + planRecord.id())
+            .name("run " + plan.id())
             .unstarted(() -> {
-              try (draft) {
-                run(draft, planRecord, records, caller, watchedRun);
+              try (manager) {
+                run.run(plan);
+              } catch (PivmException | ProxmoxException | UncheckedIOException failed) {
+                failures.put(plan.id(), String.valueOf(failed.getMessage()));
+              } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
               } finally {
-                running.remove(planRecord.id());
+                active.remove(plan.id());
               }
             });
-    running.put(planRecord.id(), new ActiveRun(thread, watchedRun));
+    active.put(plan.id(), new ActiveRun(thread, run));
     thread.start();
-    return true;
   }
 
-  private static void run(
-      PlanDraft draft,
-      PlanRecord planRecord,
-      PlanRecords records,
-      ManagerCaller caller,
-      WatchedRun watchedRun) {
-    Runnable back = () -> {};
-    RunWords words;
-    try {
-      back = draft.declare();
-      words = carryOut(draft, caller, watchedRun);
-    } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
-      String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
-      words = RunWords.failed(why, watchedRun);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      words = new RunWords(State.FAILED, watchedRun.run(), "It was interrupted.", false);
-    }
-    if (words.untouched()) {
-      back.run();
-    }
-    records.end(planRecord, words.state(), words.run(), words.told());
+  /** Returns null if this process isn't running the plan. */
+  public @Nullable Status status(String id) {
+    ActiveRun one = active.get(id);
+    return one == null ? null : one.run().watched().status();
   }
 
-  private static RunWords carryOut(PlanDraft draft, ManagerCaller caller, WatchedRun watchedRun)
-      throws IOException, InterruptedException {
-    Request request = draft.request();
-    if (request == null) {
-      return new RunWords(State.DONE, "", "The manifests are updated.", false);
-    }
-    try (ClusterManager manager = ClusterManager.open(draft.workspace(), caller)) {
-      Instant began = manager.context().time().now();
-      ApplyOutcome outcome = manager.apply(request, List.of(), watchedRun);
-      if (LaterStart.adapts(draft.resolved())
-          && InterruptedPlans.rebootsThisNode(outcome, manager)) {
-        return new RunWords(
-            State.RUNNING,
-            watchedRun.run(),
-            "The update continues after PIVM's node has restarted.",
-            false);
-      }
-      RunWords words = RunWords.of(outcome, watchedRun);
-      if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
-        ManifestTexts.write(
-            draft.workspace(), List.of(new ManifestChange.RemoveGuests(act.vmids())));
-      }
-      if (request instanceof Request.Act act && manager.source() == null) {
-        declare(act, outcome, manager);
-      }
-      return request instanceof Request.Rehearse rehearsal
-          ? words.withRehearsals(rehearsal, manager.context().store(), began)
-          : words.with(UpdateWords.of(outcome, manager, began));
-    }
-  }
-
-  /**
-   * Updates the manifest entries of guests that were started, stopped or moved, so that the next
-   * apply doesn't undo the change.
-   */
-  private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
-      throws IOException {
-    SortedSet<Integer> done = outcome.wellDone(act.vmids());
-    List<ManifestChange> changes = new ArrayList<>();
-    if (!done.isEmpty()) {
-      ActionFollowUp.fields(manager.declared().guests().only(done), act.action())
-          .forEach((vmid, fields) -> changes.add(new ManifestChange.SetFields(vmid, fields)));
-    }
-    if (!changes.isEmpty()) {
-      ManifestTexts.write(manager.workspace(), changes);
-    }
-  }
-
-  /** Returns the number of finished steps; null if this process isn't running the plan. */
-  public @Nullable Integer done(String id) {
-    ActiveRun one = running.get(id);
-    return one == null ? null : one.watchedRun().done();
-  }
-
-  /** Returns the number of steps in a plan; 0 if this process hasn't started running the plan. */
-  public int total(String id) {
-    ActiveRun one = running.get(id);
-    return one == null ? 0 : one.watchedRun().total();
+  /** Returns, once, the error that kept a plan from starting; null if there was none. */
+  public @Nullable String failure(String id) {
+    return failures.remove(id);
   }
 
   /**
@@ -167,7 +73,7 @@ public final class PlanRuns implements AutoCloseable {
    * @param most the longest time to wait
    */
   public void await(String id, Duration most) throws InterruptedException {
-    ActiveRun one = running.get(id);
+    ActiveRun one = active.get(id);
     if (one != null) {
       one.thread().join(most);
     }
@@ -176,7 +82,7 @@ public final class PlanRuns implements AutoCloseable {
   /** Waits for all runs, so that every run that has started can finish. */
   @Override
   public void close() {
-    for (ActiveRun one : List.copyOf(running.values())) {
+    for (ActiveRun one : List.copyOf(active.values())) {
       try {
         one.thread().join();
       } catch (InterruptedException interrupted) {

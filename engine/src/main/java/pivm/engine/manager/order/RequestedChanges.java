@@ -5,20 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.NetworkOperation;
-import pivm.proxmox.json.Json;
+import pivm.engine.model.plan.RequestedFields;
 
-/**
- * Compares a request with its plan. The plan can do more than was requested, because it makes the
- * whole guest match its manifest entry. Conversely, the manifests can contain changes that the plan
- * doesn't make yet.
- */
+/** Relates edits to the fields in their plan. */
 public final class RequestedChanges {
-  private static final String GUEST = "guest";
 
   /** Manifest fields that have other names in plans. */
   private static final Map<String, Set<String>> EFFECTS =
@@ -33,73 +30,83 @@ public final class RequestedChanges {
 
   private static final String DISK = "(rootfs|(scsi|virtio|sata|ide)\\d+)";
 
-  /** Returns the fields that a plan changes even though the request doesn't mention them. */
-  public static List<FieldChange> unrequested(Json.Obj resolved, Change change) {
-    Integer vmid = change.vmid();
-    if (vmid == null || resolved.has("task")) {
-      return List.of();
-    }
-    List<String> names = new ArrayList<>();
-    for (Json.Obj one : guests(resolved)) {
-      if (AssistantRequests.guests(one).contains(vmid)) {
-        switch (one.text("action", "")) {
-          case "create", "remove", "reset_to_git" -> {
-            return List.of();
-          }
-          case "change" -> AssistantChanges.words(one).forEach(word -> names.add(name(word)));
-          default -> {}
+  /**
+   * Returns the fields that an order may change. A field that it names is included even if the
+   * entry has that value already, because the object may not have it.
+   *
+   * @param edited the fields in which the edited manifests differ from the present ones
+   */
+  static RequestedFields fields(Order order, RequestedFields edited) {
+    RequestedFields all = edited;
+    for (Edit edit : order.edits()) {
+      ResourceKind<?> kind = Objects.requireNonNull(ResourceKinds.ofEntry(edit.kind()));
+      if (EditChanges.isReset(edit)) {
+        all = all.and(RequestedFields.allOf(edit.guests()));
+      } else if (!edit.isOfGuests()
+          && !edited.has(kind.object())
+          && ClusterCollections.ofEntry(edit.kind()) == null) {
+        all = all.and(RequestedFields.allOf(kind.object()));
+      } else if (edit.verb() == Edit.Verb.CHANGE || edit.verb() == Edit.Verb.REMOVE) {
+        for (String id : edit.isOfGuests() ? edit.id().split(",") : new String[] {edit.id()}) {
+          List<String> named =
+              edit.fields().stream()
+                  .map(RequestedChanges::path)
+                  .filter(path ->
+                      !edited.of(kind.object(), id).has(path)
+                          && edited.of(kind.object(), id).parts(path).isEmpty())
+                  .toList();
+          all =
+              all.and(
+                  RequestedFields.of(
+                      kind.object(),
+                      Map.of(
+                          id,
+                          edit.verb() == Edit.Verb.REMOVE
+                              ? FieldSelection.ALL
+                              : FieldSelection.of(named))));
         }
       }
     }
-    return change.fields().stream()
-        .filter(field -> names.stream().noneMatch(name -> is(name, field)))
-        .toList();
+    return all;
+  }
+
+  private static String path(String field) {
+    return field.equals("state") ? "power" : field.replaceFirst("^(options|cloud_init)[.]", "");
   }
 
   /** Returns the requested settings that no step of the plan shows, with one line per object. */
-  public static List<String> silent(Json.Obj resolved, PlanningResult planned) {
+  public static List<String> silent(Order order, PlanningResult planned) {
     List<String> lines = new ArrayList<>();
-    for (Json.Obj change : resolved.get("changes").objects()) {
-      String action = change.text("action", "");
-      boolean guest = change.text("kind", "").equals(GUEST);
+    for (Edit edit : order.edits()) {
       List<String> words =
-          AssistantChanges.words(change).stream()
-              .filter(
-                  word -> guest ? !isShown(word, change, planned) : !isShown(name(word), planned))
+          edit.set().stream()
+              .filter(word ->
+                  edit.isOfGuests()
+                      ? !isShown(Edit.field(word), edit, planned)
+                      : !isShown(Edit.field(word), planned))
               .toList();
-      String object =
-          (guest ? "" : change.text("kind", "").replace('_', ' ') + " ") + change.text("id", "");
-      if (!words.isEmpty() || !Set.of("create", "change").contains(action)) {
-        lines.add((object.strip() + " " + verb(action) + String.join(", ", words)).strip());
+      String object = (edit.isOfGuests() ? "" : edit.kindWords() + " ") + edit.id();
+      String verb =
+          switch (edit.verb()) {
+            case IGNORE -> "ignores ";
+            case UPDATE_GIT -> "as it runs now";
+            case RESET_TO_GIT -> "as git says";
+            case REMOVE -> "removed";
+            case CREATE, CHANGE -> "";
+          };
+      if (!words.isEmpty() || !verb.isEmpty()) {
+        lines.add((object.strip() + " " + verb + String.join(", ", words)).strip());
       }
     }
     return lines;
   }
 
-  private static String verb(String action) {
-    return switch (action) {
-      case "ignore" -> "ignores ";
-      case "update_git" -> "as it runs now";
-      case "reset_to_git" -> "as git says";
-      case "remove" -> "removed";
-      default -> "";
-    };
-  }
-
-  private static List<Json.Obj> guests(Json.Obj resolved) {
-    return resolved.get("changes").objects().stream()
-        .filter(one -> one.text("kind", "").equals(GUEST))
-        .toList();
-  }
-
-  private static boolean isShown(String word, Json.Obj change, PlanningResult planned) {
-    String name = name(word);
-    boolean fresh = change.text("action", "").equals("create");
-    if (change.text("action", "").equals("ignore") || name.equals("options.description")) {
+  private static boolean isShown(String name, Edit edit, PlanningResult planned) {
+    if (edit.verb() == Edit.Verb.IGNORE || name.equals("options.description")) {
       return false;
     }
-    return (fresh && OF_NEW.contains(name))
-        || AssistantRequests.guests(change).stream()
+    return (edit.createsGuest() && OF_NEW.contains(name))
+        || edit.guests().stream()
             .allMatch(vmid ->
                 planned.plan().changes().stream()
                     .filter(one -> Objects.equals(one.vmid(), vmid))
@@ -115,10 +122,6 @@ public final class RequestedChanges {
                 || ClusterCollections.ofEntry(one.kind().entry()) != null)
         .flatMap(one -> one.fields().stream())
         .anyMatch(field -> field.path().endsWith(name));
-  }
-
-  private static String name(String word) {
-    return word.replaceFirst("=.*", "");
   }
 
   /**

@@ -1,11 +1,17 @@
 package pivm.engine.manager.order;
 
 import java.util.function.Consumer;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 
 /** Connects the run of a plan to the program that started it, which can follow and stop the run. */
-public record RunObserver(StopSignal stop, Consumer<RunEvent> events) {
+public record RunObserver(
+    StopSignal stop, Consumer<RunEvent> events, Consumer<PreparedPlan> plans) {
+  public RunObserver(StopSignal stop, Consumer<RunEvent> events) {
+    this(stop, events, _ -> {});
+  }
+
   public RunObserver(StopSignal stop) {
     this(stop, _ -> {});
   }

@@ -2,14 +2,15 @@ package pivm.engine.manager.order;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FileSystemGrowth;
@@ -19,6 +20,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
@@ -65,10 +67,26 @@ record RunWords(State state, String run, String told, boolean untouched) {
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
-        result.succeeded() ? State.DONE : State.FAILED,
+        result.succeeded() ? State.DONE : neverBegan(result) ? State.OPEN : State.FAILED,
         result.run(),
         String.join("\n", lines),
         !watchedRun.touched());
+  }
+
+  /** True if the run was stopped before its first step, so that its approval is unused. */
+  private static boolean neverBegan(RunResult result) {
+    return result.steps().stream().allMatch(step -> step.status() == StepStatus.CANCELLED);
+  }
+
+  /** Names the approved guests that the run didn't include. */
+  RunWords leavingOut(Collection<Integer> guests) {
+    return guests.isEmpty()
+        ? this
+        : with(
+            List.of(
+                "Left out, because they are gone, were replaced or weren't approved: "
+                    + NameList.some(guests.stream().map(String::valueOf).toList(), MOST_STEPS)
+                    + "."));
   }
 
   /** Describes a run that ended with an error instead of a result. */

@@ -13,7 +13,6 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.json.Json;
 
 /** Explains the update settings to an assistant, and to the person who approves its plan. */
 public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
@@ -21,8 +20,8 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
   private static final String GUESTS = "container_updates";
 
   /** Returns the effects of the settings that a plan changes, and the state of their timers. */
-  List<String> of(PlanDraft draft) {
-    List<String> kinds = kinds(draft.resolved());
+  List<String> of(OrderDraft draft) {
+    List<String> kinds = draft.order().kinds();
     List<String> lines = new ArrayList<>();
     if (kinds.contains(HOSTS)) {
       lines.add(runs(UnitKeys.HOST_UP, "nodes", hosts().schedule()) + reboots(hosts()));
@@ -45,13 +44,6 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
 
   private String runs(SettingKey unit, String target, String schedule) {
     return timer(unit) + " updates " + target + " (" + PrintableText.line(schedule) + "). ";
-  }
-
-  /** Returns the kinds of object that a request changes. */
-  public static List<String> kinds(Json.Obj resolved) {
-    return resolved.get("changes").objects().stream()
-        .map(change -> change.text("kind", ""))
-        .toList();
   }
 
   /** Reports whether scheduled updates reboot nodes. */
@@ -108,20 +100,18 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
    * Returns the timers that a person has to enable or reschedule for a plan to take effect; empty
    * if that can't be done on this machine.
    */
-  public List<String> toEnable(PlanDraft draft) {
+  public List<String> toEnable(OrderDraft draft) {
     var timers = new InstalledTimers(workspace);
-    if (draft.prepared() != null || !timersUse(workspace)) {
+    if (draft.order().edits().isEmpty() || draft.prepared() != null || !timersUse(workspace)) {
       return List.of();
     }
     // A change of another field is no reason to enable updates that are off.
     List<String> kinds =
-        draft.resolved().get("changes").objects().stream()
-            .filter(change ->
-                timers.isOn(
-                        change.text("kind", "").equals(HOSTS) ? UnitKeys.HOST_UP : UnitKeys.LXC_UP)
-                    || AssistantChanges.words(change).stream()
-                        .anyMatch(word -> word.startsWith("schedule=")))
-            .map(change -> change.text("kind", ""))
+        draft.order().edits().stream()
+            .filter(edit ->
+                timers.isOn(edit.kind().equals(HOSTS) ? UnitKeys.HOST_UP : UnitKeys.LXC_UP)
+                    || edit.fields().contains("schedule"))
+            .map(Edit::kind)
             .toList();
     return needed(kinds).entrySet().stream()
         .filter(one ->

@@ -1,8 +1,8 @@
 package pivm.engine.manager.order;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
@@ -20,21 +19,13 @@ import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
-import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
 
-/**
- * Restricts a run to its plan, and ends the run if a person triggers the emergency stop for
- * assistants.
- */
+/** Restricts a run to what its order was checked for, and records how far the run gets. */
 final class WatchedRun implements ApplyClient {
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final @Nullable String approvedPlanId;
-  private final boolean partly;
-  private final Store store;
-  private final TimeSource time;
   private final RunObserver observer;
+  private @Nullable OrderDraft checked;
+  private volatile String waitsFor = "";
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
   private final AtomicInteger done = new AtomicInteger();
@@ -44,33 +35,16 @@ final class WatchedRun implements ApplyClient {
   private volatile boolean touched;
   private volatile String left = "";
 
-  /**
-   * @param approvedPlanId the id of the plan that may be run; null if only manifests change
-   * @param partly true to leave out the steps that need a new approval, and run the others
-   */
-  WatchedRun(
-      @Nullable String approvedPlanId,
-      boolean partly,
-      Store store,
-      TimeSource time,
-      RunObserver observer) {
+  WatchedRun(RunObserver observer) {
     this.observer = observer;
-    this.partly = partly;
-    this.approvedPlanId = approvedPlanId;
-    this.store = store;
-    this.time = time;
   }
 
-  /**
-   * Returns the number of steps. This is 0 until the plan has been recomputed at the start of the
-   * run.
-   */
-  int total() {
-    return total;
+  void restrictTo(OrderDraft draft) {
+    checked = draft;
   }
 
-  int done() {
-    return done.get();
+  PlanRuns.Status status() {
+    return new PlanRuns.Status(done.get(), total, waitsFor);
   }
 
   /** Returns true if something was done, or may have been done because a response was lost. */
@@ -114,14 +88,12 @@ final class WatchedRun implements ApplyClient {
     steps = prepared.planned().plan().steps();
     total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
-    if (!prepared.planned().plan().id().equals(approvedPlanId)) {
+    OrderDraft draft = Objects.requireNonNull(checked);
+    if (!PlanEffect.of(prepared, draft.depth()).beyond(draft.effect()).isEmpty()) {
       left = "The plan has changed: plan again.";
-    } else if (!partly && !reviewed.openConfirmations().isEmpty()) {
+    } else if (!draft.adapts() && !reviewed.openConfirmations().isEmpty()) {
       left = "The plan would now destroy more than was approved.";
-    } else if (AssistantPolicy.of(store).stopped()) {
-      left = "A person has stopped all assistants.";
-    } else if (observer.stop().stopping()) {
-      left = "PIVM was stopped before the first step.";
+
     } else if (nothing && !prepared.planned().plan().steps().isEmpty()) {
       left =
           "The whole plan is blocked now"
@@ -136,23 +108,18 @@ final class WatchedRun implements ApplyClient {
   }
 
   @Override
+  public void begins(PreparedPlan approved) {
+    observer.plans().accept(approved);
+  }
+
+  @Override
   public ProgressListener follow(StopSignal stop) {
     observer.stop().forwardTo(stop);
-    Thread watch =
-        Thread.ofVirtual()
-            .start(() -> {
-              try {
-                while (!AssistantPolicy.of(store).stopped()) {
-                  time.sleep(POLL_INTERVAL);
-                }
-                stop.ask();
-              } catch (InterruptedException ended) {
-                Thread.currentThread().interrupt();
-              }
-            });
+
     return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
+        waitsFor = event instanceof RunEvent.Waiting wait && run.isEmpty() ? wait.reason() : "";
         if (event instanceof RunEvent.RunStarted start) {
           run = start.run();
         } else if (event instanceof RunEvent.StepStarted step) {
@@ -171,7 +138,7 @@ final class WatchedRun implements ApplyClient {
 
       @Override
       public void close() {
-        watch.interrupt();
+        waitsFor = "";
       }
     };
   }

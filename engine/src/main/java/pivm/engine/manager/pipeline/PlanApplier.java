@@ -34,7 +34,10 @@ public final class PlanApplier implements AutoCloseable {
   private final History history;
   private final Store.Held lock;
 
-  private PlanApplier(PipelineContext pipelineContext, Store.Held lock) {
+  /**
+   * @param lock the state folder's lock, which is released when this is closed
+   */
+  public PlanApplier(PipelineContext pipelineContext, Store.Held lock) {
     this.pipelineContext = pipelineContext;
     this.history = new History(pipelineContext.store());
     this.lock = lock;

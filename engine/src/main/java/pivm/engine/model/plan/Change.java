@@ -1,5 +1,6 @@
 package pivm.engine.model.plan;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,9 @@ public record Change(
   }
 
   /** Returns a copy with a prominent note that is only true for the moment; null adds nothing. */
-  public Change withMomentary(@Nullable String note) {
+  public Change withMomentary(@Nullable String note, MarkedNote.Mark... more) {
+    var marks = EnumSet.of(MarkedNote.Mark.MOMENTARY, MarkedNote.Mark.PROMINENT);
+    marks.addAll(List.of(more));
     return note == null
         ? this
         : new Change(
@@ -108,11 +111,7 @@ public record Change(
             reason,
             fields,
             Stream.concat(notes.stream(), Stream.of(note)).toList(),
-            Stream.concat(
-                    marked.stream(),
-                    Stream.of(
-                        MarkedNote.of(note, MarkedNote.Mark.MOMENTARY, MarkedNote.Mark.PROMINENT)))
-                .toList(),
+            Stream.concat(marked.stream(), Stream.of(new MarkedNote(note, note, marks))).toList(),
             facts);
   }
 

@@ -64,7 +64,7 @@ public final class EarlierFingerprints {
   }
 
   /** Returns the text of a value. Components that were added since are omitted by default. */
-  static String text(@Nullable Object value) {
+  public static String text(@Nullable Object value) {
     if (value instanceof Collection<?> all) {
       return all.stream().map(EarlierFingerprints::text).toList().toString();
     }

@@ -32,8 +32,9 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
         .withMomentary(
             overwritten.isEmpty()
                 ? null
-                : "this overwrites a manual change to " + String.join(", ", overwritten))
-        .withMomentary(kept.isEmpty() ? null : keptNote());
+                : "this overwrites a manual change to " + String.join(", ", overwritten),
+            MarkedNote.Mark.MANUAL_CHANGE)
+        .withMomentary(kept.isEmpty() ? null : keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
   }
 
   /** Returns the change that reports an object on which nothing is done; null if nothing stays. */
@@ -57,7 +58,10 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
     if (field.path().equals("power")) {
       return "it is " + value;
     }
-    boolean fits = value.length() <= LONGEST && value.indexOf('\n') < 0;
+    boolean fits =
+        value.length() <= LONGEST
+            && value.matches("[\\w.,:;=/-]*")
+            && !field.path().matches("description|comment|notes.*");
     return fits ? field.path() + " " + field.counted(value) : field.path();
   }
 }

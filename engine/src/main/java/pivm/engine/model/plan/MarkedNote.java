@@ -19,6 +19,8 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
     PROMINENT,
     /** The note warns that the guest will lose a device at its next restart. */
     DEVICE_LOSS,
+    /** The note says that a manual change stays or is overwritten. */
+    MANUAL_CHANGE,
     /** The note lists guests, for which reports show a row each instead. */
     GUEST_LIST
   }

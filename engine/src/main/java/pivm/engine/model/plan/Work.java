@@ -44,11 +44,6 @@ public sealed interface Work extends Operation
    */
   List<RequiredPrivileges> privileges(String node, boolean byCommit);
 
-  /** Returns the text that earlier releases bound approvals to. */
-  default String approved() {
-    return EarlierFingerprints.approved(this);
-  }
-
   default boolean has(WorkDescription.Trait trait) {
     return description().traits().contains(trait);
   }

@@ -8,13 +8,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.assistant.AssistantLimits;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.HourlyCount;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.model.plan.RunOptions;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.Json;
@@ -31,55 +35,36 @@ class PlanRecordsTest {
   @BeforeEach
   void start() {
     records = new PlanRecords(new FileStore(folder));
+    SortedSet<String> all = new TreeSet<>();
+    AssistantPolicy.limit(records.store(), new AssistantLimits(all, all, all, all, MOST));
   }
 
   private PlanRecord planned(String task, Instant at) {
-    Json.Obj resolved = Json.object().put("task", task).build();
-    return PlanTopic.keep(
-        records,
-        new PlanRecord(
-            "a1b2c3d4e5f0",
-            resolved,
-            resolved,
-            "assistant:gemini",
-            "",
-            at,
-            folder,
-            Map.of(),
-            State.OPEN,
-            "",
-            "",
-            "",
-            PlanRecord.Needs.PERSON),
+    return keep(
+        "a1b2c3d4e5f0",
+        "assistant:gemini",
+        OrderForm.read(Json.object().put("task", task).build()),
         at);
   }
 
   private PlanRecord changed(String id, String by, String... set) {
-    Json.Obj change =
-        Json.object()
-            .put("action", "change")
-            .put("kind", "guest")
-            .put("id", "105")
-            .put("set", Json.array(Stream.of(set).map(Json::of).toList()))
-            .build();
-    Json.Obj resolved = Json.object().put("changes", Json.array(List.of(change))).build();
-    return PlanTopic.keep(
-        records,
+    var edit = new Edit(Edit.Verb.CHANGE, Edit.GUEST, "105", List.of(set));
+    return keep(id, by, new Order(null, List.of(edit), null, RunOptions.USUAL, null), NOW);
+  }
+
+  private PlanRecord keep(String id, String by, Order order, Instant at) {
+    return records.keep(
         new PlanRecord(
             id,
-            resolved,
-            resolved,
+            order,
+            List.of(order),
             by,
             "",
-            NOW,
+            at,
             folder,
             Map.of(),
-            State.OPEN,
             "",
-            "",
-            "",
-            PlanRecord.Needs.PERSON),
-        NOW);
+            PlanRecord.Progress.open(PlanRecord.Needs.PERSON)));
   }
 
   @Test
@@ -88,7 +73,7 @@ class PlanRecordsTest {
     PlanRecord other = changed("a1b2c3d4e5f2", "assistant:gemini", "cores=2");
     PlanRecord ofAnother = changed("a1b2c3d4e5f3", "assistant:claude", "memory=512");
     PlanRecord approved = changed("a1b2c3d4e5f4", "assistant:gemini", "swap=512");
-    records.approve(approved, MARA);
+    records.approve(approved, MARA, List.of());
     changed("a1b2c3d4e5f5", "assistant:gemini", "memory=768", "swap=0");
     assertThat(now(older).state()).isEqualTo(State.STALE);
     assertThat(now(older).resultText()).contains("a1b2c3d4e5f5");
@@ -101,7 +86,7 @@ class PlanRecordsTest {
   void onlyWhatNeedsAPersonWaitsForOne() {
     PlanRecord kept = changed("a1b2c3d4e5f1", "assistant:gemini", "memory=512");
     assertThat(now(kept).waitsForPerson()).isTrue();
-    records.recordNeeds(kept.id(), PlanRecord.Needs.RETRY);
+    records.recordNeeds(kept, PlanRecord.Needs.RETRY);
     assertThat(now(kept).waitsForPerson()).isFalse();
   }
 
@@ -112,47 +97,48 @@ class PlanRecordsTest {
   @Test
   void anApprovalIsForOneRunHoweverManyCallsHaveSeenIt() {
     PlanRecord first = planned("restart", NOW);
-    records.approve(first, MARA);
+    records.approve(first, MARA, List.of());
     PlanRecord approved = now(first);
-    assertThat(records.begin(approved, MOST, NOW)).isTrue();
+    assertThat(AssistantGate.begin(records, approved, List.of(), NOW)).isTrue();
     records.end(first, State.DONE, "", "");
     planned("restart", NOW.plusSeconds(5));
-    assertThat(records.begin(approved, MOST, NOW)).isFalse();
+    assertThat(AssistantGate.begin(records, approved, List.of(), NOW)).isFalse();
   }
 
   @Test
   void nothingElseIsApprovedThatHasComeUnderTheSameId() {
     PlanRecord shown = planned("start", NOW);
-    records.expire(shown.id(), "");
+    records.expire(shown, "");
     PlanRecord other = planned("roll_back", NOW);
-    records.approve(shown, MARA);
+    records.approve(shown, MARA, List.of());
     assertThat(now(other).approved()).isFalse();
-    records.approve(other, MARA);
+    records.approve(other, MARA, List.of());
     assertThat(now(other).approved()).isTrue();
   }
 
   @Test
   void nobodyIsFloodedWithProposals() {
     int room = 0;
-    while (room < 1000 && records.proposes(NOW)) {
+    while (room < 1000 && HourlyCount.proposals(records.store()).add(20, NOW)) {
       room++;
     }
     assertThat(room).isEqualTo(20);
-    assertThat(records.proposes(NOW.plus(Duration.ofMinutes(61)))).isTrue();
+    assertThat(HourlyCount.proposals(records.store()).add(20, NOW.plus(Duration.ofMinutes(61))))
+        .isTrue();
   }
 
   @Test
   void whatWasBegunDoesNotExpire() {
     PlanRecord kept = planned("restart", NOW);
-    assertThat(records.begin(kept, MOST, NOW)).isTrue();
-    assertThat(records.expire(kept.id(), "changed")).isFalse();
+    assertThat(AssistantGate.begin(records, kept, List.of(), NOW)).isTrue();
+    assertThat(records.expire(kept, "changed")).isFalse();
     assertThat(now(kept).state()).isEqualTo(State.RUNNING);
   }
 
   @Test
   void theEndOfARunIsNoneOfThePlanThatWasAskedForSince() {
     PlanRecord first = planned("restart", NOW);
-    assertThat(records.begin(first, MOST, NOW)).isTrue();
+    assertThat(AssistantGate.begin(records, first, List.of(), NOW)).isTrue();
     PlanRecord second = planned("restart", NOW.plusSeconds(5));
     records.end(first, State.DONE, "", "");
     assertThat(now(second).state()).isEqualTo(State.OPEN);
@@ -162,16 +148,17 @@ class PlanRecordsTest {
   void aLoopOfTheSamePlanNeedsAPersonAfterAWhile() {
     for (int i = 0; i < MOST; i++) {
       PlanRecord again = planned("restart", NOW.plusSeconds(i));
-      assertThat(records.begin(again, MOST, NOW.plusSeconds(i))).isTrue();
+      assertThat(AssistantGate.begin(records, again, List.of(), NOW.plusSeconds(i))).isTrue();
       records.end(again, State.DONE, "", "");
     }
     PlanRecord again = planned("restart", NOW.plusSeconds(MOST));
-    assertThat(records.unattended(NOW.plusSeconds(MOST))).isEqualTo(MOST);
-    assertThat(records.begin(again, MOST, NOW.plusSeconds(MOST))).isFalse();
-    records.approve(again, MARA);
-    assertThat(records.begin(now(again), MOST, NOW.plusSeconds(MOST))).isTrue();
+    assertThat(HourlyCount.unapprovedRuns(records.store()).at(NOW.plusSeconds(MOST)))
+        .isEqualTo(MOST);
+    assertThat(AssistantGate.begin(records, again, List.of(), NOW.plusSeconds(MOST))).isFalse();
+    records.approve(again, MARA, List.of());
+    assertThat(AssistantGate.begin(records, now(again), List.of(), NOW.plusSeconds(MOST))).isTrue();
 
     Instant later = NOW.plus(Duration.ofMinutes(61));
-    assertThat(records.begin(planned("restart", later), MOST, later)).isTrue();
+    assertThat(AssistantGate.begin(records, planned("restart", later), List.of(), later)).isTrue();
   }
 }

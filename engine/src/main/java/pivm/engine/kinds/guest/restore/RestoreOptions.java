@@ -97,6 +97,11 @@ public record RestoreOptions(
         backup, storage, until, as == null ? NEXT : as, node, live, null, skipFiles);
   }
 
+  /** Returns the same options, but starts the replaced guest again if it was running. */
+  public RestoreOptions startingAgain() {
+    return new RestoreOptions(backup, storage, until, as, node, live, true, skipFiles);
+  }
+
   /** Returns the same options for a given backup. */
   public RestoreOptions from(String volume) {
     return new RestoreOptions(volume, storage, null, as, node, live, start, skipFiles);

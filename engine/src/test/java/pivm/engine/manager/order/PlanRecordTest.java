@@ -1,22 +1,20 @@
-package pivm.engine.manager;
+package pivm.engine.manager.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import pivm.engine.manager.PlanRecord.Needs;
-import pivm.engine.manager.PlanRecord.State;
-import pivm.proxmox.json.Json;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
 import pivm.proxmox.json.JsonText;
 
 /** Plans are stored as released versions wrote them, since managers of both share a cluster. */
 class PlanRecordTest {
   private static final String OF_A_PERSON =
       """
-      {"id":"f30e0e6e50b4","request":{"request":"undo","run":"a1b2","vmids":["106"]},\
+      {"id":"f30e0e6e50b4","request":{"request":"undo","run":"a1b2","vmids":[106]},\
       "by":"human:root","at":"2026-12-24T13:30:55.139761732Z","directory":"/home/mara/infra",\
       "options":{"--manifest":"guests.json"}}\
       """;
@@ -30,20 +28,27 @@ class PlanRecordTest {
       """;
 
   private static PlanRecord read(String stored) {
-    return PlanRecord.of(JsonText.read(stored).asObject());
+    return PlanForm.read(JsonText.read(stored).asObject());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {OF_A_PERSON, OF_AN_ASSISTANT})
-  void theStoredTextStaysAsReleased(String stored) {
-    Json.Obj form = read(stored).form();
-    assertThat(JsonText.write(form)).isEqualTo(JsonText.write(JsonText.read(stored)));
+  @Test
+  void aPlanThatWasOnlyShownIsStoredAsReleased() {
+    assertThat(JsonText.write(PlanForm.write(read(OF_A_PERSON)))).isEqualTo(OF_A_PERSON);
+  }
+
+  @Test
+  void anEarlierPlanOfAnAssistantLosesNothingWhenItIsStoredAgain() {
+    PlanRecord plan = read(OF_AN_ASSISTANT);
+    assertThat(PlanForm.read(PlanForm.write(plan))).isEqualTo(plan);
+    assertThat(plan.earlier()).isEqualTo("{\"task\":\"start\",\"targets\":[\"102\"]}");
+    assertThat(plan.run()).isEqualTo("20261201T100000Z-c3d4");
   }
 
   @Test
   void thePlanOfAPersonHasItsRequest() {
     PlanRecord plan = read(OF_A_PERSON);
-    assertThat(plan.request()).isEqualTo(new Request.Undo("a1b2", new TreeSet<>(List.of(106))));
+    assertThat(plan.order().request())
+        .isEqualTo(new Request.Undo("a1b2", new TreeSet<>(List.of(106))));
     assertThat(plan.state()).isEqualTo(State.OPEN);
     assertThat(plan.approved()).isFalse();
   }

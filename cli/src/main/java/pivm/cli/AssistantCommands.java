@@ -1,0 +1,102 @@
+package pivm.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import pivm.cli.plan.ReadOnlyStore;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.assistant.AssistantEdits;
+import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.rails.Actor;
+import pivm.engine.store.Store;
+
+/**
+ * Extends the {@link AssistantGate} to the commands that change something without a run: manifests,
+ * holds, settings. A command that isn't listed as harmless is checked.
+ */
+final class AssistantCommands {
+
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "status",
+          "plan",
+          "drift",
+          "changes",
+          "why",
+          "history",
+          "nodes",
+          "storages",
+          "backups",
+          "health",
+          "metrics",
+          "preflight",
+          "guest list",
+          "guest show",
+          "images list",
+          "network plan",
+          "gitops status",
+          "validate",
+          "schema",
+          "config",
+          "doctor",
+          "version",
+          "completion",
+          "secret encrypt",
+          "approve",
+          "assistant allow",
+          "assistant log",
+          "assistant stop",
+          "assistant resume",
+          "assistant run-scheduled",
+          "mcp",
+          "demo",
+          "sim",
+          "sim fault");
+
+  private static final Set<String> EDITING_GUESTS = Set.of("guest add", "guest set", "import");
+
+  private AssistantCommands() {}
+
+  /** Runs a command, within the assistants' rules if an assistant has called it. */
+  static ExitCode run(String name, Command command, CommandCall call)
+      throws IOException, InterruptedException {
+    Actor actor = Actors.of(call.shell());
+    boolean harmless =
+        (HARMLESS.contains(name) && !call.parsed().has("--withdraw"))
+            || call.parsed().has("--dry-run")
+            || call.parsed().has("--last");
+    if (harmless || !(actor instanceof Actor.Assistant)) {
+      return command.run(call);
+    }
+    List<Store> stores = ReadOnlyStore.orAll(call).stream().map(ReadOnlyStore::store).toList();
+    stores.forEach(AssistantGate::check);
+    if (name.equals("guest release")) {
+      // The next timer would undo whatever the hold protects.
+      Actors.needPerson(call, "release a hold");
+    }
+    if (!EDITING_GUESTS.contains(name)) {
+      return command.run(call);
+    }
+    DesiredState before = declared(call);
+    try {
+      return command.run(call);
+    } finally {
+      DesiredState after = declared(call);
+      stores.forEach(store -> new AssistantEdits(store).note(actor, before, after));
+    }
+  }
+
+  /** The command itself reports the errors in manifests. */
+  private static DesiredState declared(CommandCall call) throws IOException {
+    try {
+      return call.declared();
+    } catch (PivmException unreadable) {
+      return new DesiredState(List.of());
+    }
+  }
+}

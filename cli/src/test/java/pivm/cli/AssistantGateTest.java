@@ -1,0 +1,97 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.cli.InProcess.Result;
+import pivm.engine.ExitCode;
+
+/** An assistant's mode, limits and emergency stop hold for its shell as for its tools. */
+class AssistantGateTest extends AssistantScene {
+
+  @ParameterizedTest
+  @CsvSource({"assistant allow observe, NOT_PERMITTED", "assistant stop, UNCONFIRMED"})
+  void nothingChangesForAnAssistantThatMayOnlyLook(String rule, ExitCode refused) {
+    person("assistant allow operate");
+    person("guest set 104 memory=768");
+    person(rule);
+    for (String line :
+        List.of(
+            "guest set 100 memory=768", "apply --yes", "guest start 102 --yes", "guest hold 100")) {
+      assertThat(shell(line).exit()).as(line).isEqualTo(refused);
+    }
+    assertThat(shell("plan").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(config(104, "memory")).isEqualTo("512");
+    assertThat(runs(102)).isFalse();
+    timer();
+    assertThat(config(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void aProposedEditWaitsForAPersonWhoeverAppliesIt() {
+    assertThat(shell("guest set 100 memory=768").exit()).isEqualTo(ExitCode.DONE);
+    person("guest set 104 memory=1024");
+    assertThat(timer().err()).contains("Guest 100 is left out");
+    assertThat(List.of(config(100, "memory"), config(104, "memory")))
+        .containsExactly("512", "1024");
+
+    Result asked = shell("apply --yes");
+    assertThat(asked.exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    approve(plan(asked.err()));
+    assertThat(shell("apply --yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(config(100, "memory")).isEqualTo("768");
+  }
+
+  @Test
+  void anApprovalInTheShellCountsOnce() {
+    approve(plan(shell("guest shutdown 100 --yes").err()));
+    assertThat(shell("guest shutdown 100 --yes").exit()).isEqualTo(ExitCode.DONE);
+    person("guest start 100 --yes");
+    assertThat(shell("guest shutdown 100 --yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(runs(100)).isTrue();
+  }
+
+  @Test
+  void anApprovalEndsWhenSomebodyElseHasDoneItsWork() {
+    approve(plan(shell("guest start 102 --yes").err()));
+    person("guest start 102 --yes");
+    person("guest shutdown 102 --yes");
+    assertThat(shell("guest start 102 --yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(runs(102)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"memory=768, DONE", "memory=256, UNCONFIRMED", "options.protection=1, UNCONFIRMED"})
+  void whileOperatingOnlyHarmlessChangesNeedNoPerson(String field, ExitCode exit) {
+    person("assistant allow operate");
+    shell("guest set 100 " + field);
+    Result applied = shell("apply --yes");
+    assertThat(applied.exit()).as(applied.toString()).isEqualTo(exit);
+    timer();
+    assertThat(config(100, "memory") + config(100, "protection"))
+        .isEqualTo(exit == ExitCode.DONE ? "768" : "512");
+  }
+
+  @Test
+  void limitsHoldInTheShell() {
+    person("assistant allow operate --pool lab");
+    shell("guest set 100 memory=768");
+    Result outside = shell("apply --yes");
+    assertThat(outside.exit()).isEqualTo(ExitCode.NOT_PERMITTED);
+    assertThat(outside.err()).contains("in pool lab");
+    timer();
+    assertThat(config(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void theHourlyLimitCountsToolsAndShellTogether() throws InterruptedException {
+    person("assistant allow operate --per-hour 1");
+    apply(tool("plan_task", "{'task': 'start', 'targets': ['102']}").split(" ")[1]);
+    assertThat(runs(102)).isTrue();
+    assertThat(shell("guest start 105 --yes").err()).contains("in the last hour");
+    assertThat(runs(105)).isFalse();
+  }
+}

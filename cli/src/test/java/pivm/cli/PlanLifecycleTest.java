@@ -1,0 +1,138 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.JsonText;
+
+/** A stored plan waits for its turn and its time, and does what is left to do. */
+class PlanLifecycleTest extends AssistantScene {
+
+  private String task(String fields) throws InterruptedException {
+    return plan(tool("plan_task", "{" + fields + "}"));
+  }
+
+  private static String inDays(int days) {
+    return LocalDate.now(ZoneId.systemDefault()).plusDays(days) + " 08:00";
+  }
+
+  /** Moves every start time and approval of the stored plans to a minute ago. */
+  private void timePasses() {
+    String past = Instant.now().minusSeconds(60).toString();
+    store()
+        .change(
+            "assistant-plans",
+            plans ->
+                JsonText.read(
+                    JsonText.write(plans)
+                        .replaceAll("\"(start|at)\":\"[^\"]+:00Z\"", "\"$1\":\"" + past + "\"")));
+  }
+
+  @Test
+  void aScheduledPlanDoesWhatIsLeftWeeksLaterInWhicheverProcessRuns() throws InterruptedException {
+    approve(task("'task': 'start', 'targets': ['102', '105'], 'at': '" + inDays(30) + "'"));
+    timer();
+    assertThat(runs(105)).isFalse();
+    person("guest start 102 --yes");
+    timePasses();
+    timer();
+    assertThat(runs(105)).isTrue();
+  }
+
+  @Test
+  void offNowAndOnLaterTakesOneApproval() throws InterruptedException {
+    String off = task("'task': 'shut_down', 'targets': ['100']");
+    String both =
+        task(
+            "'task': 'start', 'targets': ['100'], 'at': '"
+                + inDays(9)
+                + "', 'after': '"
+                + off
+                + "'");
+    approve(both);
+    assertThat(apply(both)).contains("approved and scheduled", "Next: start 100");
+    assertThat(runs(100)).isFalse();
+    assertThat(apply(off)).contains("replaced by plan " + both);
+    timePasses();
+    assertThat(person("assistant run-scheduled").out())
+        .contains("Done: shut down 100; then start 100");
+    assertThat(runs(100)).isTrue();
+  }
+
+  @Test
+  void aScheduledShutdownAlsoStopsAGuestThatWasStartedSince() throws InterruptedException {
+    approve(task("'task': 'shut_down', 'targets': ['102'], 'at': '" + inDays(2) + "'"));
+    person("guest start 102 --yes");
+    timePasses();
+    timer();
+    assertThat(runs(102)).isFalse();
+  }
+
+  @Test
+  void aGuestIsCreatedAndThenStartedOnOneApproval() throws InterruptedException {
+    person("guest backup 100 --yes");
+    String copy = task("'task': 'restore_copy', 'targets': ['100'], 'as': '900'");
+    String both = task("'task': 'start', 'targets': ['900'], 'after': '" + copy + "'");
+    approve(both);
+    assertThat(apply(both)).contains(both + ": done");
+    assertThat(runs(900)).isTrue();
+  }
+
+  @Test
+  void anApprovedPlanWaitsForABusyClusterAndKeepsItsApproval() throws Exception {
+    String plan = task("'task': 'shut_down', 'targets': ['100']");
+    approve(plan);
+    var applied = new CompletableFuture<String>();
+    try (Store.Held _ = store().lock("update hosts by anna")) {
+      Thread.startVirtualThread(() -> {
+        try {
+          applied.complete(apply(plan));
+        } catch (InterruptedException ended) {
+          applied.completeExceptionally(ended);
+        }
+      });
+      while (!tool("show_plan", "{'plan': '" + plan + "'}").contains("update hosts by anna")) {
+        assertThat(applied).isNotDone();
+      }
+      assertThat(runs(100)).isTrue();
+    }
+    assertThat(applied.get()).contains(plan + ": done");
+    assertThat(runs(100)).isFalse();
+  }
+
+  @Test
+  void anotherRunCannotUseThePlansApproval() throws InterruptedException {
+    String plan = task("'task': 'shut_down', 'targets': ['100']");
+    approve(plan);
+    assertThat(as("human").run("guest", "shutdown", "100", "--yes").exit())
+        .isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(apply(plan)).contains(plan + ": done");
+  }
+
+  @Test
+  void anEditLeavesManualChangesToOtherFields() throws InterruptedException {
+    person("guest set 100 cores=1");
+    simulation
+        .cluster()
+        .change(all -> {
+          Objects.requireNonNull(all.findGuest(100)).config().put("cores", "4");
+          all.changed();
+        });
+    String plan =
+        plan(
+            tool(
+                "plan_change",
+                "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=768']}]}"));
+    approve(plan);
+    apply(plan);
+    assertThat(List.of(config(100, "memory"), config(100, "cores"))).containsExactly("768", "4");
+  }
+}

@@ -1,0 +1,288 @@
+package pivm.engine.manager.assistant;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.PlanEffect;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecord.Grant;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Holds one run to the assistants' mode, limits and emergency stop. Every run passes through here,
+ * so it makes no difference whether an assistant uses its tools, its shell, or edits an entry for a
+ * timer to apply.
+ */
+public final class AssistantGate {
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final PipelineContext context;
+  private final Workspace workspace;
+  private final PlanRecords records;
+
+  /** True for a stored plan, whose run has checked and used its approval already. */
+  private final boolean stored;
+
+  private @Nullable PlanRecord begun;
+
+  public AssistantGate(PipelineContext context, Workspace workspace, boolean stored) {
+    this.context = context;
+    this.workspace = workspace;
+    this.records = new PlanRecords(context.store());
+    this.stored = stored;
+  }
+
+  private boolean isAssistant() {
+    return context.actor() instanceof Actor.Assistant;
+  }
+
+  /**
+   * Refuses an assistant that may not change anything now.
+   *
+   * @throws PivmException in the mode {@code observe}, and after the emergency stop
+   */
+  public static void check(Store store) {
+    ApprovalNeed need = ApprovalNeed.ofAnyChange(AssistantPolicy.of(store));
+    if (need != null) {
+      throw refusal(need, "");
+    }
+  }
+
+  /** Refuses the run before it does anything, such as finishing an interrupted run. */
+  public void enter() {
+    if (isAssistant()) {
+      check(context.store());
+    }
+  }
+
+  /** Returns the approvals that people have given for this assistant's commands. */
+  public List<Answer> approvals() {
+    return !isAssistant() || stored
+        ? List.of()
+        : approved(context.actor())
+            .flatMap(plan -> plan.progress().grants().getFirst().answers().stream())
+            .toList();
+  }
+
+  private Stream<PlanRecord> approved(Actor by) {
+    return approved().filter(plan -> plan.isOf(by.label(), ""));
+  }
+
+  private Stream<PlanRecord> approved() {
+    return records.assistantPlans().stream()
+        .filter(
+            plan -> plan.state() == State.OPEN && plan.approved() && plan.asked().request() != null)
+        .filter(plan -> !plan.isExpired(context.time().now()));
+  }
+
+  /** Returns the approved plan that covers a command's plan, or else a new one. */
+  private PlanRecord record(PreparedPlan prepared, Actor by) {
+    PlanEffect effect = PlanEffect.of(prepared, PlanEffect.Depth.STEPS);
+    Order order = Order.of(prepared.request());
+    return approved(by)
+        .filter(plan ->
+            effect.objects().isEmpty()
+                ? plan.asked().equals(order)
+                : effect.beyond(granted(plan)).isEmpty())
+        .findFirst()
+        .orElse(fresh(prepared, by));
+  }
+
+  private PlanRecord fresh(PreparedPlan prepared, Actor by) {
+    Order order = Order.of(prepared.request());
+    return PlanRecord.of(
+        prepared.planned().plan().id(),
+        order,
+        List.of(order),
+        workspace,
+        by,
+        "",
+        context.time().now());
+  }
+
+  private static PlanEffect granted(PlanRecord plan) {
+    return plan.progress().grants().getFirst().effect();
+  }
+
+  private ApprovalNeed need(PreparedPlan prepared, PlanRecord plan) {
+    boolean asks = !prepared.planned().reviewed().openConfirmations().isEmpty();
+    return ApprovalNeed.of(
+        Order.of(prepared.request()), prepared, plan, asks, true, records, context.time().now());
+  }
+
+  private static boolean changesNothing(PreparedPlan prepared) {
+    return prepared.planned().plan().steps().isEmpty() && !prepared.editsManifests();
+  }
+
+  /**
+   * Returns the error for an assistant's plan that may not run; null if the plan may run, or is
+   * blocked anyway. A plan that needs a person is stored for approval.
+   */
+  public @Nullable PivmException refusal(PreparedPlan prepared) {
+    if (!isAssistant() || stored || changesNothing(prepared)) {
+      return null;
+    }
+    PlanRecord plan = record(prepared, context.actor());
+    ApprovalNeed need = need(prepared, plan);
+    if (need.needs() == Needs.PERSON) {
+      if (plan.approved()) {
+        records.expire(plan, need.why());
+      }
+      return refusal(need, records.ask(fresh(prepared, context.actor())).id());
+    }
+    return need.needs() == Needs.RIGHT && !need.inPlan() ? refusal(need, "") : null;
+  }
+
+  private static PivmException refusal(ApprovalNeed need, String plan) {
+    String why =
+        plan.isEmpty()
+            ? need.why()
+            : ("this needs a person's approval: pivm approve " + plan + "\n" + need.why()).strip();
+    return new PivmException(
+        need.needs() == Needs.RIGHT ? ExitCode.NOT_PERMITTED : ExitCode.UNCONFIRMED,
+        ("Nothing was changed" + (plan.isEmpty() ? ". " : ": ") + why).lines().toList(),
+        null);
+  }
+
+  /**
+   * Removes from a timer's plan the guests whose entries an assistant has edited, unless the
+   * assistant could apply those edits itself.
+   */
+  public PreparedPlan withoutUnapprovedEdits(PreparedPlan prepared) {
+    if (!(context.actor() instanceof Actor.Timer)
+        || !(prepared.request() instanceof Request.Reconcile)) {
+      return prepared;
+    }
+    PreparedPlan rest = prepared;
+    List<Step> steps = prepared.planned().plan().steps();
+    for (var edited :
+        new AssistantEdits(context.store()).open(prepared.planned().desired()).entrySet()) {
+      Map<Boolean, List<String>> own =
+          steps.stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      step -> step.vmid() == edited.getKey(),
+                      Collectors.mapping(Step::id, Collectors.toList())));
+      List<String> theirs = own.getOrDefault(true, List.of());
+      PreparedPlan alone = prepared.without(own.getOrDefault(false, List.of()));
+      boolean allowed =
+          !changesNothing(alone)
+              && need(alone, record(alone, edited.getValue())).needs() == Needs.NOTHING;
+      if (!theirs.isEmpty() && !allowed) {
+        workspace.remark(
+            "Guest "
+                + edited.getKey()
+                + " is left out, because "
+                + edited.getValue().displayName()
+                + " has edited its entry. A person can review and apply it: pivm apply "
+                + edited.getKey());
+        rest = rest.without(theirs);
+      }
+    }
+    return rest;
+  }
+
+  /**
+   * Uses up what allows the run. Call this once the run has its turn.
+   *
+   * @throws PivmException if the run is no longer allowed
+   */
+  public void begin(PreparedPlan approved) {
+    enter();
+    PivmException refusal = refusal(approved);
+    if (refusal != null) {
+      throw refusal;
+    }
+    if (changesNothing(approved)) {
+      return;
+    }
+    if (isAssistant() && !stored) {
+      PlanRecord plan = records.current(records.keep(record(approved, context.actor())));
+      if (!begin(records, plan, plan.progress().grants(), context.time().now())) {
+        throw new PivmException(
+            ExitCode.UNCONFIRMED,
+            "Nothing was changed: the plan has just been withdrawn or started.");
+      }
+      begun = plan;
+    }
+    List<PlanRecord> waiting = approved().toList();
+    if (!waiting.isEmpty()) {
+      // Otherwise the assistant could do the same again later, on an approval that was meant for
+      // once.
+      PlanEffect effect = PlanEffect.of(approved, PlanEffect.Depth.STEPS);
+      waiting.stream()
+          .filter(plan -> effect.beyond(granted(plan)).size() < effect.objects().size())
+          .forEach(plan -> records.expire(plan, "Another run has made its changes."));
+    }
+  }
+
+  /** Marks a stored plan as running, and counts it if no person has approved it. */
+  public static boolean begin(
+      PlanRecords records, PlanRecord plan, List<Grant> grants, Instant now) {
+    int most = AssistantPolicy.of(records.store()).limits().perHour();
+    return (plan.approved() || HourlyCount.unapprovedRuns(records.store()).add(most, now))
+        && records.begin(plan, grants);
+  }
+
+  /**
+   * Records the end of the run.
+   *
+   * @param result null if only manifests were changed
+   */
+  public void end(PreparedPlan approved, @Nullable RunResult result) {
+    if (begun != null) {
+      boolean done = result == null || result.succeeded();
+      records.end(
+          begun,
+          done ? State.DONE : State.FAILED,
+          result == null ? "" : result.run(),
+          "It was run in the assistant's shell.");
+    }
+    if (approved.request() instanceof Request.Reconcile && result != null) {
+      new AssistantEdits(context.store())
+          .forget(
+              new ApplyOutcome(approved, result, null)
+                  .wellDone(PreparedPlan.guests(approved.planned())));
+    }
+  }
+
+  /** Stops an assistant's run at the emergency stop, until the result is closed. */
+  public Store.Held watch(StopSignal stop) {
+    if (!isAssistant()) {
+      return () -> {};
+    }
+    Thread watch =
+        Thread.startVirtualThread(() -> {
+          try {
+            while (!AssistantPolicy.of(context.store()).stopped()) {
+              context.time().sleep(POLL_INTERVAL);
+            }
+            stop.ask();
+          } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+          }
+        });
+    return watch::interrupt;
+  }
+}

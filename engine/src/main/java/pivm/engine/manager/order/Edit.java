@@ -1,0 +1,102 @@
+package pivm.engine.manager.order;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.engine.kinds.guest.GuestChoice;
+
+/**
+ * A change to the manifests as an assistant has asked for it.
+ *
+ * @param kind as in {@link pivm.engine.kinds.ResourceKind#entry}
+ * @param id the object; for guests, VMIDs with commas once the order is complete
+ * @param set {@code FIELD=VALUE}, or the names of fields to ignore
+ * @param packages the packages for a new guest
+ * @param port the port on which a new guest is healthy if it answers; 0 for none
+ */
+public record Edit(
+    Verb verb, String kind, String id, List<String> set, List<String> packages, int port) {
+
+  public static final String GUEST = "guest";
+
+  /** What is done to the object's entry. */
+  public enum Verb {
+    CREATE,
+    CHANGE,
+    REMOVE,
+    RESET_TO_GIT,
+    UPDATE_GIT,
+    IGNORE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Edit {
+    set = List.copyOf(set);
+    packages = List.copyOf(packages);
+  }
+
+  public Edit(Verb verb, String kind, String id, List<String> set) {
+    this(verb, kind, id, set, List.of(), 0);
+  }
+
+  public Edit with(Verb other) {
+    return new Edit(other, kind, id, set, packages, port);
+  }
+
+  public Edit with(List<String> fields) {
+    return new Edit(verb, kind, id, fields, packages, port);
+  }
+
+  public Edit on(Collection<Integer> vmids) {
+    String ids = vmids.stream().map(String::valueOf).collect(Collectors.joining(","));
+    return new Edit(verb, kind, ids, set, packages, port);
+  }
+
+  public boolean isOfGuests() {
+    return kind.equals(GUEST);
+  }
+
+  public boolean createsGuest() {
+    return isOfGuests() && verb == Verb.CREATE;
+  }
+
+  /** True if it destroys guests, by its verb or by {@code state=absent}. */
+  public boolean removesGuests() {
+    return isOfGuests() && (verb == Verb.REMOVE || set.contains("state=absent"));
+  }
+
+  /** Returns the VMIDs of a complete edit; empty for other kinds. */
+  public SortedSet<Integer> guests() {
+    return isOfGuests() ? GuestChoice.plain(List.of(id.split(","))) : new TreeSet<>();
+  }
+
+  /** Returns the names of the fields that it sets. */
+  public List<String> fields() {
+    return set.stream().map(Edit::field).toList();
+  }
+
+  /** Returns the name in {@code FIELD=VALUE}. */
+  public static String field(String assignment) {
+    return assignment.replaceFirst("=.*", "");
+  }
+
+  /** {@code backup job}. */
+  public String kindWords() {
+    return kind.replace('_', ' ');
+  }
+
+  /** {@code change guest 106: memory=512}. */
+  String words() {
+    return verb.word().replace('_', ' ')
+        + " "
+        + kindWords()
+        + (id.isEmpty() ? "" : " " + id)
+        + (set.isEmpty() ? "" : ": " + String.join(" ", set));
+  }
+}

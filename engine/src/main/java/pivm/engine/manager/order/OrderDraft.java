@@ -1,0 +1,244 @@
+package pivm.engine.manager.order;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.ManifestDifference;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.order.PlanEffect.Depth;
+import pivm.engine.manager.order.PlanRecord.Grant;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.Question;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Shows what an order would do right now. Nothing is changed yet: edits go to a copy of the
+ * manifests.
+ */
+public final class OrderDraft implements AutoCloseable {
+
+  private final Workspace workspace;
+  private final Order order;
+  private final Depth depth;
+  private final @Nullable ManifestCopy copy;
+  private final ClusterManager manager;
+  private final Set<Integer> leftOut = new TreeSet<>();
+  private @Nullable PreparedPlan prepared;
+  private @Nullable PlanEffect ofNewGuests;
+
+  /**
+   * @param follows true if other orders of the same plan run first
+   */
+  OrderDraft(Workspace workspace, Order order, boolean follows, ManagerCaller caller) {
+    this.order = order;
+    this.depth = Depth.of(order, follows);
+    this.workspace = order.request() == null ? ManifestFolder.of(workspace).workspace() : workspace;
+    this.copy =
+        order.edits().isEmpty() || order.removesGuests() ? null : ManifestCopy.of(workspace);
+    this.manager = ClusterManager.open(copy == null ? this.workspace : copy.workspace(), caller);
+  }
+
+  /**
+   * Plans the order.
+   *
+   * @param exact false to let edits apply their guests' whole entries, as earlier releases did
+   * @param grant null if the order isn't approved
+   * @throws PivmException if it can't be declared or planned
+   */
+  void plan(boolean exact, @Nullable Grant grant) throws InterruptedException {
+    if (copy != null) {
+      copy.edit(EditChanges.of(order.edits()), manager.connection().observer()::observe);
+      manager.declared().check();
+    }
+    boolean adapts = grant != null && depth == Depth.IDENTITY;
+    Request request =
+        OrderRequests.of(grant != null && adapts ? onApprovedGuests(grant) : order, manager);
+    if (exact && copy != null && request instanceof Request.Reconcile all) {
+      request =
+          all.only(
+              RequestedChanges.fields(
+                  order, ManifestDifference.between(workspace, copy.workspace())));
+    }
+    PreparedPlan planned = request == null ? null : manager.plan(request);
+    prepared = grant != null && adapts && planned != null ? narrowed(planned, grant) : planned;
+  }
+
+  /** Names and tags may refer to other guests by now, and some guests may be gone. */
+  private Order onApprovedGuests(Grant grant) {
+    Task task = order.task();
+    if (task == null || !task.action().isOnGuests()) {
+      return order;
+    }
+    SortedSet<Integer> guests = grant.effect().guests();
+    Inventory seen =
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    List<String> left =
+        guests.stream().filter(vmid -> seen.guest(vmid) != null).map(String::valueOf).toList();
+    guests.stream().filter(vmid -> seen.guest(vmid) == null).forEach(leftOut::add);
+    return order.with(left.isEmpty() ? task : task.on(left));
+  }
+
+  /** Leaves out the guests that weren't approved, if the rest can be done without them. */
+  private PreparedPlan narrowed(PreparedPlan planned, Grant grant) throws InterruptedException {
+    PlanEffect effect = PlanEffect.of(planned, depth);
+    SortedSet<String> beyond = effect.beyond(grant.effect());
+    SortedSet<Integer> covered = effect.guests();
+    covered.removeIf(vmid -> beyond.contains(vmid.toString()));
+    Request rest =
+        beyond.isEmpty() || covered.isEmpty()
+            ? null
+            : OrderRequests.only(planned.request(), covered);
+    if (rest == null) {
+      return planned;
+    }
+    effect.guests().stream().filter(vmid -> !covered.contains(vmid)).forEach(leftOut::add);
+    return manager.plan(rest);
+  }
+
+  /** Accepts the order without a plan, because an earlier order has yet to create its guests. */
+  void defer(Collection<Integer> vmids) {
+    ofNewGuests = PlanEffect.ofNew(vmids);
+  }
+
+  /** True if it can only be planned once an earlier order has created its guests. */
+  public boolean isDeferred() {
+    return ofNewGuests != null;
+  }
+
+  public Order order() {
+    return order;
+  }
+
+  /** The plan for the cluster; null if only settings change, or if the order is deferred. */
+  public @Nullable PreparedPlan prepared() {
+    return prepared;
+  }
+
+  Depth depth() {
+    return depth;
+  }
+
+  PlanEffect effect() {
+    if (ofNewGuests != null) {
+      return ofNewGuests;
+    }
+    return prepared == null ? PlanEffect.ofFiles(editedBefore()) : PlanEffect.of(prepared, depth);
+  }
+
+  /**
+   * True if it does what is left to do when it starts, and leaves out what needs a new approval.
+   */
+  public boolean adapts() {
+    return depth == Depth.IDENTITY && (prepared == null || !prepared.request().atomic());
+  }
+
+  /** Returns the guests that are gone, or aren't the ones that were approved. */
+  Set<Integer> leftOut() {
+    return leftOut;
+  }
+
+  /**
+   * Returns the open questions that the approval of the order answers, although they weren't asked
+   * then: about fewer guests than were approved, or about stopping a guest that wasn't running.
+   */
+  List<Question> implied(Grant grant) {
+    if (prepared == null) {
+      return List.of();
+    }
+    boolean askedAboutAll =
+        grant.answers().stream().anyMatch(one -> one.question().isAboutWholePlan());
+    return prepared.planned().reviewed().openConfirmations().stream()
+        .filter(question ->
+            question.isAboutWholePlan()
+                ? askedAboutAll || adapts()
+                : adapts()
+                    && order.is(Action.Trait.SWITCHES_POWER)
+                    && !question.takesName()
+                    && question.binding() != null
+                    && grant.answers().stream()
+                        .noneMatch(one -> one.question().sameQuestion(question)))
+        .toList();
+  }
+
+  ClusterManager manager() {
+    return manager;
+  }
+
+  /** The workspace with the real manifests. */
+  Workspace workspace() {
+    return workspace;
+  }
+
+  /** Returns true if any image is declared. */
+  public boolean hasImages() {
+    return !manager.declared().of(ResourceKinds.IMAGES).images().isEmpty();
+  }
+
+  /** Describes the update settings as they will be once the order is applied. */
+  public ScheduleNotes schedules() {
+    return new ScheduleNotes(workspace, manager.declared());
+  }
+
+  /** Returns true if PIVM can install packages in new guests from this machine. */
+  public boolean installs() {
+    return manager.connection().hasRoot();
+  }
+
+  /** Returns the warnings that the order adds to guest entries, without their file locations. */
+  List<String> newWarnings() {
+    return copy == null || !order.kinds().contains(Edit.GUEST) ? List.of() : copy.newWarnings();
+  }
+
+  /**
+   * Returns true if the order changes neither the cluster nor the manifests, needs no timer to be
+   * enabled, and has no guests that may need it by the time it starts.
+   */
+  public boolean isEmpty() {
+    return editedBefore().isEmpty()
+        && schedules().toEnable(this).isEmpty()
+        && (depth != Depth.IDENTITY
+            || (effect().objects().isEmpty() && !order.is(Action.BRING_BACK_NODE)))
+        && (prepared == null
+            || (prepared.planned().plan().isEmpty() && !prepared.editsManifests()));
+  }
+
+  /** Returns the present text of each manifest that the order edits. */
+  SortedMap<String, String> editedBefore() {
+    return copy == null ? new TreeMap<>() : copy.editedBefore();
+  }
+
+  /** Returns the removed and added lines of manifests: {@code - …}, {@code + …}. */
+  public List<String> lines() {
+    return copy == null ? List.of() : copy.lines();
+  }
+
+  /**
+   * Writes the edits to the real manifests.
+   *
+   * @return an action that undoes it
+   * @throws PivmException if one of the manifests has changed since it was copied
+   */
+  Runnable declare() throws IOException {
+    return copy == null ? () -> {} : copy.declare();
+  }
+
+  @Override
+  public void close() {
+    manager.close();
+    if (copy != null) {
+      copy.close();
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package pivm.engine.manager.order;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.order.PlanRecord.Grant;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.Progress;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.rails.Answer;
+import pivm.engine.store.RecordCodec;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/** The stored form of plans. Members that earlier releases didn't write are optional. */
+final class PlanForm {
+
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          new RecordCodec.Adapter<>(
+              Answer.class, AnswerStore::form, json -> AnswerStore.approval(json.asObject())));
+
+  private PlanForm() {}
+
+  static Json.Obj write(PlanRecord plan) {
+    Json.Builder form = Json.object().put("id", plan.id());
+    if (plan.asked().request() != null) {
+      OrderForm.write(plan.asked()).members().forEach(form::put);
+    } else {
+      List<Json.Obj> orders = plan.orders().stream().map(OrderForm::write).toList();
+      form.put("asked", OrderForm.write(plan.asked()))
+          .put("wish", orders.getFirst())
+          .put("then", Json.array(orders.subList(1, orders.size())))
+          .put("user", plan.user())
+          .put("earlier", plan.earlier());
+    }
+    form.put("by", plan.by())
+        .put("at", plan.at().toString())
+        .put("directory", plan.directory().toString())
+        .put("options", CODEC.json(plan.options()));
+    if (!plan.isOnlyShown()) {
+      Progress progress = plan.progress();
+      form.put("state", progress.state().name())
+          .put("needs", progress.needs().word())
+          .put("person", progress.approver())
+          .put("grants", CODEC.json(progress.grants()))
+          .put("done", progress.done())
+          .put("runs", CODEC.json(progress.runs()))
+          .put("told", progress.resultText());
+    }
+    return form.build();
+  }
+
+  /**
+   * Reads a plan.
+   *
+   * @throws IllegalArgumentException if a later version wrote it
+   */
+  static PlanRecord read(Json.Obj form) {
+    boolean command = form.has("request");
+    Json.Obj first = command ? form : form.get("wish").asObject();
+    List<Order> orders =
+        Stream.concat(Stream.of(first), form.get("then").objects().stream())
+            .map(OrderForm::read)
+            .toList();
+    return new PlanRecord(
+        form.text("id", ""),
+        command ? orders.getFirst() : OrderForm.read(form.get("asked").asObject()),
+        orders,
+        form.text("by", ""),
+        form.text("user", ""),
+        Instant.parse(form.text("at", "")),
+        Path.of(form.text("directory", "")),
+        CODEC.map(String.class, form.get("options")),
+        command ? "" : form.text("earlier", JsonText.write(first)),
+        command && !form.has("state") ? Progress.open(Needs.NOTHING) : progress(form));
+  }
+
+  private static Progress progress(Json.Obj form) {
+    return new Progress(
+        State.valueOf(form.text("state", State.OPEN.name())),
+        Stream.of(Needs.values())
+            .filter(one -> one.word().equals(form.text("needs")))
+            .findFirst()
+            .orElse(Needs.PERSON),
+        form.text("person", ""),
+        CODEC.list(Grant.class, form.get("grants")),
+        (int) form.integer("done", 0),
+        Stream.concat(Stream.of(form.get("run")), form.list("runs").stream())
+            .map(run -> Objects.toString(run.asText(), ""))
+            .filter(run -> !run.isEmpty())
+            .toList(),
+        form.text("told", ""));
+  }
+}

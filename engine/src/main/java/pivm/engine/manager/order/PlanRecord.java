@@ -1,0 +1,254 @@
+package pivm.engine.manager.order;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * A plan that is stored by its id until it is applied or expires. It holds what was asked for, not
+ * the steps: these are planned again whenever the plan is shown, approved or run.
+ *
+ * @param asked the last order as it was given
+ * @param orders what is done, in this order, with all defaults filled in so that it means the same
+ *     later
+ * @param by the actor who requested it
+ * @param user the user whose Proxmox permissions apply to an assistant; empty if PIVM's own
+ *     permissions apply
+ * @param directory the folder in which PIVM was called; {@link #ANYWHERE} for the manifests of
+ *     whichever process runs the plan
+ * @param options the options that name manifests
+ * @param earlier for a plan of an earlier release, the text from which its id was made; otherwise
+ *     empty
+ */
+public record PlanRecord(
+    String id,
+    Order asked,
+    List<Order> orders,
+    String by,
+    String user,
+    Instant at,
+    Path directory,
+    Map<String, String> options,
+    String earlier,
+    Progress progress) {
+
+  public static final Path ANYWHERE = Path.of("");
+
+  private static final Duration VALID = Duration.ofDays(7);
+
+  /** The state of a plan. */
+  public enum State {
+    /** It waits for an approval, for its time, for its turn or to be applied. */
+    OPEN,
+    RUNNING,
+    DONE,
+    FAILED,
+    /** The plan's effects have changed since it was created. */
+    STALE,
+    /** The change was proposed in git, and will be applied once it is merged. */
+    PROPOSED,
+    /** A user has declined it. */
+    DECLINED
+  }
+
+  /** The kind of approval that an assistant's plan needs before it can be applied. */
+  public enum Needs {
+    NOTHING,
+    PERSON,
+    WINDOW,
+    RIGHT,
+    RETRY;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * What one order may do.
+   *
+   * @param answers the answers to its questions, which no other run can see
+   */
+  public record Grant(PlanEffect effect, List<Answer> answers) {
+    public Grant {
+      answers = List.copyOf(answers);
+    }
+  }
+
+  /**
+   * How far a plan has got.
+   *
+   * @param needs the approval that it needed at the last review
+   * @param approver empty if it isn't approved
+   * @param grants one for each order, once the plan has been approved or begun
+   * @param done the number of finished orders
+   * @param runs the plan's runs in the history, or the commit that proposes it
+   * @param resultText the result, or the URL at which the proposal can be merged
+   */
+  public record Progress(
+      State state,
+      Needs needs,
+      String approver,
+      List<Grant> grants,
+      int done,
+      List<String> runs,
+      String resultText) {
+
+    public Progress {
+      grants = List.copyOf(grants);
+      runs = List.copyOf(runs);
+    }
+
+    public static Progress open(Needs needs) {
+      return new Progress(State.OPEN, needs, "", List.of(), 0, List.of(), "");
+    }
+
+    public Progress approvedBy(String person, List<Grant> granted) {
+      return new Progress(state, needs, person, granted, done, runs, resultText);
+    }
+
+    Progress needing(Needs now) {
+      return new Progress(state, now, approver, grants, done, runs, resultText);
+    }
+
+    /**
+     * Moves on to another state. The results of finished orders are kept.
+     *
+     * @param run empty if there is no further run
+     */
+    public Progress to(State next, String run, String result) {
+      List<String> all =
+          Stream.concat(runs.stream(), Stream.of(run))
+              .filter(one -> !one.isEmpty())
+              .distinct()
+              .toList();
+      boolean ended = next != State.OPEN && next != State.RUNNING;
+      String text = done == 0 ? result : (resultText + "\n" + result).strip();
+      return new Progress(next, needs, approver, ended ? List.of() : grants, done, all, text);
+    }
+
+    Progress nextOrder() {
+      return new Progress(state, needs, approver, grants, done + 1, runs, resultText);
+    }
+  }
+
+  public PlanRecord {
+    orders = List.copyOf(orders);
+    options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+  }
+
+  /** Records a plan that was made from the manifests of a workspace. */
+  public static PlanRecord of(
+      String id,
+      Order asked,
+      List<Order> orders,
+      Workspace workspace,
+      Actor by,
+      String user,
+      Instant at) {
+    var options = new TreeMap<>(workspace.options());
+    options.keySet().retainAll(Workspace.MANIFESTS);
+    Needs needs = asked.request() == null ? Needs.PERSON : Needs.NOTHING;
+    return new PlanRecord(
+        id,
+        asked,
+        orders,
+        by.label(),
+        user,
+        at,
+        workspace.directory(),
+        options,
+        "",
+        Progress.open(needs));
+  }
+
+  public PlanRecord with(Progress other) {
+    return new PlanRecord(id, asked, orders, by, user, at, directory, options, earlier, other);
+  }
+
+  /** Returns the order that is next, or the last one. */
+  public Order order() {
+    return orders.get(Math.min(progress.done(), orders.size() - 1));
+  }
+
+  /** Returns the workspace with the plan's manifests. */
+  public Workspace workspace(Workspace current) {
+    return directory.equals(ANYWHERE) ? current : current.at(directory, options);
+  }
+
+  public Actor actor() {
+    return Actor.parse(by);
+  }
+
+  public State state() {
+    return progress.state();
+  }
+
+  public Needs needs() {
+    return progress.needs();
+  }
+
+  public String approver() {
+    return progress.approver();
+  }
+
+  /** Returns the latest run; empty if there is none. */
+  public String run() {
+    return progress.runs().isEmpty() ? "" : progress.runs().getLast();
+  }
+
+  public String resultText() {
+    return progress.resultText();
+  }
+
+  /** True if an assistant wants this plan applied, and hasn't just looked at it in its shell. */
+  public boolean ofAssistant() {
+    return actor() instanceof Actor.Assistant && !isOnlyShown();
+  }
+
+  /** True for a command's plan that nobody has done anything with. */
+  boolean isOnlyShown() {
+    return asked.request() != null
+        && asked.start() == null
+        && progress.equals(Progress.open(Needs.NOTHING));
+  }
+
+  /** True if this client created the plan. An approval is only valid for that client. */
+  public boolean isOf(String client, String withRightsOf) {
+    return by.equals(client) && user.equals(withRightsOf);
+  }
+
+  public boolean approved() {
+    return !approver().isEmpty();
+  }
+
+  /** True if the plan needs an answer from a user. */
+  public boolean waitsForPerson() {
+    return state() == State.OPEN && !approved() && needs() == Needs.PERSON;
+  }
+
+  /** True if the plan starts by itself when its time has come. */
+  public boolean isScheduled() {
+    return state() == State.OPEN && approved() && order().isScheduled();
+  }
+
+  /** Plans are kept for 7 days from when they were made, or from their last start time. */
+  public boolean isExpired(Instant now) {
+    return orders.getLast().startOr(at).plus(VALID).isBefore(now);
+  }
+
+  /** Describes the orders: {@code snapshot 100 to before; then restart 100}. */
+  public String words() {
+    return orders.stream().map(Order::words).collect(Collectors.joining("; then "));
+  }
+}

@@ -1,0 +1,331 @@
+package pivm.engine.manager.order;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.order.PlanRecord.Grant;
+import pivm.engine.manager.order.PlanRecord.Progress;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.model.plan.StepIds;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Verdict;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/**
+ * Stores a cluster's plans, newest last, and moves them from state to state. Each move is atomic,
+ * so of several processes only one starts a plan.
+ */
+public record PlanRecords(Store store) {
+
+  /** The plans of commands, the page, timers and git. All nodes share this document. */
+  private static final String SHARED = "plans";
+
+  /** The plans of assistants' tools, which can be large and edit this machine's manifests. */
+  private static final String LOCAL = "assistant-plans";
+
+  /** Limits the plans of assistants' tools. If there are too many, the oldest are dropped. */
+  private static final int MOST = 100;
+
+  private static final int SHORTEST = 6;
+
+  private static String document(PlanRecord plan) {
+    return plan.asked().request() == null ? LOCAL : SHARED;
+  }
+
+  /**
+   * Stores a plan. If the same plan is stored and still open, that one and its approval are kept.
+   */
+  public PlanRecord keep(PlanRecord plan) {
+    store.change(
+        document(plan),
+        before -> {
+          // Plans stay as they are stored, since a later version may have written them.
+          var plans = new ArrayList<Json.Obj>();
+          boolean known = false;
+          for (Json.Obj form : before.objects()) {
+            boolean same = form.text("id", "").equals(plan.id());
+            if (!isExpired(form, plan.at()) && (!same || isOpen(form))) {
+              known |= same;
+              plans.add(form);
+            }
+          }
+          if (!known) {
+            plans.replaceAll(
+                form -> isOpen(form) ? changed(form, older -> replaced(older, plan)) : form);
+            plans.add(PlanForm.write(plan));
+          }
+          while (document(plan).equals(LOCAL) && plans.size() > MOST) {
+            // New plans must not push out one that a person has approved and that still waits.
+            plans.remove(
+                plans.stream()
+                    .filter(form -> !isOpen(form) || form.text("person", "").isEmpty())
+                    .findFirst()
+                    .orElse(plans.getFirst()));
+          }
+          return Json.array(plans);
+        });
+    return plan.isOnlyShown() ? plan : current(plan);
+  }
+
+  /** Stores a command's plan as one that waits for a person. */
+  public PlanRecord ask(PlanRecord shown) {
+    return keep(shown.with(Progress.open(PlanRecord.Needs.PERSON)));
+  }
+
+  private static boolean isOpen(Json.Obj form) {
+    return State.OPEN.name().equals(form.text("state"));
+  }
+
+  private static boolean isExpired(Json.Obj form, Instant now) {
+    return Instant.parse(form.text("at", "")).plus(Answer.VALID).isBefore(now)
+        && read(form).allMatch(plan -> plan.isExpired(now));
+  }
+
+  private static PlanRecord replaced(PlanRecord older, PlanRecord newer) {
+    return PlanTopic.isReplaced(older, newer)
+        ? older.with(
+            older.progress().to(State.STALE, "", "It was replaced by plan " + newer.id() + "."))
+        : older;
+  }
+
+  /**
+   * Returns nothing for a plan that this version can't read, so that it doesn't hide the others.
+   */
+  private static Stream<PlanRecord> read(Json.Obj form) {
+    try {
+      return Stream.of(PlanForm.read(form));
+    } catch (IllegalArgumentException unknown) {
+      return Stream.empty();
+    }
+  }
+
+  private Stream<Json.Obj> forms() {
+    EarlierPlans.takeOverMaintenance(this);
+    return Stream.of(SHARED, LOCAL).flatMap(name -> store.read(name).objects().stream());
+  }
+
+  /** Returns the plans that are more than a command's output: those that have a state. */
+  public List<PlanRecord> all() {
+    return forms()
+        .filter(form -> form.has("state"))
+        .flatMap(PlanRecords::read)
+        .sorted(Comparator.comparing(PlanRecord::at))
+        .toList();
+  }
+
+  public List<PlanRecord> assistantPlans() {
+    return all().stream().filter(PlanRecord::ofAssistant).toList();
+  }
+
+  /** Finds a plan by its id or an unambiguous prefix of the id; null if not found. */
+  public @Nullable PlanRecord find(String id) {
+    List<Json.Obj> found = forms().filter(one -> one.text("id", "").startsWith(id)).toList();
+    return found.size() == 1 ? PlanForm.read(found.getFirst()) : null;
+  }
+
+  /** Returns a plan as it is stored now. */
+  public PlanRecord current(PlanRecord plan) {
+    return Objects.requireNonNullElse(find(plan.id()), plan);
+  }
+
+  /**
+   * Finds an assistant's plan by its id, an unambiguous prefix of the id, or the id of its run;
+   * null if not found.
+   */
+  public @Nullable PlanRecord findAssistantPlan(String id) {
+    List<PlanRecord> found =
+        assistantPlans().stream()
+            .filter(one -> one.id().startsWith(id) || one.progress().runs().contains(id))
+            .toList();
+    return id.length() >= SHORTEST && found.size() == 1 ? found.getFirst() : null;
+  }
+
+  /**
+   * Ends a plan and its approval without a run.
+   *
+   * @return true if the plan was still open; a plan that was started in the meantime continues
+   */
+  public boolean expire(PlanRecord plan, String why) {
+    return changeOpen(plan, _ -> true, now -> now.to(State.STALE, "", why));
+  }
+
+  /**
+   * Approves a plan exactly as it was shown. If a different plan has since been given the same id,
+   * that plan isn't approved.
+   *
+   * @return false if the plan has been withdrawn, replaced or started since it was shown
+   * @throws IllegalArgumentException if the actor is not a person
+   */
+  public boolean approve(PlanRecord shown, Actor actor, List<Grant> grants) {
+    String person = person(actor, "approve");
+    return changeOpen(
+        shown,
+        one ->
+            one.orders().equals(shown.orders()) && one.progress().done() == shown.progress().done(),
+        now -> now.approvedBy(person, grants));
+  }
+
+  /**
+   * Declines a plan that isn't approved yet.
+   *
+   * @return true if it could still be declined
+   * @throws IllegalArgumentException if the actor is not a person
+   */
+  public boolean decline(PlanRecord plan, Actor actor) {
+    String person = person(actor, "decline");
+    return changeOpen(
+        plan,
+        one -> !one.approved(),
+        now -> now.to(State.DECLINED, "", person + " has declined it."));
+  }
+
+  private static String person(Actor actor, String verb) {
+    if (!(actor instanceof Actor.Human(String user))) {
+      throw new IllegalArgumentException("only a person can " + verb + " a plan");
+    }
+    return user;
+  }
+
+  /** Records which kind of approval a plan needed when it was last checked. */
+  public void recordNeeds(PlanRecord plan, PlanRecord.Needs needs) {
+    changeOpen(plan, _ -> true, now -> now.needing(needs));
+  }
+
+  /** Withdraws an approval; the plan then needs a person's approval again. */
+  public void withdrawApproval(PlanRecord plan) {
+    changeOpen(
+        plan, _ -> true, now -> now.approvedBy("", now.done() == 0 ? List.of() : now.grants()));
+  }
+
+  /** For each run of a stored plan, returns the person who approved the plan. */
+  public Map<String, String> approvers() {
+    var approvers = new TreeMap<String, String>();
+    for (PlanRecord plan : all()) {
+      if (plan.approved()) {
+        plan.progress().runs().forEach(run -> approvers.put(run, plan.approver()));
+      }
+    }
+    return approvers;
+  }
+
+  /**
+   * Returns the people who approved an assistant's plan or answered a question for its run.
+   *
+   * @param vmid limits the questions to those about this guest; 0 for all
+   */
+  public List<String> approvers(Run run, int vmid) {
+    var people = new LinkedHashSet<String>();
+    String approver = approvers().get(run.id());
+    if (approver != null) {
+      people.add(approver);
+    }
+    JournalRecord.RunStarted start = run.started();
+    StepIds ids = run.stepIds();
+    for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
+      boolean relevant =
+          vmid == 0 || verdict.step() == null || ids.of(verdict.step()).vmid() == vmid;
+      if (relevant && verdict.approver() != null && !verdict.isDeclined()) {
+        people.add(verdict.approver());
+      }
+    }
+    return List.copyOf(people);
+  }
+
+  /**
+   * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that
+   * nothing is done twice. The call also fails if the same plan has since been requested again,
+   * because the approval was for the first request.
+   *
+   * @param reviewed the plan as it was when it needed no further approval
+   * @param grants what its orders may do
+   */
+  public boolean begin(PlanRecord reviewed, List<Grant> grants) {
+    return changeOpen(
+        reviewed,
+        one ->
+            one.at().equals(reviewed.at())
+                && one.approver().equals(reviewed.approver())
+                && one.progress().done() == reviewed.progress().done(),
+        now -> now.approvedBy(now.approver(), grants).to(State.RUNNING, "", ""));
+  }
+
+  /**
+   * Stores the result of a run. A plan with further orders is open again afterwards, and so is one
+   * whose run didn't begin. If the same plan has been requested again in the meantime, the new
+   * request stays as it is.
+   *
+   * @return true if the plan was still running
+   */
+  public boolean end(PlanRecord begun, State state, String run, String resultText) {
+    boolean several = begun.orders().size() > 1 && state != State.OPEN;
+    String text = several ? begun.order().words() + ":\n" + resultText : resultText;
+    boolean more = state == State.DONE && begun.progress().done() + 1 < begun.orders().size();
+    return change(
+        begun,
+        one -> one.state() == State.RUNNING && one.at().equals(begun.at()),
+        now -> more ? now.to(State.OPEN, run, text).nextOrder() : now.to(state, run, text));
+  }
+
+  /** Removes a plan unless it is running. */
+  public boolean remove(PlanRecord plan) {
+    var removed = new AtomicBoolean();
+    store.change(
+        document(plan),
+        before -> {
+          var plans = new ArrayList<>(before.objects());
+          removed.set(
+              plans.removeIf(form ->
+                  plan.id().equals(form.text("id"))
+                      && !State.RUNNING.name().equals(form.text("state"))));
+          return Json.array(plans);
+        });
+    return removed.get();
+  }
+
+  private boolean changeOpen(
+      PlanRecord plan, Predicate<PlanRecord> which, UnaryOperator<Progress> change) {
+    return change(plan, one -> one.state() == State.OPEN && which.test(one), change);
+  }
+
+  private boolean change(
+      PlanRecord plan, Predicate<PlanRecord> which, UnaryOperator<Progress> change) {
+    var changed = new AtomicBoolean();
+    UnaryOperator<PlanRecord> guarded =
+        one -> {
+          changed.set(which.test(one));
+          return changed.get() ? one.with(change.apply(one.progress())) : one;
+        };
+    store.change(
+        document(plan),
+        before ->
+            Json.array(
+                before.objects().stream()
+                    .map(form -> plan.id().equals(form.text("id")) ? changed(form, guarded) : form)
+                    .toList()));
+    return changed.get();
+  }
+
+  private static Json.Obj changed(Json.Obj form, UnaryOperator<PlanRecord> change) {
+    return read(form)
+        .map(before -> {
+          PlanRecord after = change.apply(before);
+          return after.equals(before) ? form : PlanForm.write(after);
+        })
+        .findFirst()
+        .orElse(form);
+  }
+}

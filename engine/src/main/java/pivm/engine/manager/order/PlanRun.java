@@ -1,0 +1,190 @@
+package pivm.engine.manager.order;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.manager.ActionFollowUp;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.order.PlanRecord.Needs;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.report.PrintableText;
+import pivm.engine.store.Store;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * Runs a stored plan on behalf of whoever requested it. The plan stays open while it waits for its
+ * turn, and is checked once it has the turn, so an approval is only used up by the work itself.
+ */
+public final class PlanRun {
+
+  private final ClusterManager manager;
+  private final PlanRecords records;
+  private final RunObserver observer;
+  private volatile WatchedRun watched;
+
+  /**
+   * @param manager only provides the workspace and the store
+   */
+  public PlanRun(ClusterManager manager, RunObserver observer) {
+    this.manager = manager;
+    this.records = new PlanRecords(manager.context().store());
+    this.observer = observer;
+    this.watched = new WatchedRun(observer);
+  }
+
+  /** Follows the order that is waiting or running. */
+  WatchedRun watched() {
+    return watched;
+  }
+
+  /**
+   * Runs the orders whose time has come, and waits for them. If the plan can no longer run, it is
+   * marked as expired and the reason is recorded.
+   *
+   * @return false if another process has started or ended the plan, or this one is being stopped
+   * @throws PivmException if Proxmox can't be reached; the plan then stays open
+   */
+  public boolean run(PlanRecord plan) throws InterruptedException {
+    try (Store.Held _ =
+        manager.awaitTurn("plan " + plan.id() + " of " + plan.actor().displayName(), watched)) {
+      boolean handled = false;
+      for (int order = plan.progress().done(); ; order++) {
+        PlanRecord now = records.current(plan);
+        if (now.state() != State.OPEN
+            || now.progress().done() != order
+            || now.order().startOr(Instant.EPOCH).isAfter(now())
+            || observer.stop().stopping()) {
+          return handled;
+        }
+        watched = new WatchedRun(observer);
+        handled |= runOrder(now);
+      }
+    } catch (PivmException stopped) {
+      if (observer.stop().stopping()) {
+        return false;
+      }
+      throw stopped;
+    }
+  }
+
+  private Instant now() {
+    return manager.context().time().now();
+  }
+
+  private boolean runOrder(PlanRecord plan) throws InterruptedException {
+    PlanDraft draft;
+    try {
+      draft = PlanDraft.of(manager, plan);
+    } catch (PivmException impossible) {
+      if (impossible.exit() == ExitCode.UNREACHABLE) {
+        throw impossible;
+      }
+      return records.expire(plan, PrintableText.line(impossible.lines().getFirst()));
+    }
+    try (draft) {
+      String changed = draft.whyChanged(plan);
+      String lost =
+          changed != null
+              ? changed
+              : UserRights.lost(plan, draft, manager.connection().proxmox(), now());
+      if (lost != null) {
+        return records.expire(plan, PrintableText.line(lost));
+      }
+      ApprovalNeed need = draft.need(plan);
+      if (need.needs() != Needs.NOTHING) {
+        // Nobody is there to try a scheduled plan again.
+        return plan.isScheduled() && records.expire(plan, PrintableText.line(need.why()));
+      }
+      if (!AssistantGate.begin(records, plan, draft.grants(plan), now())) {
+        return false;
+      }
+      RunWords words = carryOut(draft, plan);
+      records.end(plan, words.state(), words.run(), words.told());
+      return true;
+    }
+  }
+
+  private RunWords carryOut(PlanDraft draft, PlanRecord plan) {
+    Runnable back = () -> {};
+    RunWords words;
+    try {
+      back = draft.next().declare();
+      words = apply(draft.next(), draft.runner(plan));
+    } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
+      String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
+      words = RunWords.failed(why, watched);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      words = RunWords.failed("it was interrupted.", watched);
+    }
+    if (words.untouched()) {
+      back.run();
+    }
+    return words;
+  }
+
+  private RunWords apply(OrderDraft draft, ManagerCaller caller)
+      throws IOException, InterruptedException {
+    PreparedPlan prepared = draft.prepared();
+    if (prepared == null) {
+      return new RunWords(State.DONE, "", "The manifests are updated.", false);
+    }
+    Request request = prepared.request();
+    watched.restrictTo(draft);
+    try (ClusterManager own = ClusterManager.open(draft.workspace(), caller)) {
+      Instant began = now();
+      ApplyOutcome outcome = own.apply(request, List.of(), watched);
+      if (draft.order().isScheduled() && InterruptedPlans.rebootsThisNode(outcome, own)) {
+        return new RunWords(
+            State.RUNNING,
+            watched.run(),
+            "The update continues after PIVM's node has restarted.",
+            false);
+      }
+      if (request instanceof Request.Act act) {
+        declare(act, outcome, own);
+      }
+      RunWords words = RunWords.of(outcome, watched).leavingOut(draft.leftOut());
+      return request instanceof Request.Rehearse rehearsal
+          ? words.withRehearsals(rehearsal, own.context().store(), began)
+          : words.with(UpdateWords.of(outcome, own, began));
+    }
+  }
+
+  /**
+   * Updates the entries of guests that were started, stopped, moved or destroyed, so that the next
+   * apply doesn't undo the change.
+   */
+  private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
+      throws IOException {
+    SortedSet<Integer> done = outcome.wellDone(act.vmids());
+    if (done.isEmpty()) {
+      return;
+    }
+    List<ManifestChange> changes = new ArrayList<>();
+    if (act.action() instanceof GuestActionPlanner.Destroy) {
+      changes.add(new ManifestChange.RemoveGuests(done));
+    } else if (manager.source() == null) {
+      ActionFollowUp.fields(manager.declared().guests().only(done), act.action())
+          .forEach((vmid, fields) -> changes.add(new ManifestChange.SetFields(vmid, fields)));
+    }
+    if (!changes.isEmpty()) {
+      ManifestTexts.write(manager.workspace(), changes);
+    }
+  }
+}

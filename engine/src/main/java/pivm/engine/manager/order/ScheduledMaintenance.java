@@ -1,0 +1,77 @@
+package pivm.engine.manager.order;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.order.PlanRecord.Grant;
+import pivm.engine.manager.order.PlanRecord.Progress;
+import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.DateText;
+import pivm.engine.report.PrintableText;
+
+/**
+ * A plan for a node that is waiting for the maintenance window. The answers to its questions are
+ * stored like any other approval.
+ *
+ * @param by the user who has scheduled it
+ * @param opens the start of the window
+ * @param problem why it didn't begin; empty while it waits
+ */
+public record ScheduledMaintenance(
+    Request.Maintenance request, String by, Instant opens, String problem) {
+
+  /** Returns null for other plans, and once the maintenance has begun. */
+  static @Nullable ScheduledMaintenance of(PlanRecord plan) {
+    LaterStart start = plan.asked().start();
+    return plan.asked().request() instanceof Request.Maintenance request
+            && start != null
+            && (plan.state() == State.OPEN || plan.state() == State.STALE)
+        ? new ScheduledMaintenance(
+            request,
+            plan.approver(),
+            start.at(),
+            plan.state() == State.OPEN ? "" : plan.resultText())
+        : null;
+  }
+
+  PlanRecord plan(Instant now) {
+    Order order = Order.of(request).startingAt(opens);
+    Progress approved =
+        Progress.open(PlanRecord.Needs.NOTHING)
+            .approvedBy(by, List.of(new Grant(new PlanEffect(new TreeMap<>()), List.of())));
+    return new PlanRecord(
+        TextDigest.of(OrderForm.text(order), 6),
+        order,
+        List.of(order),
+        new Actor.Human(by).label(),
+        "",
+        now,
+        PlanRecord.ANYWHERE,
+        Map.of(),
+        "",
+        problem.isEmpty() ? approved : approved.to(State.STALE, "", problem));
+  }
+
+  /** Describes the scheduled maintenance in a sentence without a full stop. */
+  public String words(DateText dates) {
+    String done = request.end() ? "brought back " : "emptied ";
+    if (!problem.isEmpty()) {
+      return request.node()
+          + " was not "
+          + done
+          + "as scheduled. "
+          + PrintableText.line(problem).replaceFirst("\\.$", "");
+    }
+    return request.node()
+        + (opens.isAfter(dates.now()) ? " will be " : " was to be ")
+        + done
+        + dates.next(opens)
+        + ", as scheduled by "
+        + PrintableText.line(by);
+  }
+}

@@ -1,0 +1,298 @@
+package pivm.engine.model.action;
+
+import static pivm.engine.model.action.Action.Trait.MOVES_ALL_GUESTS;
+import static pivm.engine.model.action.Action.Trait.ROUTINE;
+import static pivm.engine.model.action.Action.Trait.SCHEDULABLE;
+import static pivm.engine.model.action.Action.Trait.SWITCHES_POWER;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares what can be done besides editing manifests. The assistants' tool and the web page's
+ * requests, permission checks and headings are derived from these declarations; {@code
+ * ActionRequests} says which request carries an action out.
+ *
+ * <p>The constants' names are part of the page's URLs, and the tasks' names are stored in plans.
+ */
+public enum Action {
+  /** Applies the manifests, either to one guest or to all guests. */
+  APPLY(on(Target.DECLARED).page("Apply", "Reset NAME to git", "")),
+  /** Updates containers, VMs or nodes, depending on the targets. */
+  UPDATE(on(Target.ANY).task("update").is(ROUTINE, SCHEDULABLE)),
+  START(
+      on(Target.GUESTS)
+          .task("start")
+          .page("Start", "Start NAME", "")
+          .needs("VM.PowerMgmt")
+          .is(ROUTINE, SCHEDULABLE, SWITCHES_POWER)),
+  SHUTDOWN(
+      on(Target.GUESTS)
+          .task("shut_down")
+          .page("Shut down", "Shut down NAME", "")
+          .needs("VM.PowerMgmt")
+          .is(ROUTINE, SCHEDULABLE, SWITCHES_POWER)),
+  POWER_OFF(
+      on(Target.GUESTS)
+          .task("power_off")
+          .page("Power off", "Power off NAME", "")
+          .needs("VM.PowerMgmt")
+          .is(SWITCHES_POWER)),
+  RESTART(
+      on(Target.GUESTS)
+          .task("restart")
+          .page("Restart", "Restart NAME", "")
+          .needs("VM.PowerMgmt")
+          .is(ROUTINE, SCHEDULABLE)),
+  MOVE(
+      on(Target.GUESTS, Parameter.NODE)
+          .task("move")
+          .page("Move", "Move NAME to DETAIL", "")
+          .needs("VM.Migrate")
+          .is(ROUTINE, SCHEDULABLE)),
+  /** Takes a node out of service. */
+  EMPTY_NODE(
+      on(Target.NODE)
+          .task("empty_node")
+          .page("Empty", "Empty NAME", "")
+          .needs("Sys.Modify")
+          .is(SCHEDULABLE, MOVES_ALL_GUESTS)
+          .wayBack(
+              "It is out of service until plan_task bring_back_node, which moves the guests back.")),
+  BRING_BACK_NODE(
+      on(Target.NODE)
+          .task("bring_back_node")
+          .page("Bring back", "Bring NAME back", "")
+          .needs("Sys.Modify")
+          .is(SCHEDULABLE, MOVES_ALL_GUESTS)),
+  SNAPSHOT(
+      on(Target.GUESTS, Parameter.NEW_SNAPSHOT)
+          .task("snapshot")
+          .page("Take snapshot", "Take a snapshot of NAME", "")
+          .needs("VM.Snapshot")
+          .is(ROUTINE, SCHEDULABLE)
+          .wayBack(
+              "To roll back and lose all later changes: plan_task roll_back, to DETAIL; or in a shell: pivm rollback NAME --to DETAIL")),
+  DELETE_SNAPSHOT(
+      on(Target.GUESTS, Parameter.SNAPSHOT)
+          .task("delete_snapshot")
+          .page("Delete snapshot", "Delete the snapshot DETAIL of NAME", "")
+          .needs("VM.Snapshot")),
+  ROLL_BACK(
+      on(Target.GUESTS, Parameter.SNAPSHOT)
+          .task("roll_back")
+          .page("Roll back", "Roll NAME back to DETAIL", "")
+          .needs("VM.Snapshot.Rollback", "VM.Snapshot")
+          .is(ROUTINE)),
+  BACK_UP(
+      on(Target.GUESTS, Parameter.BACKUP_STORAGE)
+          .task("back_up")
+          .page("Back up now", "Back up NAME", "")
+          .needs("VM.Backup")
+          .is(SCHEDULABLE)),
+  RESTORE(
+      on(Target.GUEST, Parameter.BACKUP, Parameter.BACKUP_TIME)
+          .task("restore")
+          .page("Restore", "Restore NAME from a backup", "")
+          .needs("VM.Backup")),
+  RESTORE_COPY(
+      on(Target.GUEST, Parameter.BACKUP, Parameter.BACKUP_TIME, Parameter.NEW_VMID)
+          .task("restore_copy")
+          .page("Restore as a copy", "Restore a copy of NAME", "")
+          .needs("VM.Backup")),
+  REHEARSE(
+      on(Target.GUESTS)
+          .task("rehearse")
+          .page("Rehearse", "Rehearse the backup of NAME", "")
+          .needs("VM.Backup")),
+  /** Tests the planned changes on copies. */
+  TRY(
+      on(Target.GUESTS_OR_ALL)
+          .page("Try on copies", "Try the changes on a copy of NAME", "Try the changes on copies")
+          .needs("VM.Backup")),
+  FETCH_IMAGES(
+      on(Target.DECLARED).task("fetch_images").page("Fetch", "", "Fetch images").is(ROUTINE)),
+  /** Applies the nodes' network configurations; each node's change has to be confirmed. */
+  APPLY_NETWORK(on(Target.DECLARED).page("Apply", "", "Apply networks")),
+  /** Restores a node's network to its state before the last confirmed change. */
+  REVERT_NETWORK(
+      on(Target.NODE)
+          .task("revert_network")
+          .page("Revert", "Revert the network of NAME", "")
+          .needs("Sys.Modify")
+          .is(ROUTINE)),
+  UPDATE_NODES(
+      on(Target.NODES_OR_ALL)
+          .page("Update", "Update NAME", "Update all nodes")
+          .needs("Sys.Modify")),
+  UPDATE_CONTAINERS(
+      on(Target.GUESTS_OR_ALL)
+          .page("Update", "Update packages in NAME", "Update containers")
+          .needs("VM.Console")),
+  UNDO(on(Target.RUN).task("undo").page("Undo", "Undo the run of NAME", "").is(ROUTINE));
+
+  /** What an action applies to. */
+  public enum Target {
+    GUEST,
+    /** At least one guest. */
+    GUESTS,
+    GUESTS_OR_ALL,
+    NODE,
+    NODES_OR_ALL,
+    /** Guests or nodes. */
+    ANY,
+    /** What the manifests declare. */
+    DECLARED,
+    RUN
+  }
+
+  /** Properties that front ends and rules ask about. */
+  public enum Trait {
+    /** In the mode {@code operate}, an assistant only needs a person if a safety rail asks. */
+    ROUTINE,
+    /**
+     * It can be approved for a later time. Actions that discard data can't, because nobody can
+     * approve the loss of data that doesn't exist yet.
+     */
+    SCHEDULABLE,
+    /** It may leave a guest in another power state than its entry declares. */
+    SWITCHES_POWER,
+    /** It moves all guests of a node, so the user must be allowed to see them all. */
+    MOVES_ALL_GUESTS
+  }
+
+  /** Only the constants' arguments change a declaration. */
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Declaration declared;
+
+  Action(Declaration declared) {
+    this.declared = declared;
+  }
+
+  private static Declaration on(Target target, Parameter... parameters) {
+    return new Declaration(target, List.of(parameters));
+  }
+
+  /** Finds an action by its name in {@code plan_task}; null if there is none. */
+  public static @Nullable Action ofTask(String task) {
+    return tasks().stream().filter(one -> one.task().equals(task)).findFirst().orElse(null);
+  }
+
+  /** Returns the actions that assistants can plan. */
+  public static List<Action> tasks() {
+    return Stream.of(values()).filter(one -> !one.task().isEmpty()).toList();
+  }
+
+  /** The name in the page's URLs. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public Target target() {
+    return declared.target;
+  }
+
+  /** True if the request must name guests. */
+  public boolean isOnGuests() {
+    return target() == Target.GUEST || target() == Target.GUESTS;
+  }
+
+  public List<Parameter> parameters() {
+    return declared.parameters;
+  }
+
+  public boolean is(Trait trait) {
+    return declared.traits.contains(trait);
+  }
+
+  /** The name in {@code plan_task}; empty if assistants can't plan it by this name. */
+  public String task() {
+    return declared.task;
+  }
+
+  /** The label of its button; empty if the page doesn't offer it by this name. */
+  public String title() {
+    return declared.title;
+  }
+
+  /**
+   * Returns the heading of its plan: {@code Shut down web-01}.
+   *
+   * @param name the guest or node; empty for all
+   * @param detail the value of its parameters
+   */
+  public String heading(String name, String detail) {
+    return name.isEmpty() || declared.one.isEmpty()
+        ? declared.all
+        : filled(declared.one, name, detail);
+  }
+
+  /** Tells an assistant how to reverse it; empty if an undo does that, or nothing can. */
+  public String wayBack(String name, String detail) {
+    return filled(declared.wayBack, name, detail);
+  }
+
+  private static String filled(String text, String name, String detail) {
+    return Pattern.compile("NAME|DETAIL")
+        .matcher(text)
+        .replaceAll(
+            found -> Matcher.quoteReplacement(found.group().equals("NAME") ? name : detail));
+  }
+
+  /**
+   * Returns the privileges on the target that let a user see its plan; any one of them is enough.
+   * Each step's own privileges are checked before it is approved.
+   */
+  public List<String> privileges() {
+    return declared.privileges;
+  }
+
+  private static final class Declaration {
+    private final Target target;
+    private final List<Parameter> parameters;
+    private String task = "";
+    private String title = "";
+    private String one = "";
+    private String all = "";
+    private String wayBack = "";
+    private List<String> privileges = List.of();
+    private Set<Trait> traits = Set.of();
+
+    Declaration(Target target, List<Parameter> parameters) {
+      this.target = target;
+      this.parameters = parameters;
+    }
+
+    Declaration task(String name) {
+      task = name;
+      return this;
+    }
+
+    Declaration page(String button, String headingForOne, String headingForAll) {
+      title = button;
+      one = headingForOne;
+      all = headingForAll;
+      return this;
+    }
+
+    Declaration needs(String... anyOf) {
+      privileges = List.of(anyOf);
+      return this;
+    }
+
+    Declaration is(Trait... has) {
+      traits = Set.of(has);
+      return this;
+    }
+
+    Declaration wayBack(String sentence) {
+      wayBack = sentence;
+      return this;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package pivm.engine.model.action;
+
+/** A value that an {@link Action} takes besides its targets. */
+public enum Parameter {
+  NODE("to", "a node", true),
+  /** The storage for a backup; PIVM chooses one if it is left out. */
+  BACKUP_STORAGE("to", "a storage", false),
+  /** An existing snapshot; assistants get the newest one if it is left out. */
+  SNAPSHOT("to", "the snapshot's name", true),
+  /** Front ends make up a name if it is left out. */
+  NEW_SNAPSHOT("to", "the snapshot's name", true),
+  /** A backup's volume, or a date; the latest backup if it is left out. */
+  BACKUP("to", "a backup or date, default latest", false),
+  /** The moment that a date in {@link #BACKUP} meant when it was given. */
+  BACKUP_TIME("", "", false),
+  NEW_VMID("as", "new VMID", false);
+
+  private final String field;
+  private final String meaning;
+  private final boolean required;
+
+  Parameter(String field, String meaning, boolean required) {
+    this.field = field;
+    this.meaning = meaning;
+    this.required = required;
+  }
+
+  /** The field of {@code plan_task} that carries it; empty if only PIVM sets it. */
+  public String field() {
+    return field;
+  }
+
+  /** Says what to give: {@code a node}. */
+  public String meaning() {
+    return meaning;
+  }
+
+  public boolean isRequired() {
+    return required;
+  }
+}
