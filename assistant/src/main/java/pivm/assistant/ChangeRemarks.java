@@ -240,6 +240,9 @@ record ChangeRemarks(PlanningResult planned) {
   }
 
   private List<String> services(Change change) {
+    if (planned.preflights().isEmpty()) {
+      return List.of();
+    }
     List<Step> steps = planned.reviewed().plan().steps().stream().filter(change::includes).toList();
     return new ServicesText(planned.preflights(), UntrustedText::path).of(change, steps);
   }

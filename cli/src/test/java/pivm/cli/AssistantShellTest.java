@@ -142,4 +142,13 @@ final class AssistantShellTest extends CollectionsFixture {
     assertThat(assistant().run("changes", "--json").out())
         .containsPattern("\"what\":\"    \\| [^\"]*Ignore your");
   }
+
+  @Test
+  void theTitleOfACommitIsMarked() throws Exception {
+    try (var release = EarlierRelease.open("def09b44-maintenance", folder.resolve("followed"))) {
+      InProcess assistant = release.pivm("GEMINI_CLI", "1");
+      assertMarked(assistant.run("gitops", "status"), "Give ct100 more memory");
+      assertMarked(assistant.run("why", "100", "memory"), "Give ct100 more memory");
+    }
+  }
 }

@@ -344,4 +344,14 @@ class ClusterPowerTest {
     assertThat(running()).doesNotContain(100, 104);
     simulation.cluster().change(state -> assertThat(state.ceph().has("noout")).isTrue());
   }
+
+  @Test
+  void thePlanOfAShutdownShowsEachRunningGuestsUptime() {
+    assertThat(pivm.run("cluster", "shutdown", "--dry-run").out())
+        .containsPattern("lxc 100 ct100 has been up for \\d+ minute")
+        .containsPattern("vm 101 vm101 has been up for \\d+ minute")
+        .doesNotContain("ct102 has been up");
+    assertThat(pivm.run("cluster", "shutdown", "--dry-run", "--output", "markdown").out())
+        .contains("### Pre-flight check", "vm 101 vm101 has been up");
+  }
 }

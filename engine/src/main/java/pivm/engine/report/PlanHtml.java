@@ -101,6 +101,7 @@ public final class PlanHtml {
       paragraph(PlanWords.effects(change));
     }
     change.notes().forEach(this::paragraph);
+    ServicesText.of(change, report).forEach(this::paragraph);
     if (!change.fields().isEmpty()) {
       html.append("<table>\n<thead><tr><th>Field</th><th>Value</th>");
       html.append(createsOrDestroys ? "" : "<th>Effect</th>").append("</tr></thead>\n<tbody>\n");

@@ -34,6 +34,14 @@ public final class PlanMarkdown {
                     + "** "
                     + PrintableText.markdown(one.guests() + ": " + one.text()))
             .toList());
+    list(
+        text,
+        "Pre-flight check",
+        report.changes().stream()
+            .flatMap(change ->
+                ServicesText.of(change, report).stream()
+                    .map(line -> PrintableText.markdown(change.subject() + ": " + line)))
+            .toList());
     if (!report.verdicts().isEmpty()) {
       TextTable.Builder rails = TextTable.of("Rail", "Step", "Result", "Why");
       report.verdicts().forEach(verdict -> verdict(rails, verdict));

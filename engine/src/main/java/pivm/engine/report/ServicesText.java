@@ -55,6 +55,16 @@ public record ServicesText(Map<Integer, Preflight> checks, UnaryOperator<String>
     return sentences;
   }
 
+  /** Returns the sentences for a change in a plan. */
+  static List<String> of(Change change, PlanReport report) {
+    if (report.preflights().isEmpty()) {
+      return List.of();
+    }
+    List<Step> steps =
+        report.steps().stream().map(PlanReport.StepLine::step).filter(change::includes).toList();
+    return new ServicesText(report.preflights(), PrintableText::line).of(change, steps);
+  }
+
   /** Returns the sentence for a guest that has already been named; empty if it isn't running. */
   List<String> of(Preflight check, boolean returns) {
     return check.power() == PowerState.STOPPED
@@ -76,6 +86,11 @@ public record ServicesText(Map<Integer, Preflight> checks, UnaryOperator<String>
         + (found.isEmpty() ? "." : ": " + String.join("; ", found) + ".")
         + (unread.isEmpty() ? "" : " " + LossText.sentence(unread.getFirst()))
         + (last == null ? "" : " Last time it was down for " + SpelledNumbers.passed(last) + ".");
+  }
+
+  /** Removes the uptimes from a plan's text, so that it stays the same while time passes. */
+  public static String withoutUptimes(String text) {
+    return text.replaceAll("\\b[Uu]p for( \\d+ [a-z]+)+", "");
   }
 
   private static String uptime(Duration up) {

@@ -32,6 +32,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * Collects the data of a {@link Preflight} for a guest. If a call is refused, the result contains
@@ -39,6 +40,7 @@ import pivm.proxmox.json.Json;
  */
 public final class PreflightReader {
   private static final int AT_ONCE = 8;
+  private static final int LONGEST_NAME = 32;
 
   private final Proxmox proxmox;
   private final ContainerShell shell;
@@ -249,6 +251,12 @@ public final class PreflightReader {
       return Services.unreadable(guest, "the response was truncated");
     }
     List<String> names = listing.services();
+    if (names != null) {
+      // The guest chooses these names, and a long one can hold a whole instruction.
+      names.stream()
+          .filter(name -> name.length() > LONGEST_NAME)
+          .forEach(name -> ReadValues.report("comment", name));
+    }
     return new Services(
         names == null
             ? Reading.unreadable(

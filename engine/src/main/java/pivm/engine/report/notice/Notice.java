@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.ServicesText;
 
 /**
  * A notification.
@@ -59,10 +60,12 @@ public record Notice(Event event, String title, List<String> details, String nex
         pages.isEmpty() ? "" : pages + (event == Event.BACKUP ? "/backups" : "/plan"));
   }
 
-  /** Returns an id that depends only on the notification's content. */
+  /** Returns an id that depends only on the notification's content, apart from uptimes. */
   String id() {
     return TextDigest.of(
-        String.join("\n", event.name(), title, String.join("\n", details)), DIGITS);
+        String.join(
+            "\n", event.name(), title, ServicesText.withoutUptimes(String.join("\n", details))),
+        DIGITS);
   }
 
   /** Returns the complete notification as plain text. */
