@@ -10,6 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.assistant.ClientTokens;
 import pivm.engine.manager.assistant.ClientTokens.Token;
 import pivm.engine.manager.assistant.UserRights;
@@ -129,9 +130,7 @@ public final class ServedAssistants implements AssistantProvider {
 
     private ToolResult call(Token pass, String tool, String arguments, String page) {
       AccessRights rights = rights(pass.user());
-      if (!rights.hasBelow("/vms", "VM.Audit")
-          || !rights.hasBelow("/nodes", "Sys.Audit")
-          || !rights.hasBelow("/storage", "Datastore.Audit")) {
+      if (!new Visibility(rights).seesEverything()) {
         return toResult(
             ToolAnswer.of(
                     "needs: right\n"

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,8 +30,10 @@ import pivm.engine.manager.assistant.ClientTokens;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.server.manager.AssistantProvider;
+import pivm.simulator.state.Access;
 
 /** AI clients that speak to the server, over both of its halves. */
 class ServedAssistantsTest extends ServedAssistantsFixture {
@@ -292,5 +295,36 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
     assertThat(place.runs(102)).isFalse();
     assertThat(tool(root, "apply_plan", "{'plan': '" + plan + "'}")).contains("done");
     assertThat(place.runs(102)).isTrue();
+  }
+
+  @Test
+  void whoHasRightsOnOneGuestLearnsNothingOfOthersFromAnyTool() throws Exception {
+    place
+        .simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser("mara@pve");
+          cluster.access().roles().put("Watcher", Set.of("Sys.Audit", "Datastore.Audit"));
+          cluster.access().grant(new Access.Entry("/", "user", "mara@pve", "Watcher", true));
+          cluster
+              .access()
+              .grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEVMAdmin", true));
+        });
+    String token = token("mara@pve", Duration.ofDays(1));
+    var catalog = new ToolCatalog(false);
+
+    // The refusal comes before the arguments are looked at, so it holds for any of them.
+    for (Json.Obj one : catalog.tools()) {
+      String name = one.text("name", "");
+      assertThat(tool(token, name, "{'vmid': 101}"))
+          .as(name)
+          .isEqualTo(
+              "needs: right\nmara@pve can't read the whole cluster, which assistants need: grant PVEAuditor on /.");
+    }
+    for (Json.Obj one : catalog.resources()) {
+      assertThat(post(token, request("resources/read", "'uri': '" + one.text("uri") + "'")).body())
+          .contains("needs: right")
+          .doesNotContain("vm101", "ct102");
+    }
   }
 }

@@ -119,12 +119,10 @@ final class EditedTexts {
   private SortedMap<Path, Edited> checked() {
     var changed = new TreeMap<>(edited);
     changed.values().removeIf(text -> text.after().equals(text.read()));
-    var faults = new ArrayList<String>();
-    changed.forEach((file, text) ->
-        text.faults(workspace.relative(file)).stream().map(Finding::toString).forEach(faults::add));
+    var faults = new ArrayList<Finding>();
+    changed.forEach((file, text) -> faults.addAll(text.faults(workspace.relative(file))));
     if (!faults.isEmpty()) {
-      faults.add("Nothing was changed.");
-      throw new PivmException(ExitCode.BAD_MANIFEST, faults, null);
+      throw new PivmException(faults, "Nothing was changed.");
     }
     return changed;
   }

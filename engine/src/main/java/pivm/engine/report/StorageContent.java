@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -180,12 +180,9 @@ public record StorageContent(String storage, List<Item> items, List<String> unre
             > 1;
   }
 
-  /** Leaves out the volumes of guests that a reader may not see. */
-  public StorageContent seenBy(IntPredicate guests) {
-    return new StorageContent(
-        storage,
-        items.stream().filter(item -> item.vmid() == 0 || guests.test(item.vmid())).toList(),
-        unread);
+  /** Keeps some volumes, such as those that a reader may see. */
+  public StorageContent only(Predicate<Item> kept) {
+    return new StorageContent(storage, items.stream().filter(kept).toList(), unread);
   }
 
   /** Keeps the volumes on one node; all of them if the storage is shared. */

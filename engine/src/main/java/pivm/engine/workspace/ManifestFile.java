@@ -178,12 +178,9 @@ public final class ManifestFile<T> {
     findings.stream()
         .filter(finding -> !finding.isError())
         .forEach(finding -> workspace.remark("warning: " + finding));
-    List<String> errors =
-        findings.stream().filter(Finding::isError).map(Finding::toString).distinct().toList();
+    List<Finding> errors = findings.stream().filter(Finding::isError).toList();
     if (!errors.isEmpty()) {
-      var lines = new ArrayList<>(errors);
-      lines.add("Nothing was changed. Check again with: pivm validate");
-      throw new PivmException(ExitCode.BAD_MANIFEST, lines, null);
+      throw new PivmException(errors, "Nothing was changed. Check again with: pivm validate");
     }
   }
 

@@ -15,6 +15,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.AssistantPlanDecline;
 import pivm.engine.manager.order.Order;
@@ -78,7 +79,7 @@ record AssistantPlans(ManagerFactory managers) {
       }
       return use.of(manager, records, stored);
     } catch (PivmException failure) {
-      throw new AccessRefused(false, String.join(" ", failure.lines()));
+      throw AccessRefused.of(failure);
     } catch (ProxmoxException away) {
       throw new AccessRefused(false, "Proxmox can't be reached: " + away.getMessage());
     } catch (InterruptedException interrupted) {
@@ -92,7 +93,7 @@ record AssistantPlans(ManagerFactory managers) {
    * affects, or all guests if it affects none.
    */
   static boolean sees(AccessRights rights, PlanRecord stored) {
-    if (rights.hasBelow("/vms", "VM.Audit")) {
+    if (new Visibility(rights).seesEverything()) {
       return true;
     }
     List<String> guests = new ArrayList<>();
@@ -113,7 +114,8 @@ record AssistantPlans(ManagerFactory managers) {
     return !guests.isEmpty()
         && guests.stream()
             .allMatch(one ->
-                one.matches("[1-9]\\d{2,8}") && GuestOverview.sees(rights, Integer.parseInt(one)));
+                one.matches("[1-9]\\d{2,8}")
+                    && new Visibility(rights).seesGuest(Integer.parseInt(one)));
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -201,7 +203,10 @@ record AssistantPlans(ManagerFactory managers) {
         own.replaceAll(filter::text);
       }
       notes.addAll(own);
-      lines.addAll(order.lines());
+      // A line of a manifest may name any guest.
+      if (new Visibility(person.rights()).seesEverything()) {
+        lines.addAll(order.lines());
+      }
     }
     List<PreparedPlan> prepared = draft.prepared();
     return new Effect(

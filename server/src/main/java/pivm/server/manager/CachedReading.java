@@ -129,8 +129,7 @@ final class CachedReading<T> {
       return now.end().get(Math.max(0, left.toMillis()), TimeUnit.MILLISECONDS);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
-        case PivmException failure ->
-            throw new AccessRefused(false, String.join(" ", failure.lines()));
+        case PivmException failure -> throw AccessRefused.of(failure);
         case RuntimeException known -> throw known;
         case Error error -> throw error;
         case null, default -> throw new IllegalStateException(failed);

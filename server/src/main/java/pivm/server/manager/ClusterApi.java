@@ -3,6 +3,9 @@ package pivm.server.manager;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.notice.NoticeSender;
@@ -43,12 +46,13 @@ import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.UpdatesView;
+import pivm.server.socket.ErrorFilter;
 
 /**
  * Implements the web page's API for one cluster. It only shows and does what the user's Proxmox
  * permissions allow.
  */
-public final class ClusterApi implements ClusterService, AutoCloseable {
+public final class ClusterApi implements ClusterService, ErrorFilter, AutoCloseable {
   private final String version;
   private final ChangeCounter changes = new ChangeCounter();
   private final OtherClusters neighbours;
@@ -106,6 +110,39 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.updates = new UpdateApi(cache, time);
     this.history = new HistoryApi(cache, time);
     this.assistants = new AssistantPlans(managers);
+  }
+
+  /** Errors from planning and from Proxmox may be about any guest. */
+  @Override
+  public RuntimeException filtered(RuntimeException error, List<?> arguments) {
+    PivmException cause =
+        error instanceof PivmException own
+            ? own
+            : error.getCause() instanceof PivmException inner ? inner : null;
+    boolean harmless =
+        error instanceof AccessRefused
+            || error instanceof ServiceUnavailable
+            || (error instanceof ProxmoxException away && away.concernsAllCalls());
+    if ((harmless && cause == null)
+        || arguments.isEmpty()
+        || !(arguments.getFirst() instanceof LoggedInUser visitor)) {
+      return error;
+    }
+    AccessRights rights = visitors.rights(visitor);
+    if (new Visibility(rights).seesEverything()) {
+      return error;
+    }
+    ClusterCache.View last = cache.last();
+    String sentence =
+        PlanFilter.error(
+            cause == null
+                ? new PivmException(ExitCode.FAILED, String.valueOf(error.getMessage()))
+                : cause,
+            last == null ? null : last.planned(),
+            rights);
+    return error instanceof AccessRefused
+        ? new AccessRefused(false, sentence)
+        : new ServiceUnavailable(sentence);
   }
 
   @Override

@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -57,12 +58,13 @@ record ClusterRisks(ClusterCache cache, GuestOverview fleet, AccessRights rights
           fleet.view().planned().inventory().guests().values().stream()
               .filter(guest -> guest.subject().equals(risk.subject()))
               .map(ObservedGuest::vmid)
-              .filter(vmid -> GuestOverview.sees(rights, vmid))
+              .filter(vmid -> new Visibility(rights).seesGuest(vmid))
               .map(vmid -> "/guests/" + vmid)
               .findFirst()
               .orElse(null);
+      case TASK_STUCK -> new Visibility(rights).seesEverything() ? "/nodes/" + risk.node() : null;
       case STORAGE_FULL -> rights.hasBelow("/storage", "Datastore.Audit") ? "/" : null;
-      case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, TASK_STUCK, REBOOT_PENDING ->
+      case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, REBOOT_PENDING ->
           rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
     };
   }

@@ -44,7 +44,7 @@ final class CommitIndex {
   }
 
   /**
-   * @param filter removes the names of guests that the user may not see
+   * @param filter hides the title, which may be about anything
    */
   CommitLine line(String id, PlanFilter filter) {
     Origin origin = origin(id);
@@ -56,7 +56,7 @@ final class CommitIndex {
   CommitLine line(Origin origin, PlanFilter filter) {
     return new CommitLine(
         shortened(origin.id()),
-        filter.text(origin.title()),
+        filter.unaddressed(origin.title()),
         origin.requested().isEmpty() ? origin.author() : String.join(", ", origin.requested()),
         Objects.requireNonNullElse(origin.mergedBy(), ""),
         origin.at(),

@@ -19,6 +19,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.live.CollectionReading;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ClusterQueries;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -61,7 +62,7 @@ record DatacenterApi(ClusterCache cache) {
     for (ClusterCollection row : ClusterCollections.ALL) {
       Listing listing = cache.get("objects " + row.word(), FRESH, manager -> read(row, manager));
       SortedSet<String> ids = visible(row, listing, planned, rights);
-      boolean seesAll = row.toSee().holds(rights);
+      boolean seesAll = new Visibility(rights).sees(row.asSubject().address());
       if (seesAll || !ids.isEmpty()) {
         lists.add(
             new ObjectList(
@@ -113,7 +114,7 @@ record DatacenterApi(ClusterCache cache) {
     ids.removeIf(id ->
         !listing.problem().isEmpty()
             || row.rules().isOwn(id)
-            || !row.toSee(id).holds(rights)
+            || !new Visibility(rights).sees(row.asSubject(id).address())
             || !row.toSee(id).holds(planned.inventory().rights()));
     return ids;
   }
@@ -203,7 +204,7 @@ record DatacenterApi(ClusterCache cache) {
       throw new AccessRefused(false, "The id is missing. Nothing was proposed.");
     }
     RequiredPrivileges needed = row.toChange(names[1]);
-    if (!needed.holds(rights) || !row.toSee(names[1]).holds(rights)) {
+    if (!needed.holds(rights) || !new Visibility(rights).sees(row.asSubject(names[1]).address())) {
       throw new AccessRefused(
           false,
           "You don't have permission to propose this change: this requires "
@@ -241,6 +242,9 @@ record DatacenterApi(ClusterCache cache) {
               return ClusterQueries.storage(
                   observer, observer.observe(ObservationRequest.of(new TreeSet<>())), name);
             });
-    return content.seenBy(vmid -> GuestOverview.sees(rights, vmid));
+    return content.only(item ->
+        item.kind().equals("backup")
+            ? new Visibility(rights).seesBackup(item.vmid(), item.volume())
+            : item.vmid() == 0 || new Visibility(rights).seesGuest(item.vmid()));
   }
 }

@@ -50,7 +50,12 @@ final class FieldReasons {
     for (int i = 0; i < found.fields().size(); i++) {
       all.add(why(names.get(i), found.fields().get(i), commits, filter));
     }
-    return new ReasonsView(all, found.unknown().stream().map(filter::text).toList(), false);
+    return new ReasonsView(
+        all,
+        filter.seesAll() || found.unknown().isEmpty()
+            ? found.unknown()
+            : List.of("a part of the history"),
+        false);
   }
 
   private static GuestReasons find(ClusterManager manager, GuestLine guest, List<String> names)

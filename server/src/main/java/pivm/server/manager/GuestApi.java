@@ -18,6 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.Visibility;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -109,6 +111,7 @@ final class GuestApi implements GuestService {
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report().changes());
+    RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
     return new GuestView(
         line,
         details.guest().uptime(),
@@ -126,15 +129,18 @@ final class GuestApi implements GuestService {
             rights,
             vmid,
             line.state() == GuestState.BLOCKED || line.state() == GuestState.HELD),
-        PlanDetails.of(
-            report(view, vmid),
-            vmid,
-            new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates())),
+        new PlanFilter(view.planned(), rights)
+            .text(
+                PlanDetails.of(
+                    report(view, vmid),
+                    vmid,
+                    new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates()))),
         held(view, entry),
-        details.saved(),
-        rights.has("/vms/" + vmid, "VM.Backup")
-            ? new RehearsalRecords(view.store()).of(details.guest())
-            : null,
+        details.saved().stream()
+            .filter(one -> one.snapshot() || new Visibility(rights).seesBackup(vmid, one.name()))
+            .limit(MOST_SAVED)
+            .toList(),
+        rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null,
         history,
         line.unseen() == null ? PageRequests.offered(rights, vmid) : List.of(),
         rights.has("/vms/" + vmid, "VM.Console") ? console(details.guest()) : "",
@@ -182,7 +188,7 @@ final class GuestApi implements GuestService {
 
   static GuestLine line(GuestOverview fleet, AccessRights rights, int vmid) {
     return fleet.all().stream()
-        .filter(guest -> guest.vmid() == vmid && GuestOverview.sees(rights, vmid))
+        .filter(guest -> guest.vmid() == vmid && new Visibility(rights).seesGuest(vmid))
         .findFirst()
         .orElseThrow(() ->
             new AccessRefused(
@@ -305,7 +311,7 @@ final class GuestApi implements GuestService {
             saved.add(new RestorePoint(false, one.id(), Instant.ofEpochSecond(one.created()))));
     saved.sort(
         Comparator.comparing(RestorePoint::at, Comparator.nullsLast(Comparator.reverseOrder())));
-    return saved.stream().limit(MOST_SAVED).toList();
+    return saved;
   }
 
   /** Returns the address of the console in Proxmox's web interface. */

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.RailPolicy;
@@ -51,7 +52,7 @@ record GuestOverview(
     Map<String, Instant> outages,
     Map<Integer, ClusterCache.View> last,
     SortedMap<String, NodeMemory> memory) {
-  private static final String AUDIT = "VM.Audit";
+
   private static final Comparator<GuestLine> URGENT_FIRST =
       Comparator.comparingInt((GuestLine guest) -> ClusterSearch.ORDER.indexOf(guest.state()))
           .thenComparingInt(GuestLine::vmid);
@@ -246,17 +247,10 @@ record GuestOverview(
         List.copyOf(guest.tags()));
   }
 
-  /**
-   * True if a user may see a guest. Objects that don't belong to a guest are visible to everyone.
-   */
-  static boolean sees(AccessRights rights, int vmid) {
-    return vmid == 0 || rights.has("/vms/" + vmid, AUDIT);
-  }
-
   List<GuestLine> seenBy(AccessRights rights) {
     return rights.everything()
         ? all
-        : all.stream().filter(guest -> sees(rights, guest.vmid())).toList();
+        : all.stream().filter(guest -> new Visibility(rights).seesGuest(guest.vmid())).toList();
   }
 
   /** Returns the guests that a user may see, including those that don't exist yet. */
@@ -265,7 +259,7 @@ record GuestOverview(
         ? seenBy(rights)
         : Stream.concat(
                 seenBy(rights).stream(),
-                planned.stream().filter(guest -> sees(rights, guest.vmid())))
+                planned.stream().filter(guest -> new Visibility(rights).seesGuest(guest.vmid())))
             .sorted(URGENT_FIRST)
             .toList();
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.RailPolicy;
@@ -93,6 +94,7 @@ final class HistoryApi {
   private static List<Manual> manual(
       ClusterActivity activity, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
     @Nullable String own = view.planned().request().access().identity();
+    var filter = new PlanFilter(view.planned(), rights);
     List<Manual> manual = new ArrayList<>();
     for (ActivityEntry entry : activity.entries()) {
       // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't
@@ -101,12 +103,15 @@ final class HistoryApi {
           runIndex.startedTask(entry.task())
               || (own != null && own.contains("!") && own.equals(entry.by()));
       int vmid = entry.vmid();
-      boolean seen =
-          vmid == 0 ? rights.has("/nodes", "Sys.Audit") : GuestOverview.sees(rights, vmid);
-      if (!ours && seen) {
+      if (!ours && new Visibility(rights).seesGuest(vmid)) {
         String prefix = entry.subject().isEmpty() ? "" : entry.subject() + ": ";
         manual.add(
-            new Manual(entry.at(), entry.by(), vmid, prefix + entry.description(), entry.failed()));
+            new Manual(
+                entry.at(),
+                entry.by(),
+                vmid,
+                filter.text(prefix + entry.description()),
+                entry.failed()));
       }
     }
     return manual;

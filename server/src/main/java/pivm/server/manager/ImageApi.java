@@ -14,6 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.proxmox.TimeSource;
@@ -68,7 +69,8 @@ final class ImageApi implements ManagedKinds.Source {
         : joined(
             manager.images(inventory).stream()
                 .filter(one -> sees(rights, one) && one.state() != ImageState.State.OBSOLETE)
-                .toList());
+                .toList(),
+            rights);
   }
 
   private CachedStates seen(ClusterManager manager, Inventory inventory)
@@ -109,29 +111,36 @@ final class ImageApi implements ManagedKinds.Source {
     }
     return new ImagesView(
         List.copyOf(places),
-        joined(declared),
-        joined(obsolete),
+        joined(declared, rights),
+        joined(obsolete, rights),
         Duration.between(cachedStates.at(), time.now()).toSeconds());
   }
 
   /** Combines the locations of each file into one line. */
-  private static List<Image> joined(List<ImageState> states) {
+  private static List<Image> joined(List<ImageState> states, AccessRights rights) {
     SequencedMap<String, List<ImageState>> files = new LinkedHashMap<>();
     for (ImageState one : states) {
       files.computeIfAbsent(one.os() + "\n" + one.volume(), _ -> new ArrayList<>()).add(one);
     }
-    return files.values().stream().map(ImageApi::image).toList();
+    return files.values().stream()
+        .map(file -> image(file, new Visibility(rights).seesAllGuests()))
+        .toList();
   }
 
-  private static Image image(List<ImageState> states) {
+  /**
+   * @param allGuests false to leave out who uses the file, and the notes, which name them too
+   */
+  private static Image image(List<ImageState> states, boolean allGuests) {
     ImageState first = states.getFirst();
     var users = new TreeSet<String>();
     var notes = new TreeSet<String>();
     List<Location> spots = new ArrayList<>();
     long size = 0;
     for (ImageState one : states) {
-      users.addAll(one.usedBy());
-      if (!one.note().isEmpty()) {
+      if (allGuests) {
+        users.addAll(one.usedBy());
+      }
+      if (!one.note().isEmpty() && (allGuests || one.usedBy().isEmpty())) {
         notes.add(one.note());
       }
       Long here = one.size();

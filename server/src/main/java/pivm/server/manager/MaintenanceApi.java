@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.order.ScheduledMaintenance;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -58,7 +59,7 @@ record MaintenanceApi(
     MaintenanceForecast seen = forecast(request);
     GuestOverview all = index.guests();
     List<GuestMove> moves = seen.guests().fates();
-    if (!moves.stream().allMatch(move -> GuestOverview.sees(rights, move.guest().vmid()))) {
+    if (!moves.stream().allMatch(move -> new Visibility(rights).seesGuest(move.guest().vmid()))) {
       throw new AccessRefused(
           false, "You don't have permission to see all guests of " + node + ".");
     }

@@ -98,7 +98,10 @@ final class NetworkApi implements ManagedKinds.Source {
                 name,
                 seen.online(name) ? cards(name) : List.of(),
                 declared && view != null ? state(name, view.report()) : GuestState.FOREIGN,
-                view == null ? List.of() : differences(name, view.report()),
+                view == null
+                    ? List.of()
+                    : new PlanFilter(view.planned(), rights)
+                        .texts(differences(name, view.report())),
                 unconfirmed().stream()
                     .filter(one -> one.node().equals(name))
                     .findFirst()

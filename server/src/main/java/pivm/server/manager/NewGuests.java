@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -61,7 +62,7 @@ final class NewGuests {
         known.guests().values().stream()
             .filter(guest ->
                 guest.template()
-                    && GuestOverview.sees(rights, guest.vmid())
+                    && new Visibility(rights).seesGuest(guest.vmid())
                     && rights.has("/vms/" + guest.vmid(), "VM.Clone"))
             .map(guest ->
                 new NewGuestView.Source(guest.type().manifestName(), guest.vmid(), guest.name()))

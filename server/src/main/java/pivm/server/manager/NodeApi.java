@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
@@ -43,7 +44,9 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
     DateText dates = all.view().dates();
     // Tasks name their guests.
     List<RunningTask> tasks =
-        load.tasks().stream().filter(task -> GuestOverview.sees(rights, task.vmid())).toList();
+        load.tasks().stream()
+            .filter(task -> task.id().isEmpty() || new Visibility(rights).seesGuest(task.vmid()))
+            .toList();
     return new NodeDetails(
         node,
         guests,

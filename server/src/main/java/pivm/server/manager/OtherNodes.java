@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.OtherNode;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -107,7 +108,7 @@ record OtherNodes(UserPlan sheet, AccessRights rights) {
 
   /** To propose a node, the user needs the Proxmox privilege for placing the guest on that node. */
   private static boolean mayPlace(AccessRights rights, int vmid, boolean exists) {
-    return GuestOverview.sees(rights, vmid)
+    return new Visibility(rights).seesGuest(vmid)
         && (exists
             ? ProposalApi.may(rights, vmid) && rights.has("/vms/" + vmid, "VM.Migrate")
             : ProposalApi.mayCreate(rights, vmid));

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
@@ -48,15 +49,18 @@ record OutageApi(ClusterCache cache) {
     OutageForecast forecast =
         visible(cache.get(KEY, FRESH, manager -> read(manager, view)), rights);
     List<String> unread = new ArrayList<>();
-    forecast.unread().forEach(one -> unread.add(one.subject() + ": " + one.reason()));
-    if (!rights.hasBelow("/vms", "VM.Audit")) {
+    forecast.unread().stream()
+        .filter(one -> new Visibility(rights).sees(one.about().address()))
+        .forEach(one -> unread.add(one.subject() + ": " + one.reason()));
+    if (!new Visibility(rights).seesAllGuests()) {
       unread.add("Guests that you don't have permission to see are left out.");
     }
     var text = new OutageText(view.dates());
+    var filter = new PlanFilter(view.planned(), rights);
     return new OutagesView(
         Objects.requireNonNullElseGet(
             OutageText.risk(forecast), () -> OutageText.headline(forecast.powerCut())),
-        forecast.all().stream().map(outage -> prediction(outage, text)).toList(),
+        forecast.all().stream().map(outage -> prediction(outage, text, filter)).toList(),
         unread,
         view.dates().now());
   }
@@ -127,10 +131,10 @@ record OutageApi(ClusterCache cache) {
   }
 
   private static OutageForecast visible(OutageForecast forecast, AccessRights rights) {
-    return forecast.only(guest -> GuestOverview.sees(rights, guest.vmid()));
+    return forecast.only(guest -> new Visibility(rights).seesGuest(guest.vmid()));
   }
 
-  private static Prediction prediction(Outage outage, OutageText text) {
+  private static Prediction prediction(Outage outage, OutageText text, PlanFilter filter) {
     List<OutcomeRow> rows = new ArrayList<>();
     for (OutageText.SameOutcome group : text.groups(outage)) {
       List<NamedGuest> first =
@@ -140,9 +144,13 @@ record OutageApi(ClusterCache cache) {
               .toList();
       rows.add(
           new OutcomeRow(
-              group.kind(), group.outcome(), group.reason(), first, group.guests().size()));
+              group.kind(),
+              group.outcome(),
+              filter.text(group.reason()),
+              first,
+              group.guests().size()));
     }
     return new Prediction(
-        outage.node(), OutageText.headline(outage), OutageText.remarks(outage), rows);
+        outage.node(), OutageText.headline(outage), filter.texts(OutageText.remarks(outage)), rows);
   }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -99,7 +100,7 @@ record OverviewBuilder(
     return new Overview(
         headline.title(),
         (quorum(headline, seen) + headline.rest()).strip(),
-        git != null && faultyCommit ? git.details() : List.of(),
+        git != null && faultyCommit && visibility().seesEverything() ? git.details() : List.of(),
         git == null
             ? null
             // The status contains guest names and counts, so it is only shown to users who can see
@@ -121,12 +122,16 @@ record OverviewBuilder(
         facts,
         unseen(seen),
         // These messages contain recipients' addresses.
-        rights.has("/", "Sys.Audit") ? unsentNotices : List.of(),
+        rights.has("/", "Sys.Audit") && visibility().seesEverything() ? unsentNotices : List.of(),
         window(view),
         rights.has("/nodes", GuestApi.ALL),
         held(view),
         first(view, here.size(), proposals.size()),
         Assistants.of(view.store(), rights));
+  }
+
+  private Visibility visibility() {
+    return new Visibility(rights);
   }
 
   /** Returns details of the repository's state that the title doesn't mention. */
@@ -168,11 +173,13 @@ record OverviewBuilder(
         view.planned().inventory(),
         fleet.outages(),
         view.dates(),
-        vmid -> GuestOverview.sees(rights, vmid));
+        vmid -> new Visibility(rights).seesGuest(vmid));
     SyncStatus git = AgentState.of(view.store()).status();
     boolean follows = GitSource.of(view.store()) != null;
     if (follows && git.state() == SyncStatus.State.REFUSED) {
-      headline.add(ClusterConcern.FAULTY_COMMIT, git.plain());
+      headline.add(
+          ClusterConcern.FAULTY_COMMIT,
+          visibility().seesEverything() ? git.plain() : "The newest commit was not applied.");
     }
     int asked = PlanApi.changes(PlanApi.questions(view, rights));
     if (asked > 0) {
@@ -188,7 +195,7 @@ record OverviewBuilder(
         ClusterConcern.DECLINED,
         view.next().planned().reviewed().declined().stream()
             .map(Answer::question)
-            .filter(one -> GuestOverview.sees(rights, UserPlan.vmid(one)))
+            .filter(one -> new Visibility(rights).seesGuest(UserPlan.vmid(one)))
             .filter(one -> UserPlan.vmid(one) != 0 || rights.everything())
             .map(Question::name)
             .toList());
@@ -290,7 +297,7 @@ record OverviewBuilder(
    * Lists the parts of the cluster that couldn't be read. Offline nodes and their guests are
    * omitted, because the title already mentions them.
    */
-  private static List<String> unseen(Inventory seen) {
+  private List<String> unseen(Inventory seen) {
     Set<String> reported = new HashSet<>();
     seen.nodes().keySet().stream()
         .filter(node -> !seen.online(node))
@@ -299,7 +306,8 @@ record OverviewBuilder(
         .filter(guest -> !seen.online(guest.node()))
         .forEach(guest -> reported.add(guest.subject()));
     return seen.unknown().stream()
-        .filter(one -> !reported.contains(one.subject()))
+        .filter(
+            one -> !reported.contains(one.subject()) && visibility().sees(one.about().address()))
         .map(one -> one.subject() + ": " + one.reason())
         .toList();
   }

@@ -16,6 +16,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ActionRequests;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -117,7 +118,7 @@ final class PageRequests {
                 && action.privileges().stream().anyMatch(privilege -> rights.has(node, privilege)),
             first);
         need(
-            !action.is(Action.Trait.MOVES_ALL_GUESTS) || rights.has("/vms", "VM.Audit"),
+            !action.is(Action.Trait.MOVES_ALL_GUESTS) || new Visibility(rights).seesAllGuests(),
             "VM.Audit");
       }
       case DECLARED ->
@@ -134,6 +135,9 @@ final class PageRequests {
       }
       case ANY -> throw new AccessRefused(false, "This action isn't available on the web page.");
     }
+    need(
+        !first.equals("VM.Backup") || rights.hasOnAny("/storage", "Datastore.AllocateSpace"),
+        "Datastore.AllocateSpace");
   }
 
   /** True if a person may make this request; pages only offer permitted actions. */
@@ -149,7 +153,7 @@ final class PageRequests {
   /** Returns the actions on a guest that a person may request. */
   static List<Action> offered(AccessRights rights, int vmid) {
     return Arrays.stream(Action.values())
-        .filter(action -> action.isOnGuests() && GuestOverview.sees(rights, vmid))
+        .filter(action -> action.isOnGuests() && new Visibility(rights).seesGuest(vmid))
         .filter(
             action -> action.privileges().stream().anyMatch(one -> rights.has("/vms/" + vmid, one)))
         .toList();
@@ -166,7 +170,7 @@ final class PageRequests {
   }
 
   private static boolean seesGuest(PageRequest request, AccessRights rights) {
-    return vmid(request) != 0 && GuestOverview.sees(rights, vmid(request));
+    return vmid(request) != 0 && new Visibility(rights).seesGuest(vmid(request));
   }
 
   /** Returns the VMID in a request; 0 if the request isn't about a guest. */

@@ -3,13 +3,17 @@ package pivm.server.manager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.MaintenanceOperation;
@@ -54,6 +58,19 @@ final class PastRuns {
   }
 
   /**
+   * Returns the objects that a run's record tells of. A record without any may be about anything.
+   */
+  static Set<Address> objects(Run run) {
+    var objects = new HashSet<Address>();
+    JournalRecord.RunStarted start = run.started();
+    if (start != null) {
+      start.summaries().forEach(change -> objects.add(change.about().address()));
+    }
+    run.steps().forEach(step -> objects.add(step.id().address()));
+    return objects.isEmpty() ? Set.of(Address.NONE) : objects;
+  }
+
+  /**
    * An undo also changes the guests' manifest entries, so it requires permission to propose such
    * changes.
    */
@@ -65,7 +82,7 @@ final class PastRuns {
             .allMatch(one ->
                 one.row().toSee(one.id()).holds(rights)
                     && one.row().toChange(one.id()).holds(rights))
-        && run.steps().stream().allMatch(step -> GuestOverview.sees(rights, step.vmid()))
+        && objects(run).stream().allMatch(new Visibility(rights)::sees)
         && changes.guests().keySet().stream().allMatch(vmid -> ProposalApi.may(rights, vmid));
   }
 

@@ -10,6 +10,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PermissionCheck;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -60,7 +61,7 @@ final class PlanApi implements PlanService {
   /** Returns the unanswered questions in the full plan, omitting any that the user may not see. */
   static List<Question> questions(ClusterCache.View view, AccessRights rights) {
     return UserPlan.questions(view.next(), view.next().planned()).stream()
-        .filter(one -> GuestOverview.sees(rights, UserPlan.vmid(one)))
+        .filter(new Visibility(rights)::sees)
         .toList();
   }
 
@@ -222,8 +223,7 @@ final class PlanApi implements PlanService {
         .filter(Answer::isApproval)
         .forEach(one -> answered.add(one.question()));
     cache.view().next().declines().forEach(one -> answered.add(one.question()));
-    answered.removeIf(
-        one -> !one.key().equals(question) || !sheet.filter().sees(UserPlan.vmid(one)));
+    answered.removeIf(one -> !one.key().equals(question) || !new Visibility(rights).sees(one));
     if (answered.isEmpty()) {
       return new RequestResult(
           false, "This change no longer has an approval or refusal to withdraw.");

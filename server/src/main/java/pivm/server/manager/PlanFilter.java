@@ -1,50 +1,69 @@
 package pivm.server.manager;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import pivm.engine.kinds.collection.ClusterCollections;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.PlanGroup;
+import pivm.server.service.AccessRefused;
 
 /**
- * Filters a plan according to the user's permissions. Every view of a plan passes through this
- * filter, so neither the changes nor the messages mention guests that the user may not see.
+ * Applies a user's {@link Visibility} to plans and errors. Whatever is about a hidden object is
+ * left out. A message about a visible object may still mention a hidden guest, such as one that
+ * needs it, so those mentions are replaced.
  */
 final class PlanFilter {
   private static final String OTHER = "another guest";
 
+  private static final String HIDDEN_ERROR =
+      "The manifests have an error. Only users who may see the whole cluster can see the details.";
+
   /**
-   * Matches {@code lxc 104 db-01}, {@code /vms/104}, {@code 104/create}, and words that may be
-   * names.
+   * Matches {@code lxc 104 db-01}, {@code /vms/104}, {@code 104/create}, {@code vm-104-disk-0}, a
+   * number that isn't a quantity, and words that may be names.
    */
   private static final Pattern WORD =
       Pattern.compile(
-          "(?:vm|lxc|guest|VMID) (?<vmid>\\d{3,9})(?: (?<name>[\\p{L}\\d][\\p{L}\\d._-]*))?"
-              + "|(?:/vms/)?(?<path>\\d{3,9})(?:/[a-z-]+)?(?![\\p{L}\\d._-])"
+          "(?:vm|lxc|guest|VMID|VM|CT) (?<vmid>\\d{3,9})(?: (?<name>[\\p{L}\\d][\\p{L}\\d._-]*))?"
+              + "|(?:vm|ct|subvol|base|basevol|vzdump-lxc|vzdump-qemu)[-:](?<volume>\\d{3,9})\\b[\\w-]*"
+              + "|(?<!→ |[=.:])(?:/vms/)?(?<number>\\d{3,9})(?:/[a-z-]+)?"
+              + "(?![\\p{L}\\d_-]|\\.\\d| (?:→|%|[KMGT]iB|s\\b))"
               + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
 
-  private final AccessRights rights;
+  /** How many guests are hidden is hidden too. */
+  private static final Pattern SEVERAL = Pattern.compile(OTHER + "(?:(?:,| and) " + OTHER + ")+");
+
+  private final Visibility visibility;
   private final Set<Integer> hidden = new HashSet<>();
   private final Set<String> names = new HashSet<>();
-  private final boolean allObjects;
+  private final Map<String, Address> steps = new HashMap<>();
 
   PlanFilter(PlanningResult plan, AccessRights rights) {
-    this.rights = rights;
-    this.allObjects =
-        rights.everything() || plan.plan().withoutObjects(this::hides).equals(plan.plan());
+    this.visibility = new Visibility(rights);
     if (!rights.everything()) {
       Set<String> known = new HashSet<>();
       plan.inventory().guests().values().forEach(guest -> note(guest.vmid(), guest.name(), known));
@@ -53,6 +72,7 @@ final class PlanFilter {
       }
       names.removeAll(known);
       names.remove("");
+      plan.plan().steps().forEach(step -> steps.put(step.id(), step.operation().address()));
     }
   }
 
@@ -65,48 +85,82 @@ final class PlanFilter {
     }
   }
 
-  /** True if the user may see every guest, and every other object of the plan. */
+  /** True if nothing is hidden from the user. */
   boolean seesAll() {
-    return hidden.isEmpty() && allObjects;
+    return visibility.seesEverything()
+        && hidden.isEmpty()
+        && steps.values().stream().allMatch(visibility::sees);
   }
 
   boolean sees(int vmid) {
-    return GuestOverview.sees(rights, vmid);
+    return visibility.seesGuest(vmid);
   }
 
-  /** Returns the plan, omitting any guests and other objects that are hidden from the user. */
+  /** Returns the plan without the objects that are hidden from the user. */
   PlanningResult of(PlanningResult unfiltered) {
-    PlanningResult guests = unfiltered.without(List.of(), hidden);
-    Plan plan = guests.request().plan();
-    Plan visible = plan.withoutObjects(this::hides);
-    if (visible.equals(plan)) {
-      return guests;
+    if (visibility.rights().everything()) {
+      return unfiltered;
     }
-    ReviewRequest rest = guests.request().withPlan(visible);
-    return guests.withReview(rest, Rails.review(rest));
+    Plan plan = unfiltered.request().plan();
+    Plan visible = plan.only(visibility::sees);
+    if (visible.equals(plan)) {
+      return unfiltered;
+    }
+    ReviewRequest rest = unfiltered.request().withPlan(visible);
+    return unfiltered.withReview(rest, Rails.review(rest));
   }
 
   /**
-   * True if the object is a storage, pool or other datacenter object and the user may not see it.
+   * @param vmid the guest that the request names
+   * @throws AccessRefused if the plan reads a backup that Proxmox wouldn't list for the user
    */
-  private boolean hides(Address address) {
-    return ClusterCollections.ALL.stream()
-        .anyMatch(row ->
-            row.contains(address)
-                && !(address.id().isEmpty() ? row.toSee() : row.toSee(address.id())).holds(rights));
+  void checkBackups(Plan plan, int vmid) {
+    for (Step step : plan.steps()) {
+      boolean listed =
+          switch (step.operation()) {
+            case Operation.Create create when create.restores() && vmid != 0 ->
+                visibility.seesBackup(vmid, create.backup());
+            case RehearsalOperation.Rehearse rehearsal ->
+                rehearsal.members().stream()
+                    .allMatch(one -> visibility.seesBackup(one.vmid(), one.backup()));
+            default -> true;
+          };
+      if (!listed) {
+        throw new AccessRefused(
+            false,
+            "You don't have permission to read the backups: this requires Datastore.AllocateSpace on their storage.");
+      }
+    }
   }
 
-  /** Filters the groups of a plan, including all of their text. */
+  /** Filters the groups of a whole plan, including all of their text. */
   List<PlanGroup> of(List<PlanGroup> groups) {
+    return masked(
+        groups.stream()
+            .map(group ->
+                new PlanGroup(group.category(), group.lines().stream().filter(this::sees).toList()))
+            .filter(group -> !group.lines().isEmpty())
+            .toList());
+  }
+
+  private boolean sees(PlanGroup.Line line) {
+    return !line.vmids().isEmpty()
+        ? line.vmids().stream().allMatch(this::sees)
+        : visibility.seesEverything()
+            || (!line.steps().isEmpty()
+                && line.steps().stream()
+                    .allMatch(step -> visibility.sees(steps.getOrDefault(step, Address.NONE))));
+  }
+
+  /** Filters the text in the groups of a plan that {@link #of(PlanningResult)} returned. */
+  List<PlanGroup> masked(List<PlanGroup> groups) {
     return groups.stream()
         .map(group ->
             new PlanGroup(
                 group.category(),
                 group.lines().stream()
-                    .filter(line -> line.vmids().stream().allMatch(this::sees))
-                    .map(this::of)
+                    .map(line -> line.withNotes(texts(line.pageNotes())))
                     .toList()))
-        .filter(group -> !group.lines().isEmpty())
         .toList();
   }
 
@@ -124,20 +178,58 @@ final class PlanFilter {
         : line.withNotes(Stream.concat(line.notes().stream(), Stream.of(note)).toList());
   }
 
-  private PlanGroup.Line of(PlanGroup.Line line) {
-    return line.withNotes(line.pageNotes().stream().map(this::text).toList());
+  /** Returns text that may be about anything, such as a commit's title; empty if it is hidden. */
+  String unaddressed(String text) {
+    return visibility.seesEverything() ? text : "";
   }
 
-  /** Removes the names of guests that the user may not see from a message. */
+  /**
+   * Returns what the user may read of an error. Errors in the manifests are only shown for the
+   * user's own entries.
+   *
+   * @param known the last plan; null if there is none, so that no name could be replaced
+   */
+  static String error(PivmException error, @Nullable PlanningResult known, AccessRights rights) {
+    var visibility = new Visibility(rights);
+    String all = String.join(" ", error.lines());
+    if (visibility.seesEverything()) {
+      return all;
+    }
+    if (known == null) {
+      return error.exit() == ExitCode.BAD_MANIFEST ? HIDDEN_ERROR : all;
+    }
+    var filter = new PlanFilter(known, rights);
+    if (error.exit() != ExitCode.BAD_MANIFEST) {
+      return filter.text(all);
+    }
+    List<String> lines = new ArrayList<>();
+    for (Finding one : error.findings()) {
+      if (visibility.sees(one.address())) {
+        lines.add(filter.text(Place.removeFrom(one.toString())));
+      }
+    }
+    if (lines.isEmpty() || lines.size() < error.findings().size()) {
+      lines.add(HIDDEN_ERROR);
+    }
+    return String.join(" ", lines);
+  }
+
+  List<String> texts(List<String> sentences) {
+    return sentences.stream().map(this::text).toList();
+  }
+
+  /** Removes the guests that the user may not see from a message about a visible object. */
   String text(String sentence) {
     return hidden.isEmpty()
         ? sentence
-        : WORD.matcher(sentence).replaceAll(found -> Matcher.quoteReplacement(word(found)));
+        : SEVERAL
+            .matcher(
+                WORD.matcher(sentence).replaceAll(found -> Matcher.quoteReplacement(word(found))))
+            .replaceAll("other guests");
   }
 
   private String word(MatchResult found) {
     String vmid = found.group("vmid");
-    String path = found.group("path");
     String name = found.group("name");
     if (vmid != null) {
       if (!hidden.contains(Integer.valueOf(vmid))) {
@@ -146,10 +238,10 @@ final class PlanFilter {
       boolean own = name == null || names.contains(name.replaceFirst("[._-]+$", ""));
       return own ? OTHER : OTHER + " " + name;
     }
-    if (path != null) {
-      boolean isHidden = found.group().contains("/") && hidden.contains(Integer.valueOf(path));
-      return isHidden ? OTHER : found.group();
-    }
-    return names.contains(found.group()) ? OTHER : found.group();
+    String number = found.group("volume") == null ? found.group("number") : found.group("volume");
+    boolean isHidden =
+        names.contains(found.group())
+            || (number != null && hidden.contains(Integer.valueOf(number)));
+    return isHidden ? OTHER : found.group();
   }
 }

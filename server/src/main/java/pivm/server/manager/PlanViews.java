@@ -197,9 +197,11 @@ record PlanViews(PageRequest request, ClusterCache.View seen, UserPlan sheet, Ac
                                         "change waits",
                                         "changes wait")
                                     + " for a restart";
+    int vmid = PageRequests.vmid(request);
     return request.isAll()
         ? answer
-        : PageRequests.title(request, seen.planned().inventory().guest(PageRequests.vmid(request)));
+        : PageRequests.title(
+            request, sheet.filter().sees(vmid) ? seen.planned().inventory().guest(vmid) : null);
   }
 
   /** {@code : jenkins-old is destroyed, db-01 restarts}. */

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -82,7 +83,7 @@ final class ProposalApi implements ProposalService {
   /** Everyone who could change a guest in Proxmox may propose a change to its declaration. */
   static boolean may(AccessRights rights, int vmid) {
     return rights.everything()
-        || (GuestOverview.sees(rights, vmid)
+        || (new Visibility(rights).seesGuest(vmid)
             && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
   }
 
@@ -128,16 +129,24 @@ final class ProposalApi implements ProposalService {
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
       PlanningResult planned = draft.planned();
-      if (planned != null && request.kind() == Kind.OBJECT) {
-        planned = new PlanFilter(planned, rights).of(planned);
+      // The lines around a change in the manifest belong to other objects.
+      var lines = new Visibility(rights).seesEverything() ? draft.lines() : List.<String>of();
+      if (planned == null) {
+        return new DraftView("", lines, List.of(), List.of());
       }
+      var filter = new PlanFilter(planned, rights);
+      PlanningResult visible = filter.of(planned);
       return new DraftView(
           "",
-          draft.lines(),
-          planned == null ? List.of() : groups(fleet, rights, planned),
-          planned == null ? List.of() : new PlanFilter(planned, rights).consequences(planned));
+          lines,
+          filter.masked(PlanGroup.of(report(visible), fleet.view().dates())),
+          filter.consequences(visible));
     } catch (PivmException failure) {
-      return new DraftView(String.join(" ", failure.lines()), List.of(), List.of(), List.of());
+      return new DraftView(
+          PlanFilter.error(failure, fleet.view().planned(), rights),
+          List.of(),
+          List.of(),
+          List.of());
     } catch (AccessRefused failure) {
       if (failure.unknown()) {
         throw failure;
@@ -149,16 +158,6 @@ final class ProposalApi implements ProposalService {
   private static PlanReport report(PlanningResult planned) {
     return PlanReport.of(
         planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
-  }
-
-  private static List<PlanGroup> groups(
-      GuestOverview fleet, AccessRights rights, PlanningResult planned) {
-    var existing = planned.inventory().guests();
-    return PlanGroup.of(
-        report(planned),
-        fleet.view().dates(),
-        // Guests that don't exist yet are visible to everyone.
-        vmid -> !existing.containsKey(vmid) || GuestOverview.sees(rights, vmid));
   }
 
   @Override
@@ -179,7 +178,7 @@ final class ProposalApi implements ProposalService {
               : PlanComment.answer(report(planned), fleet.view().dates()));
       return new RequestResult(true, proposal.page() == null ? proposal.branch() : proposal.page());
     } catch (PivmException failure) {
-      return new RequestResult(false, String.join(" ", failure.lines()));
+      return new RequestResult(false, PlanFilter.error(failure, fleet.view().planned(), rights));
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     } finally {
@@ -327,7 +326,7 @@ final class ProposalApi implements ProposalService {
    */
   List<Proposals.OpenProposal> open(AccessRights rights) {
     Proposals found = proposals;
-    if (found == null || !rights.hasBelow("/vms", "VM.Audit")) {
+    if (found == null || !new Visibility(rights).seesEverything()) {
       return List.of();
     }
     List<Proposals.OpenProposal> open = cache.getAndRefresh(OPEN, FRESH, _ -> found.open());
@@ -347,7 +346,7 @@ final class ProposalApi implements ProposalService {
   }
 
   /**
-   * A proposal's title may name any guest, so users who can't see all guests are only shown their
+   * A proposal's title may name any guest, so users who can't see everything are only shown their
    * own proposals.
    */
   @Override
@@ -357,7 +356,7 @@ final class ProposalApi implements ProposalService {
     if (found == null) {
       return new ProposalsView(false, true, "", List.of());
     }
-    boolean all = rights.hasBelow("/vms", "VM.Audit");
+    boolean all = new Visibility(rights).seesEverything();
     String own = new Actor.Human(visitor.user()).label();
     try {
       List<ProposalLine> open = new ArrayList<>();
@@ -368,14 +367,17 @@ final class ProposalApi implements ProposalService {
                   one.title(),
                   Actor.parse(one.by()).displayName(),
                   one.at(),
-                  one.plan().isEmpty() ? plans.getOrDefault(one.branch(), "") : one.plan(),
+                  !all
+                      ? ""
+                      : one.plan().isEmpty() ? plans.getOrDefault(one.branch(), "") : one.plan(),
                   one.page() == null ? "" : one.page(),
                   one.merging()));
         }
       }
       return new ProposalsView(true, all, "", open);
     } catch (AccessRefused away) {
-      return new ProposalsView(true, all, away.sentence(), List.of());
+      return new ProposalsView(
+          true, all, all ? away.sentence() : "The proposals can't be read.", List.of());
     }
   }
 }

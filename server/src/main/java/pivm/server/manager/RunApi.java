@@ -2,10 +2,13 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.UndoTarget;
+import pivm.engine.manager.Visibility;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -48,21 +51,23 @@ record RunApi(
     boolean current = (id.isEmpty() || id.equals(now.id())) && announced;
     String shown = id.isEmpty() ? now.id() : id;
     RunView view = now;
+    Set<Address> objects = board.objects();
     if (!shown.isEmpty()) {
       Store store = cache.view().store();
       Run run = PastRuns.find(store, shown);
       board.read(run);
+      objects = current ? objects : PastRuns.objects(run);
       view =
           (current ? board.view(index::name) : PastRuns.view(run, index::name))
               .with(
                   start(run, rights),
                   current && now.running() ? List.of() : PastRuns.notes(run, index::name));
     }
-    RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
-    int seen = theirs.steps().size();
-    // The title of a past run names all its guests, so the user needs permission to see all of
-    // them.
-    if (current ? seen == 0 && !view.steps().isEmpty() : seen < view.steps().size()) {
+    RunView theirs = visible(view, objects, rights, current && starter.began(visitor));
+    // A past run's title names all its objects.
+    if (current
+        ? theirs.steps().isEmpty() && !view.steps().isEmpty()
+        : !objects.stream().allMatch(new Visibility(rights)::sees)) {
       throw new AccessRefused(
           false, "There is no run " + id + ", or you don't have permission to see it.");
     }
@@ -89,8 +94,46 @@ record RunApi(
       board.read(run);
       now = board.view(index::name).with(start(run, rights), List.of());
     }
-    RunView theirs = now.only(vmid -> GuestOverview.sees(rights, vmid));
+    RunView theirs = visible(now, board.objects(), rights, false);
     return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
+  }
+
+  /**
+   * Returns the part of a run that the user may see.
+   *
+   * @param own true if the user started it
+   */
+  private RunView visible(RunView run, Set<Address> objects, AccessRights rights, boolean own) {
+    var visibility = new Visibility(rights);
+    boolean whole = objects.stream().allMatch(visibility::sees);
+    if (whole && visibility.seesEverything()) {
+      return run;
+    }
+    var filter = new PlanFilter(cache.view().planned(), rights);
+    // Without any step, the title is the reason why somebody's run didn't start.
+    boolean titled = whole && (own || board.untouched() || !run.steps().isEmpty());
+    return new RunView(
+        run.id(),
+        titled
+            ? filter.text(run.title())
+            : run.running() ? "A run is in progress" : "The run has ended",
+        run.running(),
+        run.millis(),
+        run.notes().stream()
+            .filter(note -> note.vmid() == 0 ? whole && own : filter.sees(note.vmid()))
+            .map(note -> new RunView.Note(note.vmid(), note.name(), filter.text(note.text())))
+            .toList(),
+        run.steps().stream()
+            .filter(step -> step.vmid() == 0 ? whole : filter.sees(step.vmid()))
+            // The log of a step on a node tells of all its guests.
+            .map(step ->
+                step.withTexts(
+                    filter.text(step.detail()),
+                    step.vmid() == 0 && !visibility.seesAllGuests()
+                        ? List.of()
+                        : filter.texts(step.log())))
+            .toList(),
+        run.start());
   }
 
   private RunView.Start start(Run run, AccessRights rights) {

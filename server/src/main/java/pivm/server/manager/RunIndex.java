@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
@@ -30,11 +32,11 @@ record RunIndex(List<Entry> entries) {
   /**
    * A run.
    *
-   * @param vmids guests that it worked on
+   * @param objects the objects that it worked on
    * @param tasks the Proxmox tasks that it started
    * @param over true if its record is complete
    */
-  private record Entry(RunLine run, Set<Integer> vmids, Set<String> tasks, boolean over) {}
+  private record Entry(RunLine run, Set<Address> objects, Set<String> tasks, boolean over) {}
 
   /**
    * @param before the previous index, so that finished runs aren't read again
@@ -87,7 +89,11 @@ record RunIndex(List<Entry> entries) {
     changes.forEach(one -> vmids.add(one.vmid()));
     var tasks = new HashSet<String>();
     run.steps().forEach(step -> tasks.addAll(step.upids()));
-    return new Entry(run(run, start, changes, vmids), vmids, tasks, run.ended() != null);
+    return new Entry(
+        run(run, start, changes, vmids),
+        vmid == 0 ? PastRuns.objects(run) : Set.of(Address.guest(vmid)),
+        tasks,
+        run.ended() != null);
   }
 
   /** True if PIVM started this Proxmox task. */
@@ -152,7 +158,7 @@ record RunIndex(List<Entry> entries) {
   /** Returns the runs in which the user may see every affected object. */
   List<RunLine> seenBy(AccessRights rights) {
     return entries.stream()
-        .filter(entry -> entry.vmids().stream().allMatch(vmid -> GuestOverview.sees(rights, vmid)))
+        .filter(entry -> entry.objects().stream().allMatch(new Visibility(rights)::sees))
         .map(Entry::run)
         .toList();
   }

@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.StepIds;
@@ -295,6 +297,14 @@ final class RunTracker implements RunEventListener {
         List.copyOf(remarks),
         all,
         null);
+  }
+
+  /** Returns the objects of the run's steps, including those that haven't started yet. */
+  synchronized Set<Address> objects() {
+    return Stream.concat(
+            operations.values().stream().map(Operation::address),
+            steps.keySet().stream().map(id -> ids.of(id).address()))
+        .collect(Collectors.toSet());
   }
 
   /** Returns the guests that the run has changed or tried to change. */

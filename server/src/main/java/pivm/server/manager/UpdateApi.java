@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ClusterQueries;
+import pivm.engine.manager.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -58,7 +59,9 @@ final class UpdateApi implements ManagedKinds.Source {
         rights,
         waiting == null
             ? null
-            : waiting.stream().filter(one -> GuestOverview.sees(rights, one.vmid())).toList());
+            : waiting.stream()
+                .filter(one -> new Visibility(rights).seesGuest(one.vmid()))
+                .toList());
   }
 
   private UpdatesView view(AccessRights rights, @Nullable List<WaitingUpdates> waiting) {
@@ -71,7 +74,7 @@ final class UpdateApi implements ManagedKinds.Source {
             .toList(),
         updates.containersNext(),
         updates.status().guests().stream()
-            .filter(one -> GuestOverview.sees(rights, one.vmid()))
+            .filter(one -> new Visibility(rights).seesGuest(one.vmid()))
             .toList(),
         waiting,
         updates.held(),

@@ -65,7 +65,13 @@ final class UserPlan {
     this.next = request.isAll() ? ScheduledChanges.of(view) : ScheduledChanges.NOTHING;
     this.filter = new PlanFilter(view.planned(), rights);
     this.planned = filter.of(view.next().planned());
-    this.report = filter.seesAll() ? view.next().report() : NextChanges.report(planned);
+    if (!request.isAll()) {
+      filter.checkBackups(planned.plan(), PageRequests.vmid(request));
+    }
+    this.report =
+        planned.plan().equals(view.next().planned().plan())
+            ? view.next().report()
+            : NextChanges.report(planned);
     this.permissionCheck = PermissionCheck.of(planned.request(), rights);
     build();
   }
@@ -116,7 +122,7 @@ final class UserPlan {
     var placed = new HashSet<Question>();
     SortedMap<Kind, Map<Category, List<Row>>> all = new TreeMap<>();
     for (PlanGroup group :
-        next.splitScheduled(filter.of(PlanGroup.toAnswer(report, view.dates())))) {
+        next.splitScheduled(filter.masked(PlanGroup.toAnswer(report, view.dates())))) {
       for (PlanGroup.Line line : group.lines()) {
         List<Question> lineQuestions = questionsFor(open, line);
         placed.addAll(lineQuestions);
@@ -145,7 +151,7 @@ final class UserPlan {
     }
     // Questions that don't belong to any line of the plan get a line of their own.
     for (Question one : open) {
-      if (!placed.contains(one) && (vmid(one) == 0 || filter.sees(vmid(one)))) {
+      if (!placed.contains(one)) {
         var line =
             new PlanGroup.Line(
                 PlanSign.DISTURBS,

@@ -37,11 +37,15 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
     }
     return Html.of(
         """
-        <h2>Changes in git</h2><pre>{}</pre>
+        {}
         {}
         <ul class="decide calm-one"><li><button class="main" formaction="/propose">Open proposal</button><small>Pushes the change to a new branch. Nothing changes on the cluster until the branch is merged.</small></li></ul>
         """,
-        Html.all(draft.lines().stream().map(DraftPreview::line).toList()),
+        draft.lines().isEmpty()
+            ? new Html("<h2>After the merge</h2>")
+            : Html.of(
+                "<h2>Changes in git</h2><pre>{}</pre>",
+                Html.all(draft.lines().stream().map(DraftPreview::line).toList())),
         draft.groups().isEmpty()
             ? new Html("<p class=\"after\">No guest changes.</p>")
             : Html.of(

@@ -1,5 +1,7 @@
 package pivm.server.service;
 
+import pivm.engine.PivmException;
+
 /**
  * Thrown if the user may not do something, or is no longer logged in. The message is a sentence for
  * the user.
@@ -25,6 +27,13 @@ public final class AccessRefused extends RuntimeException {
   private AccessRefused(Cause why, String sentence) {
     super(sentence);
     this.why = why;
+  }
+
+  /** Passes an error of the engine on. The manager filters it before it reaches the user. */
+  public static AccessRefused of(PivmException failure) {
+    var refused = new AccessRefused(false, String.join(" ", failure.lines()));
+    refused.initCause(failure);
+    return refused;
   }
 
   /** Refuses a request for an address that doesn't exist. */

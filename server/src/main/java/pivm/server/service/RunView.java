@@ -2,7 +2,6 @@ package pivm.server.service;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.StepOmission;
@@ -63,22 +62,6 @@ public record RunView(
   }
 
   /**
-   * Returns the parts of the run that concern certain guests.
-   *
-   * @param known selects them by VMID; 0 stands for parts that concern no guest
-   */
-  public RunView only(IntPredicate known) {
-    return new RunView(
-        id,
-        title,
-        running,
-        millis,
-        notes.stream().filter(one -> known.test(one.vmid())).toList(),
-        steps.stream().filter(one -> known.test(one.vmid())).toList(),
-        start);
-  }
-
-  /**
    * A note about a guest.
    *
    * @param vmid 0 if it concerns no guest
@@ -113,6 +96,11 @@ public record RunView(
       long begin,
       long end,
       List<String> log) {
+
+    public StepView withTexts(String otherDetail, List<String> otherLog) {
+      return new StepView(
+          vmid, name, action, change, node, status, omission, otherDetail, begin, end, otherLog);
+    }
 
     /** Returns true if the step was sent to Proxmox and didn't succeed. */
     public boolean isFailed() {

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,25 +146,32 @@ public final class ServiceSocket implements AutoCloseable {
     if (service == null) {
       throw new AccessRefused(false, "This cluster no longer exists.");
     }
-    return call(service, api, name, asked.list("with"));
+    return call(
+        service,
+        api,
+        name,
+        asked.list("with"),
+        service instanceof ErrorFilter own ? own : (error, _) -> error);
   }
 
-  private Json call(Object service, Class<?> type, String name, List<Json> given) {
+  private Json call(
+      Object service, Class<?> type, String name, List<Json> given, ErrorFilter errors) {
     for (Method method : type.getMethods()) {
       if (WireFormat.isPart(method)) {
         String prefix = method.getName() + ".";
         if (name.startsWith(prefix)) {
-          Object part = Objects.requireNonNull(invoke(service, method, List.of()));
-          return call(part, method.getReturnType(), name.substring(prefix.length()), given);
+          Object part = Objects.requireNonNull(invoke(service, method, List.of(), errors));
+          return call(part, method.getReturnType(), name.substring(prefix.length()), given, errors);
         }
       } else if (method.getName().equals(name) && method.getParameterCount() == given.size()) {
-        return WireFormat.CODEC.json(invoke(service, method, given));
+        return WireFormat.CODEC.json(invoke(service, method, given, errors));
       }
     }
     throw new IllegalArgumentException("there is no call " + name);
   }
 
-  private @Nullable Object invoke(Object service, Method method, List<Json> given) {
+  private @Nullable Object invoke(
+      Object service, Method method, List<Json> given, ErrorFilter errors) {
     @Nullable Object[] arguments = new Object[given.size()];
     for (int i = 0; i < arguments.length; i++) {
       arguments[i] = WireFormat.CODEC.value(method.getGenericParameterTypes()[i], given.get(i));
@@ -176,7 +184,7 @@ public final class ServiceSocket implements AutoCloseable {
           .bindTo(service)
           .invokeWithArguments(arguments);
     } catch (RuntimeException known) {
-      throw known;
+      throw errors.filtered(known, Arrays.asList(arguments));
     } catch (Throwable other) {
       throw new IllegalStateException(other);
     }

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -163,5 +164,10 @@ public final class PageServer implements AutoCloseable {
     } catch (Exception stuck) {
       throw new IllegalStateException("the web server did not stop", stuck);
     }
+  }
+
+  /** Returns the paths of all pages for logged-in users, such as {@code /guests/{vmid}}. */
+  public static List<String> pages() {
+    return PageViews.PAGES.stream().map(Route::path).toList();
   }
 }

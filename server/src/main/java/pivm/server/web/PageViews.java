@@ -1,7 +1,9 @@
 package pivm.server.web;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 import pivm.server.page.AssistantPlanPage;
@@ -27,7 +29,6 @@ import pivm.server.page.RunPage;
 import pivm.server.page.StoragePage;
 import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
-import pivm.server.service.AssistantPlan;
 import pivm.server.service.ClusterService;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
@@ -35,15 +36,12 @@ import pivm.server.service.NetworksView;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
-import pivm.server.service.RunView;
 import pivm.server.service.SearchQuery;
 import pivm.server.web.LoginSessions.Session;
 
 /** Renders the pages. */
 record PageViews(ClusterService service) {
   private static final String GUESTS = "/guests";
-  private static final String NODES = "/nodes/";
-  private static final String NETWORKS = "/networks";
 
   /** Prefix of the address of an assistant's plan. */
   static final String PLANS = "/plans/";
@@ -53,90 +51,147 @@ record PageViews(ClusterService service) {
     return frame(request, session).page("/problem", "PIVM", body);
   }
 
+  /**
+   * A request for a page.
+   *
+   * @param id the variable part of the path; empty if there is none
+   */
+  record Visit(
+      ClusterService service,
+      String path,
+      String id,
+      FormData query,
+      LoggedInUser visitor,
+      PageFrame frame) {
+    /** Frames a page that has a tab of its own. */
+    private String page(String title, Html body) {
+      return frame.page(path, title, body);
+    }
+  }
+
+  /** Every page for logged-in users. */
+  static final List<Route<Function<Visit, String>>> PAGES =
+      List.of(
+          route("/", on -> on.page("Map", MapPage.of(on.service.overview(on.visitor), on.frame))),
+          route(GUESTS, PageViews::guests),
+          route(
+              "/guests/{vmid}",
+              on ->
+                  on.frame.page(
+                      GUESTS,
+                      "Guest " + number(on.id, 0),
+                      GuestPage.of(
+                          on.service.guests().guest(on.visitor, number(on.id, 0)), on.frame))),
+          route("/guests/{vmid}/edit", PageViews::declaration),
+          route(DeclarationForms.ADD, PageViews::declaration),
+          route(
+              "/plan",
+              on ->
+                  new PageViews(on.service)
+                      .plan(on.visitor, request(on.query), on.frame, FormValues.NOTHING)),
+          route(
+              PLANS + "{plan}",
+              on ->
+                  on.frame.page(
+                      "/",
+                      "Approve a plan",
+                      AssistantPlanPage.of(on.service.assistantPlan(on.visitor, on.id), on.frame))),
+          route("/run", on -> on.page("Run", run(on))),
+          route("/run/{run}", on -> on.frame.page("/history", "Run", run(on))),
+          route("/history", PageViews::history),
+          route(
+              "/proposals",
+              on -> on.page("Proposals", ProposalsPage.of(on.service.proposals().all(on.visitor)))),
+          route(
+              "/outages", on -> on.page("Outages", OutagesPage.of(on.service.outages(on.visitor)))),
+          route("/images", on -> on.page("Images", ImagesPage.of(on.service.images(on.visitor)))),
+          route(
+              "/networks",
+              on -> on.page("Networks", NetworksPage.of(on.service.networks(on.visitor)))),
+          route(
+              "/networks/{node}",
+              on -> new PageViews(on.service).confirm(on.id, on.visitor, on.frame)),
+          route(
+              "/updates", on -> on.page("Updates", UpdatesPage.of(on.service.updates(on.visitor)))),
+          route(
+              "/backups",
+              on -> on.page("Backups", BackupsPage.of(on.service.backups(on.visitor), on.frame))),
+          route(
+              RehearsalPage.PATH + "{vmid}",
+              on ->
+                  on.frame.page(
+                      "/backups",
+                      "Rehearsal",
+                      RehearsalPage.of(on.service.rehearsal(on.visitor, number(on.id, 0))))),
+          route(
+              DatacenterPage.PATH,
+              on ->
+                  on.frame.page(
+                      "/backups",
+                      "Datacenter",
+                      DatacenterPage.of(on.service.datacenter(on.visitor)))),
+          route(
+              DatacenterPage.EDIT,
+              on ->
+                  on.frame.page(
+                      "/backups",
+                      "Datacenter",
+                      new DeclarationForms(on.service)
+                          .object(on.query, false, on.visitor, on.frame))),
+          route(
+              StoragePage.PATH + "{storage}",
+              on ->
+                  on.frame.page(
+                      "/backups",
+                      "Storage " + on.id,
+                      StoragePage.of(on.service.storage(on.visitor, on.id)))),
+          route(
+              "/nodes/{node}",
+              on ->
+                  on.frame.page(
+                      "/", on.id, NodePage.of(on.service.nodes().node(on.visitor, on.id)))),
+          route("/nodes/{node}/empty", PageViews::maintenance),
+          route("/nodes/{node}/back", PageViews::maintenance));
+
+  private static Route<Function<Visit, String>> route(String path, Function<Visit, String> page) {
+    return new Route<>(path, page);
+  }
+
   String page(String path, Request request, Session session) {
-    LoggedInUser visitor = session.visitor();
     FormData query = FormData.of(request.getHttpURI().getQuery());
     PageFrame frame = frame(request, session);
-    return switch (path) {
-      case "/" -> frame.page(path, "Map", MapPage.of(service.overview(visitor), frame));
-      case GUESTS ->
-          frame.page(
-              path,
-              "Guests",
-              GuestsPage.of(
-                  service.find(
-                      visitor,
-                      new SearchQuery(
-                          query.text("q"),
-                          GuestStateText.find(query.text("state")),
-                          number(query.text("page"), 1)))));
-      case "/plan" -> plan(visitor, request(query), frame, FormValues.NOTHING);
-      case "/run" -> frame.page(path, "Run", RunPage.of(service.runs().run(visitor, ""), frame));
-      case "/proposals" ->
-          frame.page(path, "Proposals", ProposalsPage.of(service.proposals().all(visitor)));
-      case "/outages" -> frame.page(path, "Outages", OutagesPage.of(service.outages(visitor)));
-      case "/images" -> frame.page(path, "Images", ImagesPage.of(service.images(visitor)));
-      case NETWORKS -> frame.page(path, "Networks", NetworksPage.of(service.networks(visitor)));
-      case "/updates" -> frame.page(path, "Updates", UpdatesPage.of(service.updates(visitor)));
-      case "/backups" ->
-          frame.page(path, "Backups", BackupsPage.of(service.backups(visitor), frame));
-      case DatacenterPage.PATH ->
-          frame.page("/backups", "Datacenter", DatacenterPage.of(service.datacenter(visitor)));
-      case "/history" ->
-          frame.page(
-              path,
-              "History",
-              HistoryPage.of(
-                  service.history(
-                      visitor,
-                      new HistorySearch(
-                          query.text("q"), query.text("by"), number(query.text("days"), 0)))));
-      default -> {
-        if (path.equals(DatacenterPage.EDIT)) {
-          yield frame.page(
-              "/backups",
-              "Datacenter",
-              new DeclarationForms(service).object(query, false, visitor, frame));
-        }
-        if (DeclarationForms.isForm(path)) {
-          yield declaring(path, null, visitor, frame);
-        }
-        if (path.startsWith(NETWORKS + "/")) {
-          yield confirm(path.substring(NETWORKS.length() + 1), visitor, frame);
-        }
-        if (MaintenanceForms.serves(path)) {
-          yield new MaintenanceForms(service).page(path, visitor, frame);
-        }
-        if (path.startsWith(StoragePage.PATH)) {
-          String name = path.substring(StoragePage.PATH.length());
-          yield frame.page(
-              "/backups", "Storage " + name, StoragePage.of(service.storage(visitor, name)));
-        }
-        if (path.startsWith(NODES)) {
-          String node = path.substring(NODES.length());
-          yield frame.page("/", node, NodePage.of(service.nodes().node(visitor, node)));
-        }
-        if (path.startsWith(RehearsalPage.PATH)) {
-          int rehearsed = number(path.substring(RehearsalPage.PATH.length()), 0);
-          yield frame.page(
-              "/backups", "Rehearsal", RehearsalPage.of(service.rehearsal(visitor, rehearsed)));
-        }
-        if (path.startsWith("/run/")) {
-          RunView run = service.runs().run(visitor, path.substring(5));
-          yield frame.page("/history", "Run", RunPage.of(run, frame));
-        }
-        if (path.startsWith(PLANS)) {
-          AssistantPlan asked = service.assistantPlan(visitor, path.substring(PLANS.length()));
-          yield frame.page("/", "Approve a plan", AssistantPlanPage.of(asked, frame));
-        }
-        int vmid = path.startsWith("/guests/") ? number(path.substring(8), 0) : 0;
-        if (vmid == 0) {
-          throw AccessRefused.noPage();
-        }
-        yield frame.page(
-            GUESTS, "Guest " + vmid, GuestPage.of(service.guests().guest(visitor, vmid), frame));
-      }
-    };
+    var found = Route.find(PAGES, path);
+    return found
+        .handler()
+        .apply(new Visit(service, path, found.id(), query, session.visitor(), frame));
+  }
+
+  private static String guests(Visit on) {
+    var search =
+        new SearchQuery(
+            on.query.text("q"),
+            GuestStateText.find(on.query.text("state")),
+            number(on.query.text("page"), 1));
+    return on.page("Guests", GuestsPage.of(on.service.find(on.visitor, search)));
+  }
+
+  private static String history(Visit on) {
+    var search =
+        new HistorySearch(
+            on.query.text("q"), on.query.text("by"), number(on.query.text("days"), 0));
+    return on.page("History", HistoryPage.of(on.service.history(on.visitor, search)));
+  }
+
+  private static Html run(Visit on) {
+    return RunPage.of(on.service.runs().run(on.visitor, on.id), on.frame);
+  }
+
+  private static String declaration(Visit on) {
+    return new PageViews(on.service).declaring(on.path, null, on.visitor, on.frame);
+  }
+
+  private static String maintenance(Visit on) {
+    return new MaintenanceForms(on.service).page(on.path, on.visitor, on.frame);
   }
 
   private PageFrame frame(Request request, Session session) {

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -113,7 +114,7 @@ public final class CollectionReader {
   private void entry(JsonTree.Obj entry, SchemaFields fields, SortedMap<String, Setting> defaults) {
     var reader = new FieldReader(found, fields, "");
     String id = reader.text(entry.find("id"));
-    found.setSubject(id == null ? "" : row.subject(id));
+    found.setSubject(id == null ? Subject.plain("") : row.asSubject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
     var settings = new TreeMap<>(defaults);
     settings.putAll(settings(members));

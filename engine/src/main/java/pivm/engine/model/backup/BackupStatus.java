@@ -91,15 +91,21 @@ public record BackupStatus(
             ? null
             : jobs.stream().map(job -> job.of(visible.keySet())).toList();
     visible.replaceAll((vmid, one) -> {
-      if (!rights.has("/vms/" + vmid, "VM.Backup")) {
+      GuestBackup.Backup last = one.last();
+      if (!rights.has("/vms/" + vmid, "VM.Backup")
+          || (last != null && !rights.listsBackup(vmid, last.volume()))) {
         return GuestBackup.unknown(one.guest(), null, known == null ? List.of() : one.jobs());
       }
-      return known == null
-          ? GuestBackup.unknown(one.guest(), one.last(), List.of()).with(one.rehearsal())
-          : one;
+      RehearsalResult rehearsal = one.rehearsal();
+      return (known == null ? GuestBackup.unknown(one.guest(), last, List.of()) : one)
+          .with(rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null);
     });
     return new BackupStatus(
-        visible, known, rights.has("/storage", "Datastore.Audit") ? unread : List.of());
+        visible,
+        known,
+        rights.has("/storage", "Datastore.Audit") && rights.hasBelow("/vms", "VM.Audit")
+            ? unread
+            : List.of());
   }
 
   /** Returns the guests that definitely have the given gap in their backup coverage. */

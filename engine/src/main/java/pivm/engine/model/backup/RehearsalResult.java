@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 
 /**
@@ -96,5 +97,11 @@ public record RehearsalResult(
   private boolean isOfSameGuest(RehearsalResult other) {
     RehearsedCopy theirs = other.copy();
     return copy == null || theirs == null || copy.identity().equals(theirs.identity());
+  }
+
+  /** True if the user may see the rehearsed backup. */
+  public boolean isListedFor(AccessRights rights) {
+    return rights.has("/vms/" + vmid, "VM.Backup")
+        && (backup.isEmpty() || rights.listsBackup(vmid, backup));
   }
 }

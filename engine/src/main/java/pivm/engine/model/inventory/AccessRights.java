@@ -40,6 +40,30 @@ public record AccessRights(
     return everything || on(path).contains(privilege);
   }
 
+  /** Returns true if the user has a privilege on at least one object below a path. */
+  public boolean hasOnAny(String path, String privilege) {
+    return has(path + "/any", privilege)
+        || byPath.subMap(path + "/", path + "0").values().stream()
+            .anyMatch(own -> own.contains(privilege));
+  }
+
+  /** True if Proxmox lists a storage's content (pve-storage, src/PVE/API2/Storage/Content.pm). */
+  public boolean listsStorage(String storage) {
+    return has("/storage/" + storage, "Datastore.Audit")
+        || has("/storage/" + storage, "Datastore.AllocateSpace");
+  }
+
+  /**
+   * True if Proxmox lists a guest's backup (pve-storage, src/PVE/Storage.pm {@code
+   * check_volume_access}).
+   */
+  public boolean listsBackup(int vmid, String volume) {
+    String storage = volume.substring(0, Math.max(0, volume.indexOf(':')));
+    return (has("/storage/" + storage, "Datastore.AllocateSpace")
+            && has("/vms/" + vmid, "VM.Backup"))
+        || (listsStorage(storage) && has("/storage/" + storage, "Datastore.Allocate"));
+  }
+
   /** Returns true if the user has read-only access, as with the role PVEAuditor. */
   public boolean isReadOnly() {
     return !everything

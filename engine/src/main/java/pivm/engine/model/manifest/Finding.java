@@ -1,12 +1,21 @@
 package pivm.engine.model.manifest;
 
+import pivm.engine.model.inventory.Address;
+
 /**
  * An error or warning about a manifest.
  *
  * @param subject the affected entry, such as {@code lxc 210 proxy-01}; may be empty
  * @param message the problem and its solution
+ * @param address the object that the entry declares, if that is known
  */
-public record Finding(Severity severity, Place place, String subject, String message) {
+public record Finding(
+    Severity severity, Place place, String subject, String message, Address address) {
+
+  /** Variant for a finding that isn't about one known object. */
+  public Finding(Severity severity, Place place, String subject, String message) {
+    this(severity, place, subject, message, Address.NONE);
+  }
 
   /** The severity of a finding. A manifest that has only warnings can still be used. */
   public enum Severity {

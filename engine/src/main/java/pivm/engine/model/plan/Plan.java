@@ -128,25 +128,23 @@ public record Plan(
         basis);
   }
 
-  /** Returns a copy without the non-guest objects that have the given addresses. */
-  public Plan withoutObjects(Predicate<Address> addresses) {
-    Plan rest =
-        without(
-            steps.stream()
-                .filter(step ->
-                    step.operation() instanceof ObjectOperation write
-                        && addresses.test(write.address()))
-                .map(Step::id)
-                .toList(),
-            List.of());
+  /** Returns a copy that only tells of some objects. Steps that depend on others are left out. */
+  public Plan only(Predicate<Address> known) {
+    List<Step> hidden =
+        steps.stream().filter(step -> !known.test(step.operation().address())).toList();
+    Plan rest = without(hidden.stream().map(Step::id).toList(), List.of());
+    Predicate<UnreadPart> isKnown = one -> known.test(one.about().address());
     return new Plan(
         id,
-        rest.changes.stream().filter(one -> !addresses.test(one.about().address())).toList(),
+        rest.changes.stream().filter(one -> known.test(one.about().address())).toList(),
         rest.steps,
-        rest.obstacles.stream().filter(one -> !addresses.test(one.about().address())).toList(),
-        foreign,
-        unknown,
-        coverage,
+        rest.obstacles.stream().filter(one -> known.test(one.about().address())).toList(),
+        foreign.stream().filter(one -> known.test(one.address())).toList(),
+        unknown.stream().filter(isKnown).toList(),
+        new Coverage(
+            coverage.compares(),
+            coverage.byKind(),
+            coverage.unseen().stream().filter(isKnown).toList()),
         basis);
   }
 

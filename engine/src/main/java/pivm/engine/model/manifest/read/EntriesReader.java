@@ -8,6 +8,7 @@ import java.util.SequencedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.row.VmidText;
@@ -65,7 +66,8 @@ final class EntriesReader {
     List<Integer> taken = taken(row, found);
     for (int vmid : row.guests()) {
       EntryLayers layers = shared.under(entry, row.guest(vmid), found);
-      found.setSubject(subject, row.vmids().isRow() ? join(type, "" + vmid) : subject);
+      found.setSubject(
+          subject, row.vmids().isRow() ? join(type, "" + vmid) : subject, Address.guest(vmid));
       int errors = found.errors();
       Read read = guest(layers, vmid, shared.storage(), found);
       if (read != null && valid && found.errors() == errors && !taken.contains(vmid)) {
@@ -101,7 +103,7 @@ final class EntriesReader {
   }
 
   private void keep(Read read, String subject, Findings found) {
-    found.setSubject(subject, read.guest().subject());
+    found.setSubject(subject, read.guest().subject(), Address.guest(read.guest().vmid()));
     neighbours.add(read.guest(), read.reader(), found);
     hostname(read, found);
     guests.add(read.guest());

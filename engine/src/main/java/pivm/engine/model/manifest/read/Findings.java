@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.row.VmidText;
 
@@ -21,6 +23,7 @@ public final class Findings implements VmidText.Listener {
   private final Set<Integer> filled = new HashSet<>();
   private String subject = "";
   private String guest = "";
+  private Address address = Address.NONE;
   private int errors;
 
   public Findings(SourceText source) {
@@ -33,7 +36,12 @@ public final class Findings implements VmidText.Listener {
 
   /** Sets the subject of all findings that are added after this call. */
   public void setSubject(String newSubject) {
-    setSubject(newSubject, newSubject);
+    setSubject(newSubject, newSubject, Address.NONE);
+  }
+
+  /** Variant for the entry of a known object. */
+  public void setSubject(Subject object) {
+    setSubject(object.text(), object.text(), object.address());
   }
 
   /**
@@ -41,7 +49,8 @@ public final class Findings implements VmidText.Listener {
    *
    * @param newGuest the subject of findings that only this guest has
    */
-  void setSubject(String newSubject, String newGuest) {
+  void setSubject(String newSubject, String newGuest, Address newAddress) {
+    address = newAddress;
     subject = newSubject;
     guest = newGuest;
   }
@@ -80,7 +89,7 @@ public final class Findings implements VmidText.Listener {
 
   /** Creates a finding without adding it to the collected findings. */
   public Finding finding(Finding.Severity severity, int offset, String message) {
-    return new Finding(severity, source.place(offset), subject(offset), message);
+    return new Finding(severity, source.place(offset), subject(offset), message, address);
   }
 
   /**

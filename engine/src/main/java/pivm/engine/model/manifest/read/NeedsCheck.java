@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -108,7 +109,8 @@ public final class NeedsCheck {
   }
 
   private static Finding finding(Finding.Severity severity, DesiredGuest guest, String message) {
-    return new Finding(severity, guest.place(), guest.subject(), message);
+    return new Finding(
+        severity, guest.place(), guest.subject(), message, Address.guest(guest.vmid()));
   }
 
   private NeedsCheck() {}
