@@ -80,18 +80,19 @@ class EarlierReleasesTest {
   void aKilledRunOfTheFirstFormatIsFinishedAndItsHoldsStand() throws Exception {
     try (var release = EarlierRelease.open("a4ee483", folder)) {
       byHand(release, 103, "memory", "3072");
-      var resumed = run(release, ExitCode.PARTLY_DONE, "resume", "--yes");
+      var resumed = run(release, ExitCode.DONE, "resume", "--yes");
       assertThat(resumed.err())
           .contains("✓ 216/start", "✓ 215/create")
           .doesNotContain("✓ 216/create");
-      assertThat(resumed.out()).contains("held by human:root");
+      String rest = run(release, ExitCode.DONE, "plan").out();
+      assertThat(rest).contains("held by human:root");
       assertThat(memory(release, 103)).isEqualTo("3072");
       assertThat(run(release, ExitCode.DONE, "history").out())
           .contains("settled: build-02 created")
           .doesNotContain("not ended");
 
       // Its approvals were valid for one plan and 15 minutes.
-      assertThat(resumed.out()).contains("vm105", "needs approval");
+      assertThat(rest).contains("vm105", "needs approval");
       assertThat(memory(release, 105)).isEqualTo("2048");
 
       run(release, ExitCode.DONE, "guest", "set", "103", "memory=2560");

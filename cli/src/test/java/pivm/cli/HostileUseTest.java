@@ -199,7 +199,7 @@ class HostileUseTest {
 
     assertThat(check(here, ExitCode.DONE, "plan").out()).contains("created  lxc 210  proxy-210");
     assertThat(check(here, ExitCode.FAILED, "apply", "--yes").err())
-        .contains("the state folder " + file.resolve("state"), "STATE_DIR");
+        .contains(file.resolve("state").toString(), "STATE_DIR");
     assertThat(exists(210)).isFalse();
   }
 

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 
 /** A stored plan waits for its turn and its time, and does what is left to do. */
 class PlanLifecycleTest extends AssistantScene {
@@ -134,5 +136,22 @@ class PlanLifecycleTest extends AssistantScene {
     approve(plan);
     apply(plan);
     assertThat(List.of(config(100, "memory"), config(100, "cores"))).containsExactly("768", "4");
+  }
+
+  @Test
+  void resumeFinishesTheInterruptedRunAndNothingElse() {
+    person("guest set 100 memory=768");
+    person("guest set 104 memory=768");
+    Faults.in(simulation.cluster())
+        .once(
+            request -> request.method().equals("PUT") && request.path().endsWith("/100/config"),
+            new Fault.ErrorResponse(500, "disk full"));
+    assertThat(person("apply 100 --yes").exit()).isNotEqualTo(ExitCode.DONE);
+    person("guest set 100 cores=2");
+    assertThat(person("resume --yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(List.of(config(100, "memory"), config(100, "cores"), config(104, "memory")))
+        .containsExactly("768", "1", "512");
+    assertThat(person("resume --yes").err()).contains("No interrupted run");
+    assertThat(config(104, "memory")).isEqualTo("512");
   }
 }

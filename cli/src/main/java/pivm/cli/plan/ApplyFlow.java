@@ -263,7 +263,15 @@ public final class ApplyFlow implements ApplyClient {
     return new PlanDecision.Cancel();
   }
 
-  private PlanDecision nothingToDo(PlanningResult planned) {
+  /** Reports that an interrupted run has left nothing to do. */
+  ExitCode nothingLeft() {
+    printEmptyRun();
+    call.printProgress(
+        "No interrupted run has anything left to do. To see the differences: pivm plan");
+    return ExitCode.DONE;
+  }
+
+  private void printEmptyRun() {
     if (call.output().json()) {
       RunResult nothing = new RunResult("", List.of(), false, false);
       call.output()
@@ -271,6 +279,10 @@ public final class ApplyFlow implements ApplyClient {
               RunEventForm.write(
                   new RunEvent.RunEnded(TimeSource.system().now(), nothing, Duration.ZERO)));
     }
+  }
+
+  private PlanDecision nothingToDo(PlanningResult planned) {
+    printEmptyRun();
     next(planned);
     left = PlanPrinter.left(planned);
     return new PlanDecision.Run();

@@ -76,7 +76,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "resume",
             "finish an interrupted run",
-            "Every apply also does this automatically before it starts.",
+            "Finds out how the run's last steps ended, then does the rest of that run, and nothing else.",
             ResumeCommand::new,
             "pivm resume",
             "after a crash"));

@@ -10,10 +10,13 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.UnfinishedRuns;
+import pivm.engine.workspace.Workspace;
 
 /**
- * {@code pivm resume}: determines the results of an interrupted run, then finishes the restore that
- * it had begun, or applies the remaining changes.
+ * {@code pivm resume}: determines the results of an interrupted run, then finishes what that run
+ * had set out to do.
  */
 public final class ResumeCommand implements Command {
 
@@ -27,7 +30,7 @@ public final class ResumeCommand implements Command {
     try (ClusterManager manager = call.manager()) {
       List<Integer> restores = manager.unfinishedRestores();
       if (restores.isEmpty()) {
-        return new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS)).apply();
+        return finish(call, manager);
       }
       List<ExitCode> ends = new ArrayList<>();
       for (int vmid : restores) {
@@ -42,6 +45,34 @@ public final class ResumeCommand implements Command {
         ends.add(exit);
       }
       return ExitCode.of(ends);
+    }
+  }
+
+  private static ExitCode finish(CommandCall call, ClusterManager manager)
+      throws InterruptedException {
+    var runs = new UnfinishedRuns(manager.context().store());
+    var settling = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS));
+    UnfinishedRuns.Begun begun = runs.latest(manager.context().time().now());
+    manager.settle(settling);
+    Request rest = begun == null ? null : runs.rest(begun);
+    if (begun == null || rest == null) {
+      if (begun != null) {
+        runs.end(begun.plan());
+      }
+      return settling.nothingLeft();
+    }
+    boolean sameManifests =
+        begun.directory().equals(PlanRecord.ANYWHERE)
+            || manager.source() != null
+            || Workspace.MANIFESTS.stream().anyMatch(call.workspace().options()::containsKey);
+    Workspace workspace =
+        sameManifests ? call.workspace() : call.workspace().at(begun.directory(), begun.options());
+    try (ClusterManager own = ClusterManager.open(workspace, call.caller())) {
+      ExitCode exit = new ApplyFlow(call, own, rest).apply();
+      if (exit == ExitCode.DONE) {
+        runs.end(begun.plan());
+      }
+      return exit;
     }
   }
 }

@@ -129,6 +129,11 @@ public sealed interface Request {
       return new Reconcile(resources, guests, network, reset, manner, only, asksRestarts);
     }
 
+    /** Returns a copy for other guests. */
+    public Reconcile on(SortedSet<Integer> others) {
+      return new Reconcile(resources, others, network, reset, manner, fields, asksRestarts);
+    }
+
     public Reconcile askingRestarts() {
       return new Reconcile(resources, guests, network, reset, manner, fields, true);
     }

@@ -12,6 +12,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.order.UnfinishedRuns;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.StepStatus;
@@ -75,6 +76,9 @@ record RequestApplier(
       if (request instanceof Request.Undo) {
         new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
       }
+      var unfinished = new UnfinishedRuns(parts.context().store());
+      String plan = approved.planned().plan().id();
+      unfinished.begin(approved, workspace, parts.context().time().now());
       rollback().before(approved);
       Integer replaced = parts.unfinishedRestores().begin(approved);
       RunResult result = run(turn, approved, answers);
@@ -88,6 +92,9 @@ record RequestApplier(
       }
       if (replaced != null) {
         parts.unfinishedRestores().end(replaced, approved, result);
+      }
+      if (result.succeeded()) {
+        unfinished.end(plan);
       }
       gate.end(approved, result);
       try {

@@ -39,6 +39,7 @@ public final class NodeStore implements Store {
           "secret-key",
           "setups",
           "source",
+          "unfinished-runs",
           "updates/hosts");
 
   private final FileStore local;

@@ -18,6 +18,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.order.RunObserver;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -33,6 +35,7 @@ import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.DateText;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -122,6 +125,22 @@ record CommitRun(
       manager.settle(new UnattendedClient(shutdown, events));
     } catch (PivmException | ProxmoxException later) {
       // The planning step that follows will report the cause.
+    }
+  }
+
+  /** Runs the scheduled plans that are due. The next check tries again if that fails. */
+  void startDue(ScheduledPlans scheduled, ShutdownSignal shutdown) throws InterruptedException {
+    var stop = new StopSignal();
+    shutdown.during(stop);
+    var caller =
+        new ManagerCaller(new Actor.Timer("git agent"), version, NetworkConfirmation.NOBODY);
+    try (ClusterManager manager =
+        ClusterManager.open(FollowedManifests.shown(settings, scheduled.store()), caller)) {
+      scheduled.runDue(manager, new RunObserver(stop, events::on));
+    } catch (PivmException | ProxmoxException later) {
+      settings.remark("warning: a scheduled plan can't start yet: " + later.getMessage());
+    } finally {
+      shutdown.after();
     }
   }
 

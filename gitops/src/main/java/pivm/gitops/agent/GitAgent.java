@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.RequestedFields;
@@ -76,6 +77,10 @@ public final class GitAgent {
     AgentState after = after(asked ? before.dueNow() : before, shutdown);
     if (!after.equals(before)) {
       after.keep(store, before);
+    }
+    var scheduled = new ScheduledPlans(store);
+    if (!scheduled.due(time.now()).isEmpty() || !scheduled.running().isEmpty()) {
+      runs.startDue(scheduled, shutdown);
     }
     return after.status();
   }

@@ -1,0 +1,249 @@
+package pivm.engine.manager.order;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.RequestForm;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Answer;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.json.Json;
+
+/**
+ * Remembers what each run set out to do until it has succeeded, so that {@code pivm resume} can
+ * finish that and nothing else. Restores have their own record.
+ */
+public record UnfinishedRuns(Store store) {
+
+  private static final String DOCUMENT = "unfinished-runs";
+  private static final int MOST = 5;
+
+  /**
+   * A run that has begun.
+   *
+   * @param request the stored form of the request, limited to what the run's plan changes
+   * @param objects what the run acts on
+   * @param options the options that name manifests
+   */
+  public record Begun(
+      String plan,
+      Instant at,
+      Json.Obj request,
+      List<Address> objects,
+      Path directory,
+      Map<String, String> options) {}
+
+  private List<Begun> all() {
+    return RecordCodec.COMMON.list(Begun.class, store.read(DOCUMENT));
+  }
+
+  private void change(UnaryOperator<List<Begun>> change) {
+    store.change(
+        DOCUMENT,
+        all -> RecordCodec.COMMON.json(change.apply(RecordCodec.COMMON.list(Begun.class, all))));
+  }
+
+  /** Records a run. It supersedes earlier ones that act on the same objects. */
+  public void begin(PreparedPlan approved, Workspace workspace, Instant now) {
+    List<Address> objects =
+        approved.planned().reviewed().runnable().stream()
+            .map(step -> step.stepId().address())
+            .distinct()
+            .toList();
+    Request rest = continuation(approved, objects);
+    var options = new TreeMap<>(workspace.options());
+    options.keySet().retainAll(Workspace.MANIFESTS);
+    change(before -> {
+      var all = new ArrayList<>(before);
+      all.removeIf(one -> !Collections.disjoint(one.objects(), new HashSet<>(objects)));
+      if (rest != null && !objects.isEmpty()) {
+        all.add(
+            new Begun(
+                approved.planned().plan().id(),
+                now,
+                RequestForm.write(rest),
+                objects,
+                workspace.directory(),
+                options));
+      }
+      return all.subList(Math.max(0, all.size() - MOST), all.size());
+    });
+  }
+
+  /**
+   * Returns null for work that must not be repeated unasked, or that has its own way to continue.
+   */
+  private static @Nullable Request continuation(PreparedPlan approved, List<Address> objects) {
+    return switch (approved.request()) {
+      case Request.Reconcile all -> limited(all, approved.planned().plan(), new HashSet<>(objects));
+      case Request.UpdateAll update ->
+          new Request.UpdateAll(true, update.staying(), update.allVms());
+      case Request.UpdateHosts update ->
+          new Request.UpdateHosts(update.nodes(), true, update.staying());
+      case Request.RebootNode reboot ->
+          new Request.RebootNode(reboot.node(), reboot.staying(), true);
+      case Request.Restore _,
+          Request.Recreate _,
+          Request.Resume _,
+          Request.Rehearse _,
+          Request.TryOut _,
+          Request.RevertNetwork _,
+          Request.ShutDownCluster _ ->
+          null;
+      default -> approved.request();
+    };
+  }
+
+  private static Request limited(Request.Reconcile request, Plan plan, Set<Address> objects) {
+    RequestedFields asked = Objects.requireNonNullElse(request.fields(), RequestedFields.ALL);
+    var guests = new TreeMap<String, FieldSelection>();
+    RequestedFields fields = RequestedFields.NONE;
+    for (Change change : plan.changes()) {
+      Address address = change.about().address();
+      if (address.isGuest() && objects.contains(address)) {
+        guests.merge(
+            address.id(),
+            GuestValues.open(asked.ofGuest(address.vmid()), change),
+            FieldSelection::and);
+      } else if (ClusterCollections.ofEntry(change.kind().entry()) != null
+          && objects.contains(address)) {
+        fields =
+            fields.and(
+                RequestedFields.of(
+                    change.kind(), Map.of(address.id(), asked.of(change.kind(), address.id()))));
+      } else if (address.kind().equals(Address.NETWORK) || address.kind().equals(Address.IMAGES)) {
+        fields = fields.and(asked.ofKind(change.kind()));
+      }
+    }
+    return only(request, fields.and(RequestedFields.of(ObjectKind.GUESTS, guests)));
+  }
+
+  private static Request only(Request.Reconcile request, RequestedFields fields) {
+    return request.on(fields.guests().isEmpty() ? request.guests() : fields.guests()).only(fields);
+  }
+
+  /** Forgets a run that has nothing left to do. */
+  public void end(String plan) {
+    if (all().stream().anyMatch(one -> one.plan().equals(plan))) {
+      change(all -> all.stream().filter(one -> !one.plan().equals(plan)).toList());
+    }
+  }
+
+  /**
+   * Returns the run to finish: the newest one that was cut off, or the last run if it has failed.
+   *
+   * @return null if there is none
+   */
+  public @Nullable Begun latest(Instant now) {
+    var history = new History(store);
+    List<String> names = history.names();
+    for (Begun begun : all().reversed()) {
+      Run run = run(begun);
+      JournalRecord.RunEnded end = run == null ? null : run.ended();
+      boolean cutOff = end == null || Set.of("interrupted", "settled").contains(end.result());
+      if (begun.at().plus(Answer.VALID).isAfter(now)
+          && run != null
+          && (cutOff || run.id().equals(names.getFirst()))) {
+        return begun;
+      }
+    }
+    return history.unfinished().reversed().stream()
+        .map(UnfinishedRuns::ofEarlierRelease)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Earlier releases only left the journal, which names the guests. */
+  private static @Nullable Begun ofEarlierRelease(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null || !start.steps().isEmpty()) {
+      return null;
+    }
+    List<Integer> guests =
+        start.summaries().stream().map(ChangeSummary::vmid).filter(vmid -> vmid != 0).toList();
+    Request request =
+        only(Request.Reconcile.of(ResourceKinds.GUESTS), RequestedFields.allOf(guests));
+    return guests.isEmpty()
+        ? null
+        : new Begun(
+            start.plan(),
+            start.at(),
+            RequestForm.write(request),
+            List.of(),
+            PlanRecord.ANYWHERE,
+            Map.of());
+  }
+
+  private @Nullable Run run(Begun begun) {
+    for (Run run : new History(store).latestFirst()) {
+      JournalRecord.RunStarted start = run.started();
+      if (start != null && start.at().isBefore(begun.at())) {
+        break;
+      }
+      if (start != null && start.plan().equals(begun.plan())) {
+        return run;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns what a run has left to do. Call this once the run is settled.
+   *
+   * @return null if nothing is left
+   */
+  public @Nullable Request rest(Begun begun) {
+    Request request = RequestForm.read(begun.request());
+    Run run = run(begun);
+    JournalRecord.RunStarted start = run == null ? null : run.started();
+    if (run == null || start == null || OrderRequests.only(request, new TreeSet<>()) == null) {
+      return request;
+    }
+    // An action such as a restart would be repeated for a guest that has had it.
+    Set<String> done =
+        run.steps().stream()
+            .filter(step -> step.ended(StepStatus.DONE.word()))
+            .map(Run.StepRecord::step)
+            .collect(Collectors.toSet());
+    SortedSet<Integer> left =
+        start.steps().stream()
+            .filter(step ->
+                !done.contains(step.text())
+                    && step.vmid() != 0
+                    && begun.objects().contains(step.address()))
+            .map(StepId::vmid)
+            .collect(Collectors.toCollection(TreeSet::new));
+    return left.isEmpty() ? null : OrderRequests.only(request, left);
+  }
+}
