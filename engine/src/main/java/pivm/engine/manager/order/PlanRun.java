@@ -87,8 +87,9 @@ public final class PlanRun {
   }
 
   private boolean runOrder(PlanRecord plan) throws InterruptedException {
-    PlanDraft draft;
-    try {
+    String missed = plan.isScheduled() ? ScheduledPlans.missed(manager, plan, now()) : null;
+if (missed != null) { return records.expire(plan, missed); }
+PlanDraft draft; try {
       draft = PlanDraft.of(manager, plan);
     } catch (PivmException impossible) {
       if (impossible.exit() == ExitCode.UNREACHABLE) {

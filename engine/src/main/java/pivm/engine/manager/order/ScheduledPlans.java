@@ -81,7 +81,7 @@ public record ScheduledPlans(Store store) {
   }
 
   /** Says why it is too late for a plan; null if it isn't. */
-  private static @Nullable String missed(ClusterManager manager, PlanRecord plan, Instant now) {
+  static @Nullable String missed(ClusterManager manager, PlanRecord plan, Instant now) {
     if (plan.order().request() instanceof Request.Maintenance node && node.window()) {
       RailPolicy.MaintenanceWindow window = manager.context().policy().maintenanceWindow();
       return window != null && now.isBefore(start(plan).plus(window.duration()))
