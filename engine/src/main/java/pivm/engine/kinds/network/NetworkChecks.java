@@ -20,15 +20,18 @@ final class NetworkChecks {
   private final NodeFacts facts;
   private final List<String> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<String> cutOff = new ArrayList<>();
 
   /**
    * The result of the checks.
    *
    * @param problems reasons not to apply the network, one sentence each
    * @param notes information for the user before the network is applied
+   * @param cutOff the guests that lose their connection
    */
-  record Result(List<String> problems, List<String> notes) {
+  record Result(List<String> problems, List<String> notes, List<String> cutOff) {
     Result {
+      cutOff = List.copyOf(cutOff);
       problems = List.copyOf(problems);
       notes = List.copyOf(notes);
     }
@@ -57,7 +60,7 @@ final class NetworkChecks {
     facts.needed().forEach(checks::checkAddressPreserved);
     checks.guests();
     checks.corosync();
-    return new Result(checks.problems, checks.notes);
+    return new Result(checks.problems, checks.notes, checks.cutOff);
   }
 
   private void one(NetworkInterface one) {
@@ -256,6 +259,7 @@ final class NetworkChecks {
     }
     if (!users.isEmpty() && !bridge.members().isEmpty() && then.members().isEmpty()) {
       notes.add(bridge.name() + " loses its last port: " + listed(users) + " will be cut off");
+      cutOff.addAll(users);
     }
   }
 

@@ -304,7 +304,8 @@ public final class NetworkPlanner implements KindPlanner {
               change.reason(),
               change.fields(),
               notes,
-              Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList())
+              Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList(),
+              change.facts())
           .withFacts(network.preflightFacts());
     }
 

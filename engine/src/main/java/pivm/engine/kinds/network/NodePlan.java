@@ -105,7 +105,7 @@ record NodePlan(
 
     NodePlan buildReplacement() {
       NetworkChecks.Result checks = NetworkChecks.of(node, before, after, observed.facts());
-      differences(checks.notes());
+      differences(checks);
       checks.problems().forEach(problem -> obstacles.add(obstacle("network", problem)));
       return new NodePlan(
           node, changes, otherChanges, List.of(), new TreeMap<>(), bridges(), obstacles);
@@ -146,7 +146,7 @@ record NodePlan(
 
     private List<ApiCall> interfaces() {
       NetworkChecks.Result checks = NetworkChecks.of(node, before, after, observed.facts());
-      differences(checks.notes());
+      differences(checks);
       checks.problems().forEach(problem -> obstacles.add(obstacle("network", problem)));
       String foreign = observed.foreign();
       if (foreign != null) {
@@ -169,20 +169,23 @@ record NodePlan(
           + "/network";
     }
 
-    private void differences(List<String> notes) {
-      List<String> left = new ArrayList<>(notes);
+    private void differences(NetworkChecks.Result checks) {
+      List<String> left = new ArrayList<>(checks.notes());
       for (Map.Entry<String, NetworkInterface> entry : after.entrySet()) {
         NetworkInterface now = before.get(entry.getKey());
         List<FieldChange> fields = InterfaceTarget.fields(now, entry.getValue());
         if (now == null || !fields.isEmpty()) {
           ChangeAction action = now == null ? ChangeAction.CREATE : ChangeAction.CHANGE;
-          changes.add(change(entry.getKey(), action, "declared", fields, left));
+          changes.add(
+              change(entry.getKey(), action, "declared", fields, left).withFacts(checks.cutOff()));
           left.clear();
         }
       }
       for (String name : before.keySet()) {
         if (!after.containsKey(name)) {
-          changes.add(change(name, ChangeAction.DESTROY, "absent", List.of(), left));
+          changes.add(
+              change(name, ChangeAction.DESTROY, "absent", List.of(), left)
+                  .withFacts(checks.cutOff()));
           left.clear();
         }
       }

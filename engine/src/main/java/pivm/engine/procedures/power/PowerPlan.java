@@ -54,6 +54,7 @@ final class PowerPlan {
   private final String cluster;
   private final List<Step> steps = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<String> facts = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
 
   /**
@@ -138,6 +139,7 @@ final class PowerPlan {
     if (!onHold.isEmpty()) {
       notes.add(
           "these guests are on hold, but will also be shut down: " + PowerWaves.names(onHold));
+      onHold.forEach(guest -> facts.add("held " + guest.vmid()));
     }
     warnOfAutostart(running);
     running.forEach(this::warnOfPending);
@@ -269,12 +271,12 @@ final class PowerPlan {
   }
 
   private void warnOfPending(ObservedGuest guest) {
-    String warning =
-        guest.config() == null
-            ? ""
-            : PendingChange.warning(guest.vmid(), PendingChange.of(guest.config()));
+    List<PendingChange> pending =
+        guest.config() == null ? List.of() : PendingChange.of(guest.config());
+    String warning = PendingChange.warning(guest.vmid(), pending);
     if (!warning.isEmpty()) {
       notes.add(guest.subject() + ": " + warning);
+      pending.forEach(one -> facts.add(guest.vmid() + " " + one.lost()));
     }
   }
 
@@ -401,7 +403,8 @@ final class PowerPlan {
   private Plan plan(ChangeAction action, String from, String to) {
     var field = new FieldChange("power", from, to, ChangeEffect.LIVE, "");
     var change =
-        new Change(PowerOperation.KIND, subject(), null, action, "asked", List.of(field), notes);
+        new Change(PowerOperation.KIND, subject(), null, action, "asked", List.of(field), notes)
+            .withFacts(facts);
     return Planner.assemble(
         List.of(change),
         steps,

@@ -283,4 +283,23 @@ class NodePlanTest {
     assertThat(problem(plan)).contains("the name pve-01 would no longer resolve to");
     assertThat(plan.others()).isEmpty();
   }
+
+  @Test
+  void anApprovalDependsOnTheGuestsThatAreCutOff() {
+    ObservedNetwork usual = observed();
+    var network =
+        NodeNetwork.of(
+            JsonText.read(NETWORK.replace("\"bridge_ports\": \"\"", "\"bridge_ports\": \"nic1\"")),
+            null);
+    var withPort = new ObservedNetwork(network, null, null, usual.dns(), usual.hosts(), FACTS);
+    String text =
+        "{\"nodes\": {\"pve-01\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\", \"bridge_ports\": []}]}}}";
+    DesiredNetwork.OfNode desired =
+        Objects.requireNonNull(
+            NetworkReader.read("network.json", text).value().nodes().get("pve-01"));
+
+    assertThat(NodePlan.of("pve-01", desired, withPort).changes())
+        .singleElement()
+        .satisfies(change -> assertThat(change.facts()).containsExactly("vm 101 web"));
+  }
 }
