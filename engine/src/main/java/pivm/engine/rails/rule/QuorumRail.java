@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -69,7 +70,9 @@ public final class QuorumRail implements RailRule {
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
     List<Verdict> verdicts = new ArrayList<>();
-    offline(step, before.node(step), before, verdicts);
+    if (!endsMaintenanceOfRemovedNode(step, before)) {
+      offline(step, before.node(step), before, verdicts);
+    }
     String target =
         switch (step.operation()) {
           case Operation.Migrate migrate -> migrate.target();
@@ -98,5 +101,13 @@ public final class QuorumRail implements RailRule {
                   + node
                   + (before.inventory().node(node) == null ? " is not known" : " is offline")));
     }
+  }
+
+  /** Such steps only delete the record of the maintenance. */
+  private static boolean endsMaintenanceOfRemovedNode(Step step, ProjectedCluster before) {
+    return step.has(WorkDescription.Trait.PART)
+        && step.operation() instanceof Work work
+        && work.kind().equals(MaintenanceOperation.KIND)
+        && before.inventory().node(step.node()) == null;
   }
 }

@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.DrainOperation;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
@@ -71,7 +72,7 @@ public final class CompletedWork {
   private static List<ChangeSummary> done(Run run, List<ChangeSummary> planned) {
     var touched = new TreeSet<Integer>();
     var unfinished = new TreeSet<Integer>();
-    var halfDrained = new HashSet<Address>();
+
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       String result = outcome == null ? "" : outcome.result();
@@ -80,12 +81,8 @@ public final class CompletedWork {
       }
       if (result.equals("done")) {
         touched.add(step.vmid());
-      } else if (DrainOperation.JOURNAL_WORDS.containsKey(step.id().action())) {
-        // A guest only appears among the changes with the steps that succeeded.
-        if (step.vmid() == 0) {
-          halfDrained.add(step.id().address());
-        }
-      } else if (!result.equals("skipped") || step.id().action().equals("destroy")) {
+      } else if (!isOfDrain(step.id())
+          && (!result.equals("skipped") || step.id().action().equals("destroy"))) {
         // A restart may still be pending when everything else is done.
         unfinished.add(step.vmid());
       }
@@ -94,6 +91,7 @@ public final class CompletedWork {
     // Objects other than guests can't be told apart here.
     unfinished.remove(0);
     touched.removeAll(unfinished);
+    Set<Address> halfDrained = halfDrained(run);
     return planned.stream()
         .filter(change ->
             touched.contains(change.vmid()) && !halfDrained.contains(change.about().address()))
@@ -147,4 +145,25 @@ public final class CompletedWork {
   }
 
   private CompletedWork() {}
+
+  /** The guests of a drain only appear among the changes with the steps that succeeded. */
+  private static boolean isOfDrain(StepId step) {
+    return DrainOperation.JOURNAL_WORDS.containsKey(step.action());
+  }
+
+  /** Returns the nodes whose drain or return wasn't finished. */
+  private static Set<Address> halfDrained(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    Set<String> done =
+        run.steps().stream()
+            .filter(step -> step.ended("done"))
+            .map(Run.StepRecord::step)
+            .collect(Collectors.toSet());
+    return start == null
+        ? Set.of()
+        : start.steps().stream()
+            .filter(step -> isOfDrain(step) && step.vmid() == 0 && !done.contains(step.text()))
+            .map(StepId::address)
+            .collect(Collectors.toSet());
+  }
 }

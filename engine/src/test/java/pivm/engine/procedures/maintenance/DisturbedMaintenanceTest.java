@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanReport;
+import pivm.engine.report.progress.CompletedWork;
 import pivm.engine.report.progress.RunProgress;
 import pivm.engine.report.progress.RunSummary;
 import pivm.engine.run.history.History;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.store.FileStore;
 import pivm.simulator.api.call.SimResponse;
@@ -120,8 +121,19 @@ class DisturbedMaintenanceTest extends MaintenanceScene {
         .contains(
             "to go on: pivm node maintenance pve-2",
             "to bring its guests back: pivm node maintenance pve-2 --end");
-    assertThat(new History(new FileStore(state)).runs().getFirst().changes())
-        .extracting(ChangeSummary::vmid)
-        .containsExactly(0, 201, 202);
+    Run run = new History(new FileStore(state)).runs().getFirst();
+    assertThat(CompletedWork.of(run, run.changes()))
+        .contains("app201", "app202", "moved: node pve-2 → ")
+        .doesNotContain("app203", "out of service");
+  }
+
+  @Test
+  void theRecordOfANodeThatHasLeftTheClusterIsRemoved() throws InterruptedException {
+    MaintainedCluster world = usual();
+    new MaintenancePools(world.proxmox).change("pve-9", record -> record.withEmptied(true));
+
+    done(world.bringBack("pve-9"));
+
+    assertThat(world.inventory().cluster().outOfService()).isEmpty();
   }
 }

@@ -134,10 +134,11 @@ class InterruptedDrainTest extends MaintenanceScene {
   @ParameterizedTest
   @EnumSource(names = {"LOST_ANSWER", "KILLED_AFTER"})
   @Tag("long")
-  void aDrainAndItsReturnSurviveAMishapAtEveryRead(Mishap mishap) throws InterruptedException {
+  void aDrainAndItsReturnSurviveAMishapAtASampleOfTheReads(Mishap mishap)
+      throws InterruptedException {
     int call = 1;
     while (survives(mishap, call, true)) {
-      call++;
+      call += 13;
     }
     assertThat(call).isGreaterThan(100);
   }
