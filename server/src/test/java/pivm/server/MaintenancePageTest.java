@@ -12,16 +12,25 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
+import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.order.ScheduledMaintenance;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.progress.RunResult;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
@@ -199,5 +208,46 @@ class MaintenancePageTest {
       assertThat(root.get("/guests/100").body()).contains("moved: node pve-1 → " + node(site, 100));
       assertThat(root.get("/guests/103").body()).doesNotContain("moved: node");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aManagerWithATokenRebootsANodeOnceThatIsApproved() throws Exception {
+    try (var site =
+            new Site(folder, "", Simulation.Options.standard().withSpeed(400), false, Map.of());
+        ClusterManager manager = manager(site)) {
+      var request = new Request.RebootNode("pve-2", StayingGuests.NONE, false);
+      PreparedPlan plan = manager.plan(request);
+      assertThat(plan.planned().reviewed().runnable()).isEmpty();
+      manager.approvals().approve(plan, List.of());
+
+      RunResult result = manager.apply(request, List.of(), new Approved()).run();
+
+      assertThat(Objects.requireNonNull(result).succeeded()).as("%s", result).isTrue();
+      assertThat(site.simulation.cluster().<Integer>with(all -> all.node("pve-2").boots()))
+          .isEqualTo(2);
+      assertThat(node(site, 104)).isEqualTo("pve-2");
+    }
+  }
+
+  private record Approved() implements ApplyClient, ApplyClient.ProgressListener {
+    @Override
+    public void settled(List<RunResumer.Report> reports) {}
+
+    @Override
+    public PlanDecision decide(PreparedPlan prepared) {
+      return new PlanDecision.Run(List.of(), new TreeSet<>());
+    }
+
+    @Override
+    public ProgressListener follow(StopSignal stop) {
+      return this;
+    }
+
+    @Override
+    public void on(RunEvent event) {}
+
+    @Override
+    public void close() {}
   }
 }

@@ -113,7 +113,7 @@ final class RebootPlan {
 
   private boolean hasRestarted(NodeRestart.@Nullable Before before) {
     try {
-      return before != null && before.hasRestarted(maintenance.proxmox(), node, parameters.now());
+      return before != null && before.hasRestarted(maintenance.proxmox(), node);
     } catch (ProxmoxException.NodeUnreachable down) {
       return true;
     }

@@ -170,4 +170,9 @@ public final class HostReader {
       return Reading.unreadable(String.valueOf(unread.getMessage()));
     }
   }
+
+  static Instant time(Proxmox proxmox, String node) {
+    return Instant.ofEpochSecond(
+        proxmox.call(ApiCall.get("/nodes/" + node + "/time")).asObject().integer("time", 0));
+  }
 }

@@ -48,7 +48,8 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
    * A node's state right before its restart.
    *
    * @param boot its boot id; empty if it was read without a shell
-   * @param at null in the records of earlier releases, which always have a boot id
+   * @param at the time on the node's own clock; null in the records of earlier releases, which
+   *     always have a boot id
    * @param failed services that had already failed
    * @param services Proxmox's services that were running
    * @param storages the active storages
@@ -61,9 +62,11 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
       List<String> storages) {
 
     /** True if the node has started since. */
-    public boolean hasRestarted(Proxmox proxmox, String node, Instant now) {
+    public boolean hasRestarted(Proxmox proxmox, String node) {
       return at != null
-          && HostReader.uptime(proxmox, node).compareTo(Duration.between(at, now)) < 0;
+          && Duration.between(at, HostReader.time(proxmox, node))
+                  .compareTo(HostReader.uptime(proxmox, node))
+              > 0;
     }
   }
 
@@ -119,7 +122,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
     var before =
         new Before(
             facts == null ? "" : facts.boot(),
-            context().now(),
+            HostReader.time(proxmox, node.name()),
             facts == null ? List.of() : facts.failed(),
             HostReader.services(proxmox, node.name()),
             storages());
@@ -172,7 +175,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
 
   private boolean hasRestarted(Before before, @Nullable HostFacts now) {
     return now == null
-        ? before.hasRestarted(context().proxmox(), node.name(), context().now())
+        ? before.hasRestarted(context().proxmox(), node.name())
         : !now.boot().equals(before.boot());
   }
 
