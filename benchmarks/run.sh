@@ -22,7 +22,7 @@ jdk=$(PIVM_SHOW=jdk "$root/pivm")
 target=$here/target
 if [[ ! -e $target/built || -n $(find "$root/pom.xml" "$root"/*/pom.xml "$root"/*/src/main -newer "$target/built" -print -quit) ]]; then
   mkdir -p "$target"
-  (cd "$root" && JAVA_HOME=$jdk mvn -B -q -DskipTests -Dspotless.check.skip package -pl benchmarks -am) >"$target/build.log" 2>&1 || {
+  (cd "$root" && JAVA_HOME=$jdk mvn -B -q -DskipTests -Dquick package -pl benchmarks -am) >"$target/build.log" 2>&1 || {
     printf 'benchmarks: the build failed; see %s\n' "$target/build.log" >&2
     exit 1
   }

@@ -346,7 +346,10 @@ final class PlanStatus {
                 + storedPlan.id()
                 + " needs: retry\n"
                 + why
-                + " Nothing was done, and its approval has expired.\n"
+                + (storedPlan.progress().done() == 0
+                    ? " Nothing was done"
+                    : " Only its earlier parts were done")
+                + ", and its approval has expired.\n"
                 + "Check it, ask the user if it is still wanted, then plan again.")
         .with(PlanData.of(storedPlan, "stale", Needs.RETRY, ""));
   }

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,18 +81,22 @@ class AssistantsOfSeveralClustersTest {
       hamburg.allow(AssistantPolicy.Mode.OPERATE);
       String token = server.token("hamburg", "root@pam", Duration.ofDays(1));
       start102(server.address(), token);
+      var run = new AtomicReference<Thread>();
       hamburg.person(store -> {
         String plan = new PlanRecords(store).assistantPlans().getFirst().id();
         Thread.startVirtualThread(() -> apply(server.address(), token, plan));
-        while (Thread.getAllStackTraces().keySet().stream()
-            .noneMatch(one -> one.getName().equals("run " + plan))) {
-          Thread.onSpinWait();
+        while (run.get() == null) {
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(one -> one.getName().equals("run " + plan))
+              .forEach(run::set);
         }
         // Its run can't end before this has.
         hamburg.simulation.cluster().change(_ -> server.leave("hamburg"));
       });
       assertThat(start102(server.root() + "/clusters/hamburg/mcp", token).statusCode())
           .isNotEqualTo(200);
+      // It still writes to the folder that is deleted after the test.
+      Objects.requireNonNull(run.get()).join();
     }
   }
 

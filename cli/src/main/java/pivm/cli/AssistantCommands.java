@@ -46,7 +46,6 @@ final class AssistantCommands {
           "doctor",
           "version",
           "completion",
-          "secret encrypt",
           "approve",
           "assistant allow",
           "assistant log",
@@ -58,7 +57,14 @@ final class AssistantCommands {
           "sim",
           "sim fault");
 
-  private static final Set<String> EDITING_GUESTS = Set.of("guest add", "guest set", "import");
+  private static final Set<String> EDITING_GUESTS =
+      Set.of("guest add", "guest set", "import", "secret encrypt");
+
+  /**
+   * These take away safeguards or bypass the rails, and have no plan that a person could approve.
+   */
+  private static final Set<String> FOR_PEOPLE =
+      Set.of("uninstall", "guest console", "network confirm", "approve");
 
   private AssistantCommands() {}
 
@@ -75,9 +81,8 @@ final class AssistantCommands {
     }
     List<Store> stores = ReadOnlyStore.orAll(call).stream().map(ReadOnlyStore::store).toList();
     stores.forEach(AssistantGate::check);
-    if (name.equals("guest release")) {
-      // The next timer would undo whatever the hold protects.
-      Actors.needPerson(call, "release a hold");
+    if (FOR_PEOPLE.contains(name)) {
+      Actors.needPerson(call, "do this");
     }
     if (!EDITING_GUESTS.contains(name)) {
       return command.run(call);

@@ -8,6 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.rails.Hold;
 
 /** An assistant's mode, limits and emergency stop hold for its shell as for its tools. */
 class AssistantGateTest extends AssistantScene {
@@ -93,5 +95,38 @@ class AssistantGateTest extends AssistantScene {
     assertThat(runs(102)).isTrue();
     assertThat(shell("guest start 105 --yes").err()).contains("in the last hour");
     assertThat(runs(105)).isFalse();
+  }
+
+  @Test
+  void anEditStaysWithheldWhenAnotherFieldOfItsEntryChanges() {
+    shell("guest set 100 memory=768");
+    person("guest set 100 cores=2");
+    timer();
+    assertThat(config(100, "memory")).isEqualTo("512");
+    person("guest set 100 memory=1024");
+    timer();
+    assertThat(config(100, "memory")).isEqualTo("1024");
+  }
+
+  @Test
+  void anAssistantCannotShortenAHold() {
+    person("guest hold 100");
+    assertThat(shell("guest hold 100 --for 1m").out()).contains("only a person can change");
+    assertThat(new AnswerStore(store()).holds())
+        .extractingByKey(100)
+        .extracting(Hold::until)
+        .isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, DONE", "0, UNCONFIRMED"})
+  void aNewContainerOnlyNeedsNoPersonIfItIsUnprivileged(int unprivileged, ExitCode exit) {
+    person("assistant allow operate");
+    shell(
+        "guest add 200 type=lxc hostname=auto-web-200 memory=512 storage=local-lvm:4 state=running options.tags=pivm-auto"
+            + " template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst net0=name=eth0,bridge=vmbr0,ip=dhcp options.unprivileged="
+            + unprivileged);
+    Result applied = shell("apply 200 --yes");
+    assertThat(applied.exit()).as(applied.toString()).isEqualTo(exit);
   }
 }

@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 
@@ -39,6 +41,14 @@ class CharterTest {
                     || (takesShell && result.exit() == ExitCode.NOT_PERMITTED))
             .as("%s: %s", command, result)
             .isTrue();
+        Matcher asks = Pattern.compile("pivm approve (\\w+)").matcher(result.err());
+        if (result.exit() == ExitCode.UNCONFIRMED && asks.find()) {
+          var person = new HashMap<>(here.environment());
+          person.put("PIVM_ACTOR", "human");
+          new InProcess(folder, person, new Terminal(true, true, true, 120, false), "yes\n")
+              .run("approve", asks.group(1));
+          assertThat(here.run(words(command)).exit()).as(command).isEqualTo(ExitCode.DONE);
+        }
       }
       assertThat(here.run("guest", "list").out()).contains("auto-web-105", "auto-web-106");
     }

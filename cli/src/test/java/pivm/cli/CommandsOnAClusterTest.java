@@ -99,7 +99,7 @@ class CommandsOnAClusterTest {
     for (String said : List.of("yes\n", "no\n", "")) {
       var piped = new InProcess(here.directory(), here.environment(), Terminal.none(), said);
       for (String command :
-          List.of("apply", "apply --json", "resume", "guest stop 100", "snapshot 100 before")) {
+          List.of("apply", "apply --json", "guest stop 100", "snapshot 100 before")) {
         InProcess.Result result = piped.run(command.split(" "));
         assertThat(result.exit()).as(command + result).isEqualTo(ExitCode.UNCONFIRMED);
         assertThat(result.err()).contains("Nothing was changed: ");

@@ -36,12 +36,13 @@ record EarlierRelease(Path folder, Simulation simulation, Json.Obj origin, Durat
       Pattern.compile("202[67]-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:[.]\\d+)?Z|\\b1798\\d{6}\\b");
 
   /**
-   * Opens the data of a release, with all times adjusted so that the last run was just now.
+   * Opens the data of a release, with all times adjusted so that the last run was a minute ago.
    *
    * @param name for example {@code def09b44}
    */
   static EarlierRelease open(String name, Path folder) throws IOException, InterruptedException {
-    return open(name, folder, Duration.ZERO);
+    // For half a minute, PIVM would wait for the calls of a killed run to take effect.
+    return open(name, folder, Duration.ofMinutes(1));
   }
 
   /**

@@ -89,6 +89,18 @@ class ProposalsTest extends GitScene {
     assertThat(form.get("plan").asObject().members()).isNotEmpty();
   }
 
+  @Test
+  void anAssistantProposesNothingBeyondItsLimits() {
+    follow(git.folder().toString());
+    run(ExitCode.DONE, "assistant", "allow", "operate", "--pool", "lab");
+    var environment = new HashMap<>(pivm().environment());
+    environment.put("PIVM_ACTOR", "assistant:helper");
+    InProcess.Result proposed =
+        pivm().with(Map.copyOf(environment)).run("gitops", "propose", "100", "memory=768");
+    assertThat(proposed.exit()).as(proposed.toString()).isEqualTo(ExitCode.NOT_PERMITTED);
+    assertThat(proposed.err()).contains("This affects guest 100");
+  }
+
   private void byHand(int vmid, String memory) {
     simulation
         .cluster()

@@ -137,4 +137,15 @@ class QueueTest {
     assertThat(atTerminal().run(person, "apply", "guests").exit()).isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(config(100, "memory")).isEqualTo("512");
   }
+
+  @Test
+  void aRunThatHasWaitedAppliesTheManifestsAsTheyAreThen() {
+    CompletableFuture<Result> timer;
+    try (Store.Held _ = anotherRun()) {
+      timer = waiting("timer:pivm-guests", "apply", "ct100", "--yes");
+      as("human").run("guest", "set", "100", "memory=1536");
+    }
+    assertThat(timer.join().exit()).isEqualTo(ExitCode.DONE);
+    assertThat(config(100, "memory")).isEqualTo("1536");
+  }
 }

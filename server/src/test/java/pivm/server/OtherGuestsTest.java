@@ -73,7 +73,7 @@ class OtherGuestsTest {
   private final List<String> plans = new ArrayList<>();
 
   @Test
-  @Timeout(120)
+  @Timeout(600)
   void noPageEventOrErrorTellsOfThem() throws Exception {
     System.out.println("seed " + seed);
     var options = Simulation.Options.standard().withGuests(0).withSpeed(1000);

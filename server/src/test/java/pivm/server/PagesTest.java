@@ -114,7 +114,8 @@ class PagesTest {
     String seen = page.replaceFirst("(?s).*name=\"seen\" value=\"(\\w+)\".*", "$1");
     String form = root.form("/") + "&do=approve&typed=ct102&backup=1&seen=" + seen;
     assertThat(root.post("/plans/" + plan, form).statusCode()).isEqualTo(303);
-    assertThat(site.approvals()).isNotEmpty().allMatch(Answer::backup);
+    assertThat(site.approvals()).as("approvals that other runs could use").isEmpty();
+    assertThat(site.approvalsOf(plan)).isNotEmpty().allMatch(Answer::backup);
   }
 
   @Test

@@ -30,6 +30,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
@@ -271,6 +272,16 @@ final class Site implements AutoCloseable {
   List<Answer> approvals() throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
       return manager.answers().approvals();
+    }
+  }
+
+  List<Answer> approvalsOf(String plan) throws InterruptedException {
+    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+      return new PlanRecords(manager.context().store())
+          .assistantPlans().stream()
+              .filter(one -> one.id().equals(plan))
+              .flatMap(one -> one.progress().grants().getFirst().answers().stream())
+              .toList();
     }
   }
 

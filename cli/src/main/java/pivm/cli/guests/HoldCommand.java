@@ -15,6 +15,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.TimeSource;
 
@@ -99,6 +100,15 @@ public final class HoldCommand implements Command {
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? null : now.plus(time);
     Hold before = answerStore.holds().get(vmid);
+    if (before != null
+        && before.isActive(entry, now)
+        && Actors.of(call.shell()) instanceof Actor.Assistant) {
+      return "Guest "
+          + vmid
+          + " already has a hold, which only a person can change: "
+          + before.reason()
+          + ".";
+    }
     if (among
         && until != null
         && before != null

@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
@@ -34,6 +36,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventForm;
 import pivm.engine.run.progress.RunResult;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -149,12 +152,32 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   public ExitCode apply() throws InterruptedException {
+    ExitCode exit = applied();
+    RunResult run = outcome().run();
+    if (manager.context().actor() instanceof Actor.Timer
+        && request instanceof Request.Reconcile
+        && (run == null || !run.interrupted())) {
+      startDuePlans();
+    }
+    return exit;
+  }
+
+  /** The plans report their own results, so they don't affect the timer's. */
+  private void startDuePlans() throws InterruptedException {
+    var stop = new StopSignal();
+    try (var _ = InterruptHandler.asking(stop, () -> {})) {
+      new ScheduledPlans(manager.context().store()).runDue(manager, new RunObserver(stop));
+    } catch (PivmException | ProxmoxException | UncheckedIOException later) {
+      call.printProgress("warning: a scheduled plan can't start yet: " + later.getMessage());
+    }
+  }
+
+  private ExitCode applied() throws InterruptedException {
     ApplyOutcome outcome = manager.apply(request, call.parsed().confirmations(), this);
     ended = outcome;
     RunResult run = outcome.run();
     if (manager.context().actor() instanceof Actor.Timer) {
       TimerNotices.send(call, outcome, summary);
-      new ScheduledPlans(manager.context().store()).runDue(manager, RunObserver.none());
     }
     if (run == null) {
       return left;
@@ -362,7 +385,7 @@ public final class ApplyFlow implements ApplyClient {
   @Override
   public void planChanged() {
     call.printProgress(
-        "\nAnother run has changed the cluster in the meantime, so the plan has changed.");
+        "\nThe cluster or a manifest was changed in the meantime, so the plan has changed.");
     shows = true;
     someLeftOut = false;
   }

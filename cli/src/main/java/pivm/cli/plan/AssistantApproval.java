@@ -122,7 +122,9 @@ final class AssistantApproval {
                 + "? Updates then run unattended on this schedule.")) {
       return applyAndEnable(call, manager, storedPlan.id(), timers);
     }
-    call.output().line("Approved. " + PlanNotes.onceApproved(workspace, storedPlan));
+    String approved =
+        storedPlan.order().request() == null ? "Approved. " : "Approved for the next apply. ";
+    call.output().line(approved + PlanNotes.onceApproved(workspace, storedPlan));
     return ExitCode.DONE;
   }
 

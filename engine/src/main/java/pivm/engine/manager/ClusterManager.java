@@ -49,6 +49,7 @@ public final class ClusterManager implements AutoCloseable {
   private final DeclaredResources declared;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
+  private @Nullable Turn kept;
 
   private ClusterManager(Workspace workspace, ManagerCaller caller, ClusterConnection connection) {
     this.workspace = workspace;
@@ -200,7 +201,8 @@ public final class ClusterManager implements AutoCloseable {
 
   /**
    * Applies part or all of a request. A change is made if the client permits it, and if it is
-   * approved or needs no approval.
+   * approved or needs no approval. After an action on guests or an undo, other runs wait until this
+   * manager is closed.
    *
    * @param ids the ids of the questions that this call answers
    */
@@ -209,7 +211,26 @@ public final class ClusterManager implements AutoCloseable {
     if (workspace.settings().text(GitKeys.URL) == null) {
       sources().check(request, context().actor(), context().time().now());
     }
-    return applier().apply(request, ids, client);
+    endTurn();
+    RequestApplier applier = applier();
+    Turn turn = applier.turn(request, client);
+    kept = turn;
+    try {
+      return applier.apply(request, ids, client, turn);
+    } finally {
+      // After an action, the caller updates entries or holds. A run in between would revert the
+      // action.
+      if (!(request instanceof Request.Act || request instanceof Request.Undo)) {
+        endTurn();
+      }
+    }
+  }
+
+  private void endTurn() {
+    if (kept != null) {
+      kept.close();
+      kept = null;
+    }
   }
 
   /**
@@ -217,6 +238,7 @@ public final class ClusterManager implements AutoCloseable {
    * run.
    */
   public void settle(ApplyClient client) throws InterruptedException {
+    endTurn();
     applier().settle(client);
   }
 
@@ -243,7 +265,7 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if the client stops waiting
    */
   public Store.Held awaitTurn(String purpose, ApplyClient client) throws InterruptedException {
-    return Turn.await(context(), client, purpose, false);
+    return Turn.awaitIdleCluster(context(), client, purpose);
   }
 
   /**
@@ -424,6 +446,8 @@ public final class ClusterManager implements AutoCloseable {
 
   @Override
   public void close() {
-    connection.close();
+    try (connection) {
+      endTurn();
+    }
   }
 }

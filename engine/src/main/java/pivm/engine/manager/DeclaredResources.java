@@ -41,6 +41,13 @@ public final class DeclaredResources {
     earlier = other.read();
   }
 
+  /** Reads the manifests again at their next use, because another run may have edited them. */
+  synchronized void forget() {
+    earlier = read();
+    known.clear();
+    relations = null;
+  }
+
   private synchronized Map<ResourceKind<?>, ManifestFile.Declared<?>> read() {
     return Map.copyOf(known);
   }

@@ -110,10 +110,16 @@ public final class PlanApprovals {
 
   /**
    * Does the part of {@link #approve(PreparedPlan, List)} that remains if a stored plan keeps the
-   * approvals to itself: earlier answers are replaced, and the manifests' permissions are approved.
+   * approvals to itself: earlier declines are replaced, and the manifests' permissions are
+   * approved.
    */
   public void approveReserved(PreparedPlan shown, Actor person) {
-    store.withdraw(questions(shown.planned()));
+    List<Answer> declines = store.declines();
+    store.withdraw(
+        questions(shown.planned()).stream()
+            .filter(
+                one -> declines.stream().anyMatch(decline -> decline.question().sameQuestion(one)))
+            .toList());
     approvePermissions(shown.planned(), person);
   }
 

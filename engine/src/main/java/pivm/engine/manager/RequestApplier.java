@@ -1,5 +1,7 @@
 package pivm.engine.manager;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -38,75 +40,87 @@ record RequestApplier(
     AssistantGate gate,
     boolean hasTurn) {
 
+  /** A plan that a person has looked at for longer is made again before it runs. */
+  private static final Duration FRESH = Duration.ofSeconds(10);
+
   /** Plans a request, using the answers that are valid at the time of planning. */
   interface Planner {
     PreparedPlan plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
   }
 
-  ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
+  /**
+   * @param turn the result of {@link #turn}, which the caller closes
+   */
+  ApplyOutcome apply(Request request, List<String> ids, ApplyClient client, Turn turn)
       throws InterruptedException {
     gate.enter();
-    if (request.urgent()) {
-      return urgently(request, client);
+    try {
+      return request.urgent()
+          ? urgently(request, client, turn)
+          : inOrder(request, ids, client, turn);
+    } finally {
+      gate.leave(turn.hasStarted());
     }
+  }
+
+  private ApplyOutcome inOrder(Request request, List<String> ids, ApplyClient client, Turn turn)
+      throws InterruptedException {
     var answers =
         new PlanApprovals(parts.context(), workspace, answerStore, ids, client.backsUpFirst());
-    try (Turn turn = turn(request, client)) {
-      Decided decided = decided(request, client, turn, answers);
-      PreparedPlan prepared = decided.plan();
-      if (!(decided.decision() instanceof PlanDecision.Run decision)) {
-        return new ApplyOutcome(prepared, null, null);
+    Decided decided = decided(request, client, turn, answers);
+    PreparedPlan prepared = decided.plan();
+    if (!(decided.decision() instanceof PlanDecision.Run decision)) {
+      return new ApplyOutcome(prepared, null, null);
+    }
+    PreparedPlan approved = answered(prepared, decision, answers);
+    gate.begin(approved);
+    var edits = new ManifestEdits(workspace, parts.context().store());
+    if (approved.planned().plan().steps().isEmpty()) {
+      if (request.isRepeatable()) {
+        remember(approved.planned(), approved.planned());
       }
-      PreparedPlan approved = answered(prepared, decision, answers);
-      gate.begin(approved);
-      var edits = new ManifestEdits(workspace, parts.context().store());
-      if (approved.planned().plan().steps().isEmpty()) {
-        if (request.isRepeatable()) {
-          remember(approved.planned(), approved.planned());
-        }
-        edits.follow(approved, null);
-        gate.end(approved, null);
-        if (request instanceof Request.Resume(int vmid)) {
-          parts.unfinishedRestores().forget(vmid);
-        }
+      edits.follow(approved, null);
+      gate.end(approved, null);
+      if (request instanceof Request.Resume(int vmid)) {
+        parts.unfinishedRestores().forget(vmid);
+      }
 
-        switchedBack(prepared, approved).after(request, null);
-        return new ApplyOutcome(approved, null, null);
-      }
-      if (request instanceof Request.Undo) {
-        new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
-      }
-      var unfinished = new UnfinishedRuns(parts.context().store());
-      String plan = approved.planned().plan().id();
-      unfinished.begin(approved, workspace, parts.context().time().now());
-      rollback().before(approved);
-      Integer replaced = parts.unfinishedRestores().begin(approved);
-      RunResult result = run(turn, approved, answers);
-      PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
-      if (again != null) {
-        workspace.remark(
-            "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
-        approved = again;
-        replaced = parts.unfinishedRestores().begin(again);
-        result = run(turn, again, unanswered());
-      }
-      if (replaced != null) {
-        parts.unfinishedRestores().end(replaced, approved, result);
-      }
-      if (result.succeeded()) {
-        unfinished.end(plan);
-      }
-      gate.end(approved, result);
-      try {
-        edits.follow(approved, result);
-        switchedBack(prepared, approved).after(request, result);
-        rollback().after(back -> run(turn, back, unanswered()));
-        @Nullable PlanningResult left = left(approved, answers);
+      switchedBack(prepared, approved).after(request, null);
+      return new ApplyOutcome(approved, null, null);
+    }
+    if (request instanceof Request.Undo) {
+      new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
+    }
+    var unfinished = new UnfinishedRuns(parts.context().store());
+    String plan = approved.planned().plan().id();
+    unfinished.begin(approved, workspace, parts.context().time().now());
+    rollback().before(approved);
+    Integer replaced = parts.unfinishedRestores().begin(approved);
+    RunResult result = run(turn, approved, answers);
+    PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
+    if (again != null) {
+      workspace.remark(
+          "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
+      approved = again;
+      replaced = parts.unfinishedRestores().begin(again);
+      result = run(turn, again, unanswered());
+    }
+    if (replaced != null) {
+      parts.unfinishedRestores().end(replaced, approved, result);
+    }
+    if (result.succeeded()) {
+      unfinished.end(plan);
+    }
+    gate.end(approved, result);
+    try {
+      edits.follow(approved, result);
+      switchedBack(prepared, approved).after(request, result);
+      rollback().after(back -> run(turn, back, unanswered()));
+      @Nullable PlanningResult left = left(approved, answers);
 
-        return new ApplyOutcome(approved, result, left);
-      } catch (PivmException failure) {
-        throw afterChanges(failure, result);
-      }
+      return new ApplyOutcome(approved, result, left);
+    } catch (PivmException failure) {
+      throw afterChanges(failure, result);
     }
   }
 
@@ -124,6 +138,7 @@ record RequestApplier(
     if (store.holder() != null || isUnsettled(store)) {
       settled(turn, client);
       runs = store.journals();
+      declared.forget();
     }
     PreparedPlan prepared = planned(request, answers);
     while (true) {
@@ -132,7 +147,10 @@ record RequestApplier(
       if (client.asksPerson()) {
         turn.close();
       }
+      Instant shown = parts.context().time().now();
       PlanDecision decision = client.decide(prepared);
+      // A run on another machine leaves no journal here.
+      boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));
       if (!(decision instanceof PlanDecision.Run run)
           || prepared.planned().plan().steps().isEmpty()) {
         return new Decided(prepared, decision);
@@ -142,10 +160,11 @@ record RequestApplier(
       if (overtaken) {
         settled(turn, client);
       }
-      if (!turn.lockCluster() && !overtaken) {
+      if (!turn.lockCluster() && !overtaken && !aged) {
         return new Decided(prepared, decision);
       }
       runs = store.journals();
+      declared.forget();
       PreparedPlan again = planned(request, answers);
       PlanDecision.Run renewed = run.renewed(prepared.planned(), again.planned());
       if (renewed != null) {
@@ -201,7 +220,8 @@ record RequestApplier(
    * Doesn't complete interrupted runs or check their guests' health, since both can take a long
    * time. The next run does both.
    */
-  private ApplyOutcome urgently(Request request, ApplyClient client) throws InterruptedException {
+  private ApplyOutcome urgently(Request request, ApplyClient client, Turn turn)
+      throws InterruptedException {
     var answers =
         new PlanApprovals(
             parts.context(request),
@@ -209,22 +229,20 @@ record RequestApplier(
             new AnswerStore(parts.context(request).store(), gate.approvals()),
             List.of(),
             false);
-    try (Turn turn = turn(request, client)) {
-      turn.take();
-      PreparedPlan prepared = planning.plan(request, () -> answers);
-      admit(prepared, client);
-      if (!(client.decide(prepared) instanceof PlanDecision.Run)) {
-        return new ApplyOutcome(prepared, null, null);
-      }
-      // A power cut can't wait for records that only concern assistants.
-      boolean assistant = parts.context().actor() instanceof Actor.Assistant;
-      if (assistant) {
-        gate.begin(prepared);
-      }
-      RunResult result = run(turn, prepared, answers);
-      gate.end(prepared, result);
-      return new ApplyOutcome(prepared, result, null);
+    turn.take();
+    PreparedPlan prepared = planning.plan(request, () -> answers);
+    admit(prepared, client);
+    if (!(client.decide(prepared) instanceof PlanDecision.Run)) {
+      return new ApplyOutcome(prepared, null, null);
     }
+    // A power cut can't wait for records that only concern assistants.
+    boolean assistant = parts.context().actor() instanceof Actor.Assistant;
+    if (assistant) {
+      gate.begin(prepared);
+    }
+    RunResult result = run(turn, prepared, answers);
+    gate.end(prepared, result);
+    return new ApplyOutcome(prepared, result, null);
   }
 
   private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan approved) {
@@ -284,7 +302,7 @@ record RequestApplier(
     return turn.run(approved, answers, CausingCommit.of(approved));
   }
 
-  private Turn turn(Request request, ApplyClient client) {
+  Turn turn(Request request, ApplyClient client) {
     return new Turn(
         parts.context(request).withLimits(parts.limits(request, declared)),
         client,

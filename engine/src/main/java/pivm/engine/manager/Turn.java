@@ -35,6 +35,7 @@ final class Turn implements AutoCloseable {
   private final AssistantGate gate;
   private final boolean given;
   private @Nullable PlanApplier applier;
+  private volatile boolean started;
 
   /** The cluster's lock, if it was acquired for a run that hasn't begun yet. */
   private ClusterLock.@Nullable Held ahead;
@@ -105,6 +106,31 @@ final class Turn implements AutoCloseable {
     }
   }
 
+  /** Like {@link #await}, but also waits until no manager on another machine is at work. */
+  static Store.Held awaitIdleCluster(PipelineContext context, ApplyClient client, String purpose)
+      throws InterruptedException {
+    Store.Held lock = await(context, client, purpose, false);
+    try (var wait = new Wait(client, context.time())) {
+      for (String other = context.clusterLock().holder();
+          other != null;
+          other = context.clusterLock().holder()) {
+        if (!wait.goOn("for " + other + " to finish changing this cluster")) {
+          throw refusal(other + " is changing this cluster.", null);
+        }
+        context.time().sleep(Duration.ofSeconds(5));
+      }
+      return lock;
+    } catch (InterruptedException | RuntimeException failed) {
+      lock.close();
+      throw failed;
+    }
+  }
+
+  /** True once a step may have been sent. */
+  boolean hasStarted() {
+    return started;
+  }
+
   /**
    * Takes the turn, and waits for managers on other machines.
    *
@@ -163,7 +189,12 @@ final class Turn implements AutoCloseable {
           held.run(
               approved.planned(),
               stop,
-              listener::on,
+              event -> {
+                if (event instanceof RunEvent.StepStarted) {
+                  started = true;
+                }
+                listener.on(event);
+              },
               planned -> {
                 answers.use(planned);
                 return approved.renewal().renew(planned);
@@ -172,6 +203,10 @@ final class Turn implements AutoCloseable {
       answers.ended(result);
       approved.renewal().ended(result);
       return result;
+    } finally {
+      if (!started) {
+        answers.ended(new RunResult("", List.of(), true, false));
+      }
     }
   }
 

@@ -129,7 +129,8 @@ public final class OthersText {
         value,
         "",
         (member, text) ->
-            isIn(text) || (isField(member) && !text.isBlank() && !OWN.matcher(text).matches())
+            (isIn(text) && !member.equals("branch"))
+                    || (isField(member) && !text.isBlank() && !OWN.matcher(text).matches())
                 ? text.lines().map(line -> MARK + line).collect(Collectors.joining("\n"))
                 : text);
   }

@@ -26,6 +26,7 @@ public final class NodeStore implements Store {
   private static final Set<String> SHARED =
       Set.of(
           "assistant",
+          "assistant-edits",
           "consents",
           "declared",
           "gitops",

@@ -10,7 +10,6 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.assistant.HourlyCount;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderForm;
@@ -33,9 +32,6 @@ import pivm.proxmox.TimeSource;
 public record GitPlanRecords(
     Workspace settings, PlanRecords records, ManagerCaller caller, TimeSource time) {
   private static final int DIGITS = 6;
-
-  /** A person has to review each proposal, and they all stay in the repository. */
-  private static final int MOST_AN_HOUR = 20;
 
   /**
    * A request that was proposed.
@@ -65,13 +61,6 @@ public record GitPlanRecords(
       throw new PivmException(ExitCode.NOT_PERMITTED, List.of(outside), null);
     }
     Instant now = time.now();
-    if (!HourlyCount.proposals(records.store()).add(MOST_AN_HOUR, now)) {
-      throw new PivmException(
-          ExitCode.NOT_PERMITTED,
-          List.of(
-              "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals."),
-          null);
-    }
     Proposals.SentProposal sentProposal = proposals.send(draft);
     String id = TextDigest.of(OrderForm.text(order) + "\n" + draft.commit().id(), DIGITS);
     PlanRecord plan = PlanRecord.of(id, asked, List.of(order), settings, caller.actor(), "", now);

@@ -15,6 +15,7 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.GitKeys;
@@ -132,11 +133,7 @@ public final class GitProposals implements Proposals {
       String message = PrintableText.line(title) + "\n\nRequested-by: " + requester + "\n";
       Commit commit = OutgoingCommits.commit(preview.mirror(), head, files, message, time.now());
       return new Draft(
-          head,
-          commit,
-          requester,
-          preview.mirror().difference(head, commit),
-          plan(preview, head, commit));
+          head, commit, by, preview.mirror().difference(head, commit), plan(preview, head, commit));
     });
   }
 
@@ -214,12 +211,18 @@ public final class GitProposals implements Proposals {
     return use(preview -> {
       ProposalDelivery delivery = ProposalDelivery.of(preview);
       delivery.check(draft.base());
-      preview.repository().proposed().note(preview.mirror(), draft.commit(), draft.by());
+      if (draft.by() instanceof Actor.Assistant) {
+        try (ClusterManager manager = ClusterManager.open(settings, caller(draft.base()))) {
+          AssistantGate.propose(manager.context().store(), draft.planned(), time.now());
+        }
+      }
+      String requester = PrintableText.line(draft.by().label());
+      preview.repository().proposed().note(preview.mirror(), draft.commit(), requester);
       return delivery.send(
           draft.commit(),
           branch(draft.commit()),
           "Proposed by PIVM at the request of "
-              + draft.by()
+              + requester
               + ". It will be applied once it is merged.");
     });
   }

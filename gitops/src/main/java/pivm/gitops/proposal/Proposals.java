@@ -28,7 +28,7 @@ public interface Proposals {
    *     only a comment was edited
    */
   record Draft(
-      Commit base, Commit commit, String by, List<String> lines, @Nullable PlanningResult planned) {
+      Commit base, Commit commit, Actor by, List<String> lines, @Nullable PlanningResult planned) {
     public Draft {
       lines = List.copyOf(lines);
     }

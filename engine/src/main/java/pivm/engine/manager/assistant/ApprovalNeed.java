@@ -91,8 +91,11 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
 
   private static final Pattern PLANNED_FIELD_OF_NEW =
       Pattern.compile(
-          PLANNED_FIELD.pattern()
-              + "|hostname|name|template|image|net0(\\..*)?|ipconfig0|rootfs|scsi0|ide2|scsihw|boot|ostype|unprivileged|agent|serial0|vga");
+          "("
+              + PLANNED_FIELD.pattern()
+              + "|hostname|name|template|image|net0(\\.\\w+)?|ipconfig0|scsihw|boot|ostype|agent)=.*"
+              + "|(rootfs|scsi0)=[\\w.-]+:\\d+([,.].*)?|ide2=[\\w.-]+:cloudinit|unprivileged=1|features=nesting=1|serial0=socket|vga=serial0",
+          Pattern.DOTALL);
 
   /** The total size of new disks, in GiB, that a plan may create without approval. */
   private static final int MOST_DISK = 100;
@@ -342,10 +345,11 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
         if (field.effect() == ChangeEffect.REPORTED || change.action() == ChangeAction.PENDING) {
           continue;
         }
-        boolean nesting =
-            fresh && field.path().equals("features") && "nesting=1".equals(field.to());
-        if (!nesting
-            && !(fresh ? PLANNED_FIELD_OF_NEW : PLANNED_FIELD).matcher(field.path()).matches()) {
+        Matcher usual =
+            fresh
+                ? PLANNED_FIELD_OF_NEW.matcher(field.path() + "=" + field.to())
+                : PLANNED_FIELD.matcher(field.path());
+        if (!usual.matches()) {
           return field.path();
         }
         Matcher size = SIZE.matcher("storage=" + field.to());

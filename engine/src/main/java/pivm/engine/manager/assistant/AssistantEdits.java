@@ -1,8 +1,12 @@
 package pivm.engine.manager.assistant;
 
 import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.rails.Actor;
@@ -13,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * The guest entries that assistants have edited with PIVM's commands, and that haven't been applied
- * since. An entry stops counting when somebody else edits it.
+ * since. An edit stops counting when somebody gives its fields other values.
  */
 public record AssistantEdits(Store store) {
 
@@ -21,28 +25,59 @@ public record AssistantEdits(Store store) {
 
   /**
    * @param entry see {@link Hold#entry}
+   * @param fields the hashes of the values that the assistant has set
    */
-  private record Edited(String by, String entry) {}
+  private record Edited(String by, String entry, Map<String, String> fields) {}
 
   /** Records the entries that differ between two versions of the manifests. */
   public void note(Actor by, DesiredState before, DesiredState after) {
     for (DesiredGuest guest : after.guests()) {
       DesiredGuest was = before.guest(guest.vmid());
       if (was == null || !Hold.entry(was).equals(Hold.entry(guest))) {
-        Json edited = RecordCodec.COMMON.write(new Edited(by.label(), Hold.entry(guest)));
-        store.change(DOCUMENT, all -> all.asObject().with(Integer.toString(guest.vmid()), edited));
+        Map<String, String> fields = values(guest);
+        fields.entrySet().removeAll(was == null ? Set.of() : values(was).entrySet());
+        if (was != null) {
+          values(was).keySet().stream()
+              .filter(path -> !values(guest).containsKey(path))
+              .forEach(path -> fields.put(path, ""));
+        }
+        String vmid = Integer.toString(guest.vmid());
+        store.change(
+            DOCUMENT,
+            all -> {
+              RecordCodec.COMMON
+                  .map(String.class, all.asObject().get(vmid).asObject().get("fields"))
+                  .forEach(fields::putIfAbsent);
+              return all.asObject()
+                  .with(
+                      vmid,
+                      RecordCodec.COMMON.write(new Edited(by.label(), Hold.entry(guest), fields)));
+            });
       }
     }
   }
 
-  /** Returns the assistant behind each entry that is still as the assistant left it. */
+  private static Map<String, String> values(DesiredGuest guest) {
+    var values = new TreeMap<>(GuestValues.declared(guest));
+    values.replaceAll((_, value) -> TextDigest.of(value, 6));
+    return values;
+  }
+
+  private static boolean stands(Edited edited, DesiredGuest guest) {
+    Map<String, String> now = values(guest);
+    return Hold.entry(guest).equals(edited.entry())
+        || edited.fields().entrySet().stream()
+            .anyMatch(field -> field.getValue().equals(now.getOrDefault(field.getKey(), "")));
+  }
+
+  /** Returns the assistant behind each entry that still has one of its edits. */
   SortedMap<Integer, Actor> open(DesiredState declared) {
     var open = new TreeMap<Integer, Actor>();
     RecordCodec.COMMON
         .map(Edited.class, store.read(DOCUMENT))
         .forEach((vmid, edited) -> {
           DesiredGuest guest = declared.guest(Integer.parseInt(vmid));
-          if (guest != null && Hold.entry(guest).equals(edited.entry())) {
+          if (guest != null && stands(edited, guest)) {
             open.put(guest.vmid(), Actor.parse(edited.by()));
           }
         });

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.Request;
@@ -20,7 +23,9 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.follow.StopSignal;
@@ -36,6 +41,9 @@ import pivm.engine.workspace.Workspace;
 public final class AssistantGate {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** A person has to review each proposal, and they all stay in the repository. */
+  private static final int PROPOSALS_AN_HOUR = 20;
 
   private final PipelineContext context;
   private final Workspace workspace;
@@ -66,6 +74,25 @@ public final class AssistantGate {
     ApprovalNeed need = ApprovalNeed.ofAnyChange(AssistantPolicy.of(store));
     if (need != null) {
       throw refusal(need, "");
+    }
+  }
+
+  /**
+   * Counts an assistant's proposal for a git repository.
+   *
+   * @param planned the plan after a merge; null if only manifests change
+   * @throws PivmException if the proposal exceeds the assistants' limits
+   */
+  public static void propose(Store store, @Nullable PlanningResult planned, Instant now) {
+    Order order = Order.of(Request.Reconcile.of(ResourceKinds.GUESTS));
+    String outside = ApprovalNeed.outside(AssistantPolicy.of(store), order, planned);
+    if (outside != null) {
+      throw new PivmException(ExitCode.NOT_PERMITTED, outside);
+    }
+    if (!HourlyCount.proposals(store).add(PROPOSALS_AN_HOUR, now)) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals.");
     }
   }
 
@@ -144,7 +171,10 @@ public final class AssistantGate {
       return null;
     }
     PlanRecord plan = record(prepared, context.actor());
-    ApprovalNeed need = need(prepared, plan);
+    String lost =
+        UserRights.lost(
+            plan, rights -> rights.against(prepared), context.proxmox(), context.time().now());
+    ApprovalNeed need = lost == null ? need(prepared, plan) : new ApprovalNeed(Needs.PERSON, lost);
     if (need.needs() == Needs.PERSON) {
       if (plan.approved()) {
         records.expire(plan, need.why());
@@ -218,22 +248,15 @@ public final class AssistantGate {
       return;
     }
     if (isAssistant() && !stored) {
-      PlanRecord plan = records.current(records.keep(record(approved, context.actor())));
+      PlanRecord found = record(approved, context.actor());
+      PlanRecord plan =
+          found.approved() ? found : records.current(records.keep(found.tracked(Needs.NOTHING)));
       if (!begin(records, plan, plan.progress().grants(), context.time().now())) {
         throw new PivmException(
             ExitCode.UNCONFIRMED,
             "Nothing was changed: the plan has just been withdrawn or started.");
       }
       begun = plan;
-    }
-    List<PlanRecord> waiting = approved().toList();
-    if (!waiting.isEmpty()) {
-      // Otherwise the assistant could do the same again later, on an approval that was meant for
-      // once.
-      PlanEffect effect = PlanEffect.of(approved, PlanEffect.Depth.STEPS);
-      waiting.stream()
-          .filter(plan -> effect.beyond(granted(plan)).size() < effect.objects().size())
-          .forEach(plan -> records.expire(plan, "Another run has made its changes."));
     }
   }
 
@@ -251,19 +274,47 @@ public final class AssistantGate {
    * @param result null if only manifests were changed
    */
   public void end(PreparedPlan approved, @Nullable RunResult result) {
-    if (begun != null) {
+    if (begun != null
+        && (result == null
+            || result.steps().stream().anyMatch(step -> step.status() != StepStatus.CANCELLED))) {
       boolean done = result == null || result.succeeded();
       records.end(
           begun,
           done ? State.DONE : State.FAILED,
           result == null ? "" : result.run(),
           "It was run in the assistant's shell.");
+      begun = null;
     }
-    if (approved.request() instanceof Request.Reconcile && result != null) {
-      new AssistantEdits(context.store())
-          .forget(
-              new ApplyOutcome(approved, result, null)
-                  .wellDone(PreparedPlan.guests(approved.planned())));
+    if (result == null || approved.request().urgent()) {
+      return;
+    }
+    SortedSet<Integer> guests =
+        new ApplyOutcome(approved, result, null).wellDone(PreparedPlan.guests(approved.planned()));
+    if (approved.request() instanceof Request.Reconcile all && all.fields() == null) {
+      new AssistantEdits(context.store()).forget(guests);
+    }
+    // Otherwise an assistant could do the same again later, on an approval that was meant for once.
+    for (PlanRecord waiting : approved().toList()) {
+      PlanEffect effect = PlanEffect.of(approved, PlanEffect.Depth.STEPS);
+      var done = new TreeSet<>(effect.objects().keySet());
+      done.removeAll(effect.beyond(granted(waiting)));
+      done.removeIf(object ->
+          object.matches("\\d+") ? !guests.contains(Integer.valueOf(object)) : !result.succeeded());
+      if (!done.isEmpty()) {
+        records.narrow(waiting, done);
+      }
+    }
+  }
+
+  /**
+   * Ends a plan whose run has no result.
+   *
+   * @param started false if no step was sent, so that the approval is unused
+   */
+  public void leave(boolean started) {
+    if (begun != null) {
+      records.end(
+          begun, started ? State.FAILED : State.OPEN, "", started ? "It ended with an error." : "");
     }
   }
 

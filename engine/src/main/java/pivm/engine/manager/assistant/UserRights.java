@@ -2,6 +2,7 @@ package pivm.engine.manager.assistant;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
@@ -38,6 +39,11 @@ public record UserRights(String user, AccessRights rights) {
    */
   public static @Nullable String lost(
       PlanRecord planRecord, PlanDraft draft, Proxmox proxmox, Instant now) {
+    return lost(planRecord, rights -> rights.against(draft), proxmox, now);
+  }
+
+  static @Nullable String lost(
+      PlanRecord planRecord, Function<UserRights, String> check, Proxmox proxmox, Instant now) {
     if (!planRecord.approver().contains("@")) {
       return null;
     }
@@ -45,7 +51,7 @@ public record UserRights(String user, AccessRights rights) {
     if (rights == null) {
       return planRecord.approver() + " approved the plan, but can no longer log in.";
     }
-    String against = new UserRights(planRecord.approver(), rights).against(draft);
+    String against = check.apply(new UserRights(planRecord.approver(), rights));
     return against.isEmpty() ? null : against;
   }
 
@@ -73,9 +79,10 @@ public record UserRights(String user, AccessRights rights) {
     }
     String declared = declaring(draft.order());
     PreparedPlan prepared = draft.prepared();
-    if (!declared.isEmpty() || prepared == null) {
-      return declared;
-    }
+    return !declared.isEmpty() || prepared == null ? declared : against(prepared);
+  }
+
+  String against(PreparedPlan prepared) {
     List<String> steps = prepared.planned().plan().steps().stream().map(Step::id).toList();
     return PermissionCheck.of(prepared.planned().request(), rights).against(user, steps);
   }

@@ -162,7 +162,7 @@ public final class OrderDraft implements AutoCloseable {
     return prepared.planned().reviewed().openConfirmations().stream()
         .filter(question ->
             question.isAboutWholePlan()
-                ? askedAboutAll || adapts()
+                ? !grant.effect().objects().isEmpty() && (askedAboutAll || adapts())
                 : adapts()
                     && order.is(Action.Trait.SWITCHES_POWER)
                     && !question.takesName()

@@ -229,7 +229,7 @@ public final class PlanDraft implements AutoCloseable {
 
   private boolean hasId(PlanRecord plan) {
     if (plan.asked().request() != null) {
-      return prepared().getFirst().planned().plan().id().equals(plan.id());
+      return plan.trackedId(prepared().getFirst().planned().plan().id()).equals(plan.id());
     }
     return plan.earlier().isEmpty()
         ? id(plan.user()).equals(plan.id())

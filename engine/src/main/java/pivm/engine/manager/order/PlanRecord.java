@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.workspace.Workspace;
@@ -170,6 +171,28 @@ public record PlanRecord(
         options,
         "",
         Progress.open(needs));
+  }
+
+  /**
+   * Returns a command's plan as one of this requester alone, which others who show the same plan
+   * don't share.
+   */
+  public PlanRecord tracked(Needs needs) {
+    return new PlanRecord(
+        trackedId(id),
+        asked,
+        orders,
+        by,
+        user,
+        at,
+        directory,
+        options,
+        earlier,
+        Progress.open(needs));
+  }
+
+  String trackedId(String plan) {
+    return TextDigest.of(plan + "\n" + by, 6);
   }
 
   public PlanRecord with(Progress other) {

@@ -2,6 +2,7 @@ package pivm.engine.manager.order;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,7 +59,14 @@ public record PlanRecords(Store store) {
           boolean known = false;
           for (Json.Obj form : before.objects()) {
             boolean same = form.text("id", "").equals(plan.id());
-            if (!isExpired(form, plan.at()) && (!same || isOpen(form))) {
+            // Whoever approves a plan that a timer asked about doesn't mean an assistant that has
+            // looked at it.
+            boolean stays =
+                isOpen(form)
+                    || (plan.isOnlyShown()
+                        && plan.actor() instanceof Actor.Assistant
+                        && !(Actor.parse(form.text("by", "")) instanceof Actor.Assistant));
+            if (!isExpired(form, plan.at()) && (!same || stays)) {
               known |= same;
               plans.add(form);
             }
@@ -83,7 +91,7 @@ public record PlanRecords(Store store) {
 
   /** Stores a command's plan as one that waits for a person. */
   public PlanRecord ask(PlanRecord shown) {
-    return keep(shown.with(Progress.open(PlanRecord.Needs.PERSON)));
+    return keep(shown.tracked(PlanRecord.Needs.PERSON));
   }
 
   private static boolean isOpen(Json.Obj form) {
@@ -203,6 +211,22 @@ public record PlanRecords(Store store) {
   /** Records which kind of approval a plan needed when it was last checked. */
   public void recordNeeds(PlanRecord plan, PlanRecord.Needs needs) {
     changeOpen(plan, _ -> true, now -> now.needing(needs));
+  }
+
+  /** Takes objects out of the approval of a command's plan, because their work is done. */
+  public void narrow(PlanRecord plan, Collection<String> done) {
+    changeOpen(
+        plan,
+        PlanRecord::approved,
+        now -> {
+          Grant grant = now.grants().getFirst();
+          var left = new TreeMap<>(grant.effect().objects());
+          left.keySet().removeAll(done);
+          return left.isEmpty()
+              ? now.to(State.STALE, "", "Another run has made its changes.")
+              : now.approvedBy(
+                  now.approver(), List.of(new Grant(new PlanEffect(left), grant.answers())));
+        });
   }
 
   /** Withdraws an approval; the plan then needs a person's approval again. */

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -36,6 +37,7 @@ public final class PlanRun {
   private final PlanRecords records;
   private final RunObserver observer;
   private volatile WatchedRun watched;
+  private volatile @Nullable String failure;
 
   /**
    * @param manager only provides the workspace and the store
@@ -45,6 +47,11 @@ public final class PlanRun {
     this.records = new PlanRecords(manager.context().store());
     this.observer = observer;
     this.watched = new WatchedRun(observer);
+  }
+
+  /** Returns the error that kept an order from starting; its plan is still open then. */
+  @Nullable String failure() {
+    return failure;
   }
 
   /** Follows the order that is waiting or running. */
@@ -88,8 +95,11 @@ public final class PlanRun {
 
   private boolean runOrder(PlanRecord plan) throws InterruptedException {
     String missed = plan.isScheduled() ? ScheduledPlans.missed(manager, plan, now()) : null;
-if (missed != null) { return records.expire(plan, missed); }
-PlanDraft draft; try {
+    if (missed != null) {
+      return records.expire(plan, missed);
+    }
+    PlanDraft draft;
+    try {
       draft = PlanDraft.of(manager, plan);
     } catch (PivmException impossible) {
       if (impossible.exit() == ExitCode.UNREACHABLE) {
@@ -129,6 +139,10 @@ PlanDraft draft; try {
     } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
       String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
       words = RunWords.failed(why, watched);
+      if (words.run().isEmpty()) {
+        failure = why;
+        words = new RunWords(State.OPEN, "", "", true);
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       words = RunWords.failed("it was interrupted.", watched);

@@ -44,6 +44,7 @@ public final class PlanRuns implements AutoCloseable {
             .unstarted(() -> {
               try (manager) {
                 run.run(plan);
+                failures.compute(plan.id(), (_, _) -> run.failure());
               } catch (PivmException | ProxmoxException | UncheckedIOException failed) {
                 failures.put(plan.id(), String.valueOf(failed.getMessage()));
               } catch (InterruptedException interrupted) {

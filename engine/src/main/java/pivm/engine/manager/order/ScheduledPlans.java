@@ -73,7 +73,11 @@ public record ScheduledPlans(Store store) {
    * pivm-scheduled}, and only report those that were missed.
    */
   public static boolean isForAnyProcess(ClusterManager manager, PlanRecord plan, Instant now) {
-    return pageRuns(manager.workspace(), plan.order()) || missed(manager, plan, now) != null;
+    return plan.orders().stream()
+            .skip(plan.progress().done())
+            .filter(order -> !order.startOr(now).isAfter(now))
+            .allMatch(order -> pageRuns(manager.workspace(), order))
+        || missed(manager, plan, now) != null;
   }
 
   private static boolean pageRuns(Workspace workspace, Order order) {
@@ -82,6 +86,11 @@ public record ScheduledPlans(Store store) {
 
   /** Says why it is too late for a plan; null if it isn't. */
   static @Nullable String missed(ClusterManager manager, PlanRecord plan, Instant now) {
+    int done = plan.progress().done();
+    if (done > 0 && Objects.equals(plan.orders().get(done - 1).start(), plan.order().start())) {
+      // The plan has started in time, and goes on however long its earlier orders took.
+      return null;
+    }
     if (plan.order().request() instanceof Request.Maintenance node && node.window()) {
       RailPolicy.MaintenanceWindow window = manager.context().policy().maintenanceWindow();
       return window != null && now.isBefore(start(plan).plus(window.duration()))
@@ -192,8 +201,13 @@ public record ScheduledPlans(Store store) {
     var records = new PlanRecords(store);
     TimeSource time = manager.context().time();
     String missed = missed(manager, plan, time.now());
-    boolean handled =
-        missed == null ? new PlanRun(manager, observer).run(plan) : records.expire(plan, missed);
+    var run = new PlanRun(manager, observer);
+    boolean handled = missed == null ? run.run(plan) : records.expire(plan, missed);
+    if (run.failure() != null) {
+      manager
+          .workspace()
+          .remark("warning: plan " + plan.id() + " can't start yet: " + run.failure());
+    }
     PlanRecord ended = records.current(plan);
     if (handled
         && ended.state() != PlanRecord.State.RUNNING
@@ -249,7 +263,7 @@ public record ScheduledPlans(Store store) {
         (done
                 ? "Done: "
                 : ended.state() == PlanRecord.State.STALE
-                    ? "Not started: "
+                    ? (ended.progress().done() == 0 ? "Not started: " : "Only partly done: ")
                     : "Failed, and may be partly done: ")
             + ended.words(),
         ended.resultText().lines().toList(),

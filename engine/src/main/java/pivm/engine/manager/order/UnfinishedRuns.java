@@ -3,7 +3,6 @@ package pivm.engine.manager.order;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +60,22 @@ public record UnfinishedRuns(Store store) {
       Json.Obj request,
       List<Address> objects,
       Path directory,
-      Map<String, String> options) {}
+      Map<String, String> options) {
+
+    /** Only work on guests can be finished in part. */
+    private Begun without(Set<Address> others) {
+      boolean whole = objects.stream().anyMatch(one -> !one.isGuest() && others.contains(one));
+      List<Address> left = objects.stream().filter(one -> !whole && !others.contains(one)).toList();
+      return new Begun(plan, at, request, left, directory, options);
+    }
+
+    private SortedSet<Integer> guests() {
+      return objects.stream()
+          .filter(Address::isGuest)
+          .map(Address::vmid)
+          .collect(Collectors.toCollection(TreeSet::new));
+    }
+  }
 
   private List<Begun> all() {
     return RecordCodec.COMMON.list(Begun.class, store.read(DOCUMENT));
@@ -73,7 +87,7 @@ public record UnfinishedRuns(Store store) {
         all -> RecordCodec.COMMON.json(change.apply(RecordCodec.COMMON.list(Begun.class, all))));
   }
 
-  /** Records a run. It supersedes earlier ones that act on the same objects. */
+  /** Records a run. Earlier runs no longer have to finish their work on its objects. */
   public void begin(PreparedPlan approved, Workspace workspace, Instant now) {
     List<Address> objects =
         approved.planned().reviewed().runnable().stream()
@@ -85,7 +99,8 @@ public record UnfinishedRuns(Store store) {
     options.keySet().retainAll(Workspace.MANIFESTS);
     change(before -> {
       var all = new ArrayList<>(before);
-      all.removeIf(one -> !Collections.disjoint(one.objects(), new HashSet<>(objects)));
+      all.replaceAll(one -> one.without(new HashSet<>(objects)));
+      all.removeIf(one -> one.objects().isEmpty());
       if (rest != null && !objects.isEmpty()) {
         all.add(
             new Begun(
@@ -227,8 +242,18 @@ public record UnfinishedRuns(Store store) {
     Request request = RequestForm.read(begun.request());
     Run run = run(begun);
     JournalRecord.RunStarted start = run == null ? null : run.started();
-    if (run == null || start == null || OrderRequests.only(request, new TreeSet<>()) == null) {
+    if (request instanceof Request.Reconcile all
+        && all.fields() != null
+        && !begun.objects().isEmpty()) {
+      return only(all, all.fields().withoutGuests().and(all.fields().ofGuests(begun.guests())));
+    }
+    Request onGuests = OrderRequests.only(request, begun.guests());
+    if (onGuests == null || begun.guests().isEmpty()) {
       return request;
+    }
+    if (run == null || start == null || start.steps().isEmpty()) {
+      // The run was on another node, whose journal says which guests are done.
+      return onGuests;
     }
     // An action such as a restart would be repeated for a guest that has had it.
     Set<String> done =

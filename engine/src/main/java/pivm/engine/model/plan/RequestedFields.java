@@ -139,6 +139,13 @@ public record RequestedFields(
         all, Stream.concat(commits.stream(), later.commits.stream()).toList());
   }
 
+  /** Returns the part that concerns the named kinds other than guests. */
+  public RequestedFields withoutGuests() {
+    var rest = new TreeMap<>(kinds);
+    rest.remove(ObjectKind.GUESTS.word());
+    return new RequestedFields(rest);
+  }
+
   /** Returns the part that concerns these guests. */
   public RequestedFields ofGuests(SortedSet<Integer> vmids) {
     var objects = new TreeMap<String, FieldSelection>();

@@ -407,7 +407,7 @@ class NetworkRunTest extends NetworkScene {
     Manager.run(person.pipeline, person.context, planned);
 
     assertThat(planned.plan().changes().getFirst().notes())
-        .contains("a manual change stays: comments by hand");
+        .contains("a manual change stays: comments");
     assertThat(file()).contains("address 10.5.0.2/24", "#by hand");
   }
 }

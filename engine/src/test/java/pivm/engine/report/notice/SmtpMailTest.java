@@ -124,8 +124,9 @@ sleep 60
               "RCPT TO:<mara@example.org>",
               "To: ops@example.org, mara@example.org")
           .noneMatch(line -> line.startsWith("Bcc"));
-      List<String> body =
-          server.heard.subList(server.heard.indexOf("") + 1, server.heard.indexOf("."));
+      // The server may still be reading QUIT.
+      List<String> heard = List.copyOf(server.heard);
+      List<String> body = heard.subList(heard.indexOf("") + 1, heard.indexOf("."));
       assertThat(
               new String(Base64.getDecoder().decode(String.join("", body)), StandardCharsets.UTF_8))
           .contains("web-1 ü", "Plan: https://pve-1:8007/plan");

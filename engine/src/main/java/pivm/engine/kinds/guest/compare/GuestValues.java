@@ -107,7 +107,8 @@ public final class GuestValues {
     };
   }
 
-  static Map<String, String> declared(DesiredGuest entry) {
+  /** Returns the values that an entry declares. */
+  public static Map<String, String> declared(DesiredGuest entry) {
     var values = new HashMap<String, String>();
     entry
         .settings()
