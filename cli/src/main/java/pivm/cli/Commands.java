@@ -1,6 +1,8 @@
 package pivm.cli;
 
+import java.util.ArrayList;
 import java.util.List;
+import pivm.cli.actions.ActionCommand;
 import pivm.cli.assistant.AssistantConnectCommand;
 import pivm.cli.assistant.AssistantDisconnectCommand;
 import pivm.cli.assistant.AssistantLogCommand;
@@ -27,6 +29,7 @@ import pivm.cli.nodes.PowerCommands;
 import pivm.cli.nodes.UpdateCommands;
 import pivm.cli.plan.PlanCommands;
 import pivm.cli.terminal.CommandEntry;
+import pivm.engine.model.action.Action;
 
 /** Defines the commands with their summaries and examples. */
 final class Commands {
@@ -37,15 +40,26 @@ final class Commands {
             "Plan and apply", PlanCommands.entries(new FollowedRepository())),
         new CommandCatalogue.Section("Git", GitopsCommands.entries()),
         new CommandCatalogue.Section("AI assistants", assistants()),
-        new CommandCatalogue.Section("Updates", UpdateCommands.entries()),
+        new CommandCatalogue.Section("Updates", withActions(UpdateCommands.entries(), true)),
         new CommandCatalogue.Section("Power cuts", PowerCommands.entries()),
         new CommandCatalogue.Section("Status and history", InspectionCommands.entries()),
         new CommandCatalogue.Section(
             "Manifests", ManifestCommands.entries(new FollowedRepository())),
-        new CommandCatalogue.Section("Guests", GuestCommands.entries(new FollowedRepository())),
+        new CommandCatalogue.Section(
+            "Guests", withActions(GuestCommands.entries(new FollowedRepository()), false)),
         new CommandCatalogue.Section("Node networks", NetworkCommands.entries()),
         new CommandCatalogue.Section("Images", ImageCommands.entries()),
         new CommandCatalogue.Section("Installation and testing", checking()));
+  }
+
+  /** Adds the commands of the declared actions: either those on nodes, or all others. */
+  private static List<CommandEntry> withActions(List<CommandEntry> entries, boolean onNodes) {
+    var all = new ArrayList<>(entries);
+    all.addAll(
+        ActionCommand.entries(
+            new FollowedRepository(),
+            action -> (action.target() == Action.Target.NODE) == onNodes));
+    return all;
   }
 
   private static List<CommandEntry> assistants() {

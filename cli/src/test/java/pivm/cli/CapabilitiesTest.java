@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.manager.assistant.Capabilities;
+import pivm.engine.model.action.Action;
 
 /** Each command is offered to assistants and on the page, or withheld with a reason. */
 class CapabilitiesTest {
@@ -44,7 +45,7 @@ class CapabilitiesTest {
         assertThat(names)
             .as(offer.command())
             .isNotEmpty()
-            .allMatch(name -> tools.contains('"' + name + '"'));
+            .allMatch(name -> tools.contains('"' + name + '"') || Action.ofTask(name) != null);
       }
     }
   }

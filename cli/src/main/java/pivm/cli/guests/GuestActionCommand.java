@@ -2,21 +2,17 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.SortedSet;
-import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.ActionFlow;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.ManualGuestChange;
 import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.rails.Hold;
-import pivm.gitops.proposal.GitProposals;
+import pivm.engine.model.action.Action;
 
 /**
  * Runs an action on guests, with the same safety rails as any plan. If a manifest declares the
@@ -30,10 +26,12 @@ public final class GuestActionCommand implements Command {
     GuestActionPlanner action(CommandCall call);
   }
 
+  private final Action declared;
   private final FollowedCluster followed;
   private final ActionFactory actionFactory;
 
-  GuestActionCommand(FollowedCluster followed, ActionFactory actionFactory) {
+  GuestActionCommand(Action declared, FollowedCluster followed, ActionFactory actionFactory) {
+    this.declared = declared;
     this.followed = followed;
     this.actionFactory = actionFactory;
   }
@@ -44,7 +42,7 @@ public final class GuestActionCommand implements Command {
         .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
         .value("--timeout", "SECONDS", "default " + GuestActionPlanner.SHUTDOWN_SECONDS);
     RunOptionFlags.declare(options);
-    ApplyFlow.declare(options).manifest();
+    ActionFlow.declare(declared, options);
   }
 
   static int timeout(CommandCall call) {
@@ -54,25 +52,11 @@ public final class GuestActionCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     GuestActionPlanner action = actionFactory.action(call);
-    DesiredGuest.Power power = action.power();
-    GitProposals git = power == null ? null : followed.proposals(call);
+
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
-      var flow =
-          new ApplyFlow(call, manager, new Request.Act(vmids, action).in(RunOptionFlags.of(call)));
-      ExitCode exit = flow.apply();
-      // Updates the entry of each guest for which the action succeeded, even if the action failed
-      // for other guests. Otherwise the next apply would revert the action.
-      SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
-      if (!done.isEmpty() && power != null) {
-        new ManualGuestChange(call, manager)
-            .declare(
-                git,
-                Hold.Cause.SWITCHED,
-                power == DesiredGuest.Power.RUNNING ? "started" : "shut down",
-                ActionFollowUp.fields(manager.declared().guests().only(done), action));
-      }
-      return exit;
+      return new ActionFlow(call, manager, followed)
+          .run(new Request.Act(vmids, action).in(RunOptionFlags.of(call)));
     }
   }
 }

@@ -5,6 +5,7 @@ import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.action.Action;
 
 /** The commands for individual guests. */
 public final class GuestCommands {
@@ -122,22 +123,25 @@ public final class GuestCommands {
         action(
             "start",
             "start a guest",
-            new GuestActionCommand(followed, _ -> new GuestActionPlanner.Start())),
+            new GuestActionCommand(Action.START, followed, _ -> new GuestActionPlanner.Start())),
         action(
             "shutdown",
             "shut down a guest",
             new GuestActionCommand(
+                Action.SHUTDOWN,
                 followed,
                 call -> new GuestActionPlanner.Shutdown(GuestActionCommand.timeout(call)))),
         action(
             "stop",
             "power off a guest immediately",
-            new GuestActionCommand(followed, _ -> new GuestActionPlanner.Stop())),
+            new GuestActionCommand(Action.POWER_OFF, followed, _ -> new GuestActionPlanner.Stop())),
         action(
             "reboot",
             "restart a guest and apply its pending changes",
             new GuestActionCommand(
-                followed, call -> new GuestActionPlanner.Reboot(GuestActionCommand.timeout(call)))),
+                Action.RESTART,
+                followed,
+                call -> new GuestActionPlanner.Reboot(GuestActionCommand.timeout(call)))),
         CommandEntry.of(
             "guest migrate",
             "move guests to another node",

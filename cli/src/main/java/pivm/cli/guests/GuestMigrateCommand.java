@@ -3,19 +3,17 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
-import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.ActionFlow;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.ManualGuestChange;
 import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.rails.Hold;
+import pivm.engine.model.action.Action;
 
 /**
  * {@code pivm guest migrate}: moves guests to another node, and updates their entries if the
@@ -32,7 +30,7 @@ public final class GuestMigrateCommand implements Command {
   public void declare(CommandOptions options) {
     options.parameters("GUEST NODE", 2, Integer.MAX_VALUE, "the guests, then the target node");
     RunOptionFlags.declare(options);
-    ApplyFlow.declare(options).manifest();
+    ActionFlow.declare(Action.MOVE, options);
   }
 
   @Override
@@ -42,19 +40,8 @@ public final class GuestMigrateCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(words.subList(0, words.size() - 1));
       var move = new GuestActionPlanner.Migrate(node);
-      var flow =
-          new ApplyFlow(call, manager, new Request.Act(vmids, move).in(RunOptionFlags.of(call)));
-      ExitCode exit = flow.apply();
-      SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
-      if (!done.isEmpty()) {
-        new ManualGuestChange(call, manager)
-            .declare(
-                followed.proposals(call),
-                Hold.Cause.CHANGED,
-                "moved to " + node,
-                ActionFollowUp.fields(manager.declared().guests().only(done), move));
-      }
-      return exit;
+      return new ActionFlow(call, manager, followed)
+          .run(new Request.Act(vmids, move).in(RunOptionFlags.of(call)));
     }
   }
 }

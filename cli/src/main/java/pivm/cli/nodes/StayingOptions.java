@@ -8,21 +8,36 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
 
 /** Handles the options and prompts for guests that aren't migrated when their node is emptied. */
-final class StayingOptions {
+public final class StayingOptions {
   private StayingOptions() {}
 
-  static CommandOptions declare(CommandOptions options) {
+  public static CommandOptions declare(CommandOptions options) {
     return options
         .values(
             "--shutdown",
             "GUEST",
             "shut this guest down instead of moving it, and start it again when its node is back")
         .values("--stay", "GUEST", "leave this guest running where it is");
+  }
+
+  /** Reads the options, and asks a person about the other guests that can't leave a node. */
+  public static StayingGuests choose(CommandCall call, ClusterManager manager, String node)
+      throws InterruptedException {
+    StayingGuests given = read(call, manager);
+    if (!asks(call)) {
+      return given;
+    }
+    var emptying = new Request.Maintenance(node, false, "", given, false);
+    return ask(
+        call,
+        given,
+        manager.maintenance().forecast(emptying).guests().of(Evacuation.MoveMethod.UNDECIDED));
   }
 
   static StayingGuests read(CommandCall call, ClusterManager manager) {

@@ -132,7 +132,7 @@ public final class ApproveCommand implements Command {
       Instant now = manager.context().time().now();
       List<PlanRecord> scheduled =
           new PlanRecords(manager.context().store())
-              .assistantPlans().stream()
+              .reviewable().stream()
                   .filter(one ->
                       one.state() == PlanRecord.State.OPEN && one.approved() && !one.isExpired(now))
                   .toList();
@@ -160,7 +160,7 @@ public final class ApproveCommand implements Command {
     try (ClusterManager manager = call.manager()) {
 
       var records = new PlanRecords(manager.context().store());
-      PlanRecord plan = records.findAssistantPlan(id);
+      PlanRecord plan = records.findReviewable(id);
       if (plan != null && plan.state() == PlanRecord.State.OPEN && plan.approved()) {
         return AssistantApproval.decline(call, records, plan);
       }

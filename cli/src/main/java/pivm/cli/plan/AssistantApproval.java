@@ -2,6 +2,7 @@ package pivm.cli.plan;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import pivm.cli.install.TimerSwitch;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
@@ -81,7 +82,11 @@ final class AssistantApproval {
           call.output()
               .line("\n" + (draft.orders().indexOf(order) + 1) + ". " + order.order().words());
         }
-        show(call, order);
+        PreparedPlan prepared = order.prepared();
+        show(
+            call,
+            order,
+            () -> PlanPrinter.ofAssistant(call, Objects.requireNonNull(prepared).planned()));
       }
       String blocked = draft.whyBlocked(storedPlan);
       if (blocked != null) {
@@ -128,11 +133,14 @@ final class AssistantApproval {
     return ExitCode.DONE;
   }
 
-  private static void show(CommandCall call, OrderDraft order) {
+  /**
+   * @param plan prints the order's plan; only called if there is something in it
+   */
+  static void show(CommandCall call, OrderDraft order, Runnable plan) {
     PreparedPlan prepared = order.prepared();
     if (prepared != null) {
       if (!prepared.planned().plan().isEmpty()) {
-        PlanPrinter.ofAssistant(call, prepared.planned());
+        plan.run();
       }
       prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
     }
@@ -141,7 +149,7 @@ final class AssistantApproval {
     PlanNotes.of(order).forEach(note -> call.output().text(note + "\n"));
   }
 
-  private static ExitCode schedule(
+  static ExitCode schedule(
       CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
     String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
     if (timer != null

@@ -1,23 +1,21 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.HeldUntilMerged;
 import pivm.engine.manager.ManifestTexts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
 import pivm.gitops.proposal.GitProposals;
-import pivm.gitops.proposal.HeldUntilMerged;
 
 /**
  * A manual change that makes guests differ from their declaration in git. The change is proposed in
@@ -29,24 +27,17 @@ public record ManualGuestChange(CommandCall call, ClusterManager manager) {
    * Adds the change to the manifests, or proposes it in git.
    *
    * @param git null if the manifests can be edited directly
-   * @param cause the reason why the guests are held in the meantime
-   * @param done what was done, such as {@code shut down} or {@code moved to pve-2}
-   * @param fields each guest's fields as typed, such as {@code state=stopped}
    */
-  public void declare(
-      @Nullable GitProposals git,
-      Hold.Cause cause,
-      String done,
-      SortedMap<Integer, List<String>> fields)
+  void declare(@Nullable GitProposals git, ActionFollowUp followUp)
       throws IOException, InterruptedException {
-    List<ManifestChange.SetFields> changes = new ArrayList<>();
-    for (List<String> same : new LinkedHashSet<>(fields.values())) {
-      var guests = new TreeSet<>(fields.keySet());
-      guests.removeIf(vmid -> !same.equals(fields.get(vmid)));
-      changes.add(new ManifestChange.SetFields(guests, same));
-    }
+    List<ManifestChange.SetFields> changes = followUp.changes();
     if (git != null) {
-      propose(git, cause, done, new TreeSet<>(fields.keySet()), changes);
+      propose(
+          git,
+          followUp.cause(),
+          followUp.done(),
+          new TreeSet<>(followUp.fields().keySet()),
+          changes);
       return;
     }
     for (ManifestChange.SetFields change : changes) {

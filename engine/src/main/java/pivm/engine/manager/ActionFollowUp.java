@@ -1,25 +1,69 @@
 package pivm.engine.manager;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
 
 /**
- * Determines which fields of an entry must change after an action, so that the next apply doesn't
- * revert the action.
+ * The fields of entries that must change after an action, so that the next apply doesn't revert the
+ * action.
+ *
+ * @param fields for each entry that declares a different value, the fields as a user would type
+ *     them
+ * @param cause the reason why the guests are held until git has the same values
+ * @param done what was done: {@code moved to pve-2}
  */
-public final class ActionFollowUp {
+public record ActionFollowUp(
+    SortedMap<Integer, List<String>> fields, Hold.Cause cause, String done) {
+
   /**
-   * For each entry that declares a different value, returns the fields to change. The fields are
-   * written as a user would type them.
+   * @param vmids the guests for which the action has succeeded
    */
-  public static SortedMap<Integer, List<String>> fields(
+  public static ActionFollowUp of(
+      ClusterManager manager, SortedSet<Integer> vmids, GuestActionPlanner action) {
+    String done =
+        switch (action) {
+          case GuestActionPlanner.Start _ -> "started";
+          case GuestActionPlanner.Shutdown _, GuestActionPlanner.Stop _ -> "shut down";
+          case GuestActionPlanner.Migrate(String node) -> "moved to " + node;
+          default -> "changed";
+        };
+    return new ActionFollowUp(
+        // An empty selection would mean all guests.
+        vmids.isEmpty() ? new TreeMap<>() : fields(manager.declared().guests().only(vmids), action),
+        action.power() == null ? Hold.Cause.CHANGED : Hold.Cause.SWITCHED,
+        done);
+  }
+
+  /** Returns the edits of the manifests, one for each group of guests with the same fields. */
+  public List<ManifestChange.SetFields> changes() {
+    List<ManifestChange.SetFields> changes = new ArrayList<>();
+    for (List<String> same : new LinkedHashSet<>(fields.values())) {
+      var guests = new TreeSet<>(fields.keySet());
+      guests.removeIf(vmid -> !same.equals(fields.get(vmid)));
+      changes.add(new ManifestChange.SetFields(guests, same));
+    }
+    return changes;
+  }
+
+  /** Keeps the git agent from reverting the action. */
+  public HeldUntilMerged hold(ClusterManager manager, Actor by) {
+    return HeldUntilMerged.hold(manager, by, cause, done, new TreeSet<>(fields.keySet()));
+  }
+
+  private static SortedMap<Integer, List<String>> fields(
       DesiredState entries, GuestActionPlanner action) {
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
     DesiredGuest.Power power = action.power();
@@ -54,6 +98,4 @@ public final class ActionFollowUp {
     }
     return assignments;
   }
-
-  private ActionFollowUp() {}
 }

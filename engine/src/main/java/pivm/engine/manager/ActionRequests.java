@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,6 +16,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.move.StayingGuests;
 
@@ -24,7 +26,7 @@ public final class ActionRequests {
   /**
    * The targets and values of an action.
    *
-   * @param names the nodes, or the run to undo
+   * @param names the nodes, the volumes, or the run to undo
    * @param description the description of a new snapshot, or the reason for emptying a node
    * @param network how a change of a network is confirmed
    * @param staying the guests that don't move when a node is emptied, updated or brought back
@@ -131,15 +133,16 @@ public final class ActionRequests {
     if (action.isOnGuests() && details.guests().isEmpty()) {
       throw new IllegalArgumentException("there is no such guest");
     }
-    String single =
-        switch (action.target()) {
-          case GUEST -> details.guests().size() == 1 ? null : "guest";
-          case NODE -> details.names().size() == 1 ? null : "node";
-          case RUN -> details.names().size() == 1 ? null : "run";
-          case GUESTS, GUESTS_OR_ALL, NODES_OR_ALL, ANY, DECLARED -> null;
-        };
-    if (single != null) {
-      throw new IllegalArgumentException("this only works on one " + single + " at a time");
+    int targets = action.isOnGuests() ? details.guests().size() : details.names().size();
+    if (action.target().isSingle() && targets != 1) {
+      throw new IllegalArgumentException(
+          "this only works on one "
+              + action.target().placeholder().toLowerCase(Locale.ROOT)
+              + " at a time");
+    }
+    if (action.target() == Action.Target.VOLUMES
+        && details.names().stream().map(VolumeName::parse).toList().isEmpty()) {
+      throw new IllegalArgumentException("this needs a volume");
     }
     for (Parameter parameter : action.parameters()) {
       if (parameter.isRequired() && details.value(parameter).isEmpty()) {

@@ -30,23 +30,7 @@ public sealed interface Request {
     return switch (this) {
       case Reconcile reconcile -> !reconcile.network().stageOnly();
       case ChangeOnce _, Undo _ -> true;
-      case Act _,
-          BackUp _,
-          Rehearse _,
-          TryOut _,
-          Recreate _,
-          Restore _,
-          Resume _,
-          UpdateContainers _,
-          UpdateVms _,
-          UpdateAll _,
-          ShutDownCluster _,
-          StartCluster _,
-          UpdateHosts _,
-          RevertNetwork _,
-          Maintenance _,
-          RebootNode _ ->
-          false;
+      default -> false;
     };
   }
 
@@ -80,20 +64,7 @@ public sealed interface Request {
   default boolean atomic() {
     return switch (this) {
       case Recreate _, Restore _, Resume _, RevertNetwork _, Maintenance _, RebootNode _ -> true;
-      case Reconcile _,
-          Act _,
-          BackUp _,
-          Rehearse _,
-          TryOut _,
-          ChangeOnce _,
-          Undo _,
-          UpdateContainers _,
-          UpdateVms _,
-          UpdateAll _,
-          ShutDownCluster _,
-          StartCluster _,
-          UpdateHosts _ ->
-          false;
+      default -> false;
     };
   }
 

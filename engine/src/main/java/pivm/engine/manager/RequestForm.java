@@ -1,6 +1,8 @@
 package pivm.engine.manager;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,18 +36,7 @@ public final class RequestForm {
                               Objects.requireNonNull(
                                   SecretReference.parse(String.valueOf(json.asText())))))),
           "do",
-          Map.ofEntries(
-              Map.entry("start", GuestActionPlanner.Start.class),
-              Map.entry("shutdown", GuestActionPlanner.Shutdown.class),
-              Map.entry("stop", GuestActionPlanner.Stop.class),
-              Map.entry("reboot", GuestActionPlanner.Reboot.class),
-              Map.entry("snapshot", GuestActionPlanner.Snapshot.class),
-              Map.entry("delete-snapshot", GuestActionPlanner.DeleteSnapshot.class),
-              Map.entry("rollback", GuestActionPlanner.Rollback.class),
-              Map.entry("send-secret", GuestActionPlanner.SendSecret.class),
-              Map.entry("destroy", GuestActionPlanner.Destroy.class),
-              Map.entry("migrate", GuestActionPlanner.Migrate.class),
-              Map.entry("set-up", GuestActionPlanner.SetUp.class)));
+          named(GuestActionPlanner.class, Map.of()));
 
   private static final RecordVariants<Request> REQUESTS =
       new RecordVariants<>(
@@ -66,26 +57,24 @@ public final class RequestForm {
                       RecordCodec.COMMON::write,
                       json -> RecordCodec.COMMON.read(NetworkOptions.DEFAULT, json.asObject()))),
           "request",
-          Map.ofEntries(
-              Map.entry("reconcile", Request.Reconcile.class),
-              Map.entry("act", Request.Act.class),
-              Map.entry("change", Request.ChangeOnce.class),
-              Map.entry("recreate", Request.Recreate.class),
-              Map.entry("restore", Request.Restore.class),
-              Map.entry("resume", Request.Resume.class),
-              Map.entry("back-up", Request.BackUp.class),
-              Map.entry("rehearse", Request.Rehearse.class),
-              Map.entry("try", Request.TryOut.class),
-              Map.entry("undo", Request.Undo.class),
-              Map.entry("update-containers", Request.UpdateContainers.class),
-              Map.entry("update-all", Request.UpdateAll.class),
-              Map.entry("shut-down-cluster", Request.ShutDownCluster.class),
-              Map.entry("start-cluster", Request.StartCluster.class),
-              Map.entry("update-vms", Request.UpdateVms.class),
-              Map.entry("update-hosts", Request.UpdateHosts.class),
-              Map.entry("maintenance", Request.Maintenance.class),
-              Map.entry("reboot-node", Request.RebootNode.class),
-              Map.entry("revert-network", Request.RevertNetwork.class)));
+          named(
+              Request.class,
+              Map.of(Request.ChangeOnce.class, "change", Request.TryOut.class, "try")));
+
+  /**
+   * Names each variant after its record: {@code back-up} for {@code BackUp}. The names are stored,
+   * so a record that is renamed needs an exception.
+   */
+  private static Map<String, Class<? extends Record>> named(
+      Class<?> sealed, Map<Class<?>, String> exceptions) {
+    var variants = new HashMap<String, Class<? extends Record>>();
+    for (Class<?> variant : sealed.getPermittedSubclasses()) {
+      String name =
+          variant.getSimpleName().replaceAll("(?<=.)(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+      variants.put(exceptions.getOrDefault(variant, name), variant.asSubclass(Record.class));
+    }
+    return variants;
+  }
 
   public static Json.Obj write(Request request) {
     return REQUESTS.write(request);

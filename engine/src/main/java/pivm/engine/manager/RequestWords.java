@@ -17,7 +17,7 @@ public final class RequestWords {
   public static String of(Request request) {
     Json.Obj form = RequestForm.write(request);
     List<String> targets =
-        Stream.of("vmids", "vmid", "nodes", "node")
+        Stream.of("vmids", "vmid", "nodes", "node", "volumes")
             .map(form::get)
             .flatMap(one -> one instanceof Json.Arr ? one.elements().stream() : Stream.of(one))
             .map(Json::asText)

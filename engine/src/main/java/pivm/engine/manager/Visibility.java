@@ -4,6 +4,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.Question;
 
 /**
@@ -55,6 +56,12 @@ public record Visibility(AccessRights rights) {
   /** True if Proxmox would list a guest's backup for the reader. */
   public boolean seesBackup(int vmid, String volume) {
     return seesGuest(vmid) && rights.listsBackup(vmid, volume);
+  }
+
+  public boolean sees(VolumeName volume) {
+    return volume.isBackup()
+        ? seesBackup(volume.owner(), volume.id())
+        : volume.owner() == 0 ? rights.listsStorage(volume.storage()) : seesGuest(volume.owner());
   }
 
   private boolean seesNode(String node) {

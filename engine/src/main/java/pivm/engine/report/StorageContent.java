@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.GuestDisk;
@@ -82,7 +83,17 @@ public record StorageContent(String storage, List<Item> items, List<String> unre
       int vmid,
       String guest,
       Use use,
-      @Nullable Instant since) {}
+      @Nullable Instant since) {
+    /** Names the volume for an action. */
+    public String target() {
+      return new VolumeName(volume, node).toString();
+    }
+
+    /** False if a guest needs the volume, or if PIVM can't tell. */
+    public boolean mayBeUnneeded() {
+      return use.isSpare() || use == Use.COPY || (use == Use.FILE && !kind.equals("snippet"));
+    }
+  }
 
   public StorageContent {
     items = List.copyOf(items);

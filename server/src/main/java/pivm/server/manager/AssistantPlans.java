@@ -70,7 +70,7 @@ record AssistantPlans(ManagerFactory managers) {
   private <T> T use(Person person, String id, PlanAction<T> use) {
     try (ClusterManager manager = managers.open(person.actor())) {
       var records = new PlanRecords(manager.context().store());
-      PlanRecord stored = records.findAssistantPlan(id);
+      PlanRecord stored = records.findReviewable(id);
       if (stored == null || !sees(person.rights(), stored)) {
         throw new AccessRefused(
             false,
@@ -156,7 +156,7 @@ record AssistantPlans(ManagerFactory managers) {
   static String by(PlanRecord stored) {
     return Actor.parse(stored.by()) instanceof Actor.Assistant(String client)
         ? client
-        : stored.by();
+        : stored.actor().displayName();
   }
 
   private static String state(PlanRecord stored) {

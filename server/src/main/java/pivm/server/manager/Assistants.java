@@ -18,10 +18,10 @@ final class Assistants {
   private static final String PATH = "/nodes";
   private static final String PRIVILEGE = "Sys.Modify";
 
-  /** Returns null if no AI assistant has planned anything yet. */
+  /** Returns null if no AI assistant has planned anything yet, and nobody has scheduled a plan. */
   static Overview.@Nullable Assistants of(Store store, AccessRights rights) {
     AssistantPolicy policy = AssistantPolicy.of(store);
-    List<PlanRecord> plans = new PlanRecords(store).assistantPlans();
+    List<PlanRecord> plans = new PlanRecords(store).reviewable();
     if (!policy.stopped() && plans.isEmpty()) {
       return null;
     }
@@ -42,7 +42,12 @@ final class Assistants {
             .map(Assistants::line)
             .toList();
     return new Overview.Assistants(
-        policy.stopped() ? "All are stopped." : may, policy.stopped(), asked, scheduled);
+        policy.stopped()
+            ? "All are stopped."
+            : plans.stream().anyMatch(PlanRecord::ofAssistant) ? may : "",
+        policy.stopped(),
+        asked,
+        scheduled);
   }
 
   private static PendingPlan line(PlanRecord plan) {

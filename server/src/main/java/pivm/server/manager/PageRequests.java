@@ -20,6 +20,7 @@ import pivm.engine.manager.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.rails.move.StayingGuests;
@@ -99,7 +100,7 @@ final class PageRequests {
       return;
     }
     String guest = "/vms" + (request.object().isEmpty() ? "" : "/" + vmid(request));
-    String node = "/nodes" + (request.object().isEmpty() ? "" : "/" + request.object());
+
     Action action = request.action();
     Request asked = request(request);
     String first = action.privileges().isEmpty() ? "" : action.privileges().getFirst();
@@ -112,15 +113,8 @@ final class PageRequests {
                   && action.privileges().stream()
                       .anyMatch(privilege -> rights.has(guest, privilege)),
               first);
-      case NODE, NODES_OR_ALL -> {
-        need(
-            request.object().matches("[A-Za-z0-9-]*")
-                && action.privileges().stream().anyMatch(privilege -> rights.has(node, privilege)),
-            first);
-        need(
-            !action.is(Action.Trait.MOVES_ALL_GUESTS) || new Visibility(rights).seesAllGuests(),
-            "VM.Audit");
-      }
+      case NODE, NODES_OR_ALL -> checkNode(action, request.object(), rights);
+      case VOLUMES -> checkVolume(VolumeName.parse(request.object()), rights);
       case DECLARED ->
           ((Request.Reconcile) asked)
               .resources()
@@ -138,6 +132,39 @@ final class PageRequests {
     need(
         !first.equals("VM.Backup") || rights.hasOnAny("/storage", "Datastore.AllocateSpace"),
         "Datastore.AllocateSpace");
+  }
+
+  private static void checkNode(Action action, String node, AccessRights rights) {
+    String path = "/nodes" + (node.isEmpty() ? "" : "/" + node);
+    need(
+        node.matches("[A-Za-z0-9-]*")
+            && action.privileges().stream().anyMatch(privilege -> rights.has(path, privilege)),
+        action.privileges().getFirst());
+    need(
+        !action.is(Action.Trait.MOVES_ALL_GUESTS) || new Visibility(rights).seesAllGuests(),
+        "VM.Audit");
+  }
+
+  /** The volumes of a guest also belong to those who manage its disks or backups. */
+  private static void checkVolume(VolumeName volume, AccessRights rights) {
+    String storage = "/storage/" + volume.storage();
+    String guest = "/vms/" + volume.owner();
+    String own = volume.isBackup() ? "VM.Backup" : "VM.Config.Disk";
+    boolean ofGuest = volume.owner() != 0;
+    need(
+        new Visibility(rights).sees(volume)
+            && (rights.has(storage, "Datastore.Allocate") || (ofGuest && rights.has(guest, own))),
+        ofGuest ? own : "Datastore.Allocate");
+  }
+
+  /** True if a person may request an action on a node, whatever its parameters are. */
+  static boolean mayOn(Action action, String node, AccessRights rights) {
+    try {
+      checkNode(action, node, rights);
+      return true;
+    } catch (AccessRefused without) {
+      return false;
+    }
   }
 
   /** True if a person may make this request; pages only offer permitted actions. */

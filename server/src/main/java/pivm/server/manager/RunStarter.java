@@ -1,5 +1,7 @@
 package pivm.server.manager;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,8 +13,11 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.HeldUntilMerged;
+import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -21,7 +26,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanReport;
-import pivm.gitops.proposal.HeldUntilMerged;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
@@ -127,6 +131,31 @@ final class RunStarter {
     ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
     if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);
+    } else if (runOrder.request() instanceof Request.Act(var vmids, var action, _)
+        && action.power() == null) {
+      // The page switches the power for a limited time only.
+      follow(manager, person, ActionFollowUp.of(manager, outcome.wellDone(vmids), action));
+    }
+  }
+
+  /** Updates the entries, so that the next apply doesn't revert an action. */
+  private void follow(ClusterManager manager, Actor person, ActionFollowUp followUp)
+      throws InterruptedException {
+    if (followUp.fields().isEmpty()) {
+      return;
+    }
+    try {
+      if (proposals.followed()) {
+        proposals.propose(followUp.changes(), followUp.hold(manager, person).title(), person);
+        board.remark(
+            "A proposal was opened to write the change to git. The guest is held until the proposal is merged.");
+      } else {
+        ManifestTexts.write(manager.workspace(), followUp.changes());
+      }
+    } catch (PivmException | IOException | UncheckedIOException refused) {
+      followUp.hold(manager, person);
+      board.remark(
+          "The guest is held, because its entry could not be updated: " + refused.getMessage());
     }
   }
 

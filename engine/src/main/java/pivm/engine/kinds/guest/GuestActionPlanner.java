@@ -98,15 +98,7 @@ public sealed interface GuestActionPlanner {
     return switch (this) {
       case Start _ -> DesiredGuest.Power.RUNNING;
       case Shutdown _, Stop _ -> DesiredGuest.Power.STOPPED;
-      case Reboot _,
-          Snapshot _,
-          DeleteSnapshot _,
-          Rollback _,
-          SendSecret _,
-          Destroy _,
-          Migrate _,
-          SetUp _ ->
-          null;
+      default -> null;
     };
   }
 
@@ -180,7 +172,7 @@ public sealed interface GuestActionPlanner {
       case Start _ -> ChangeEffect.NONE;
       case Shutdown _, Stop _ -> vm ? ChangeEffect.LIVE : ChangeEffect.PENDING;
       case Migrate _ -> vm || !guest.running() ? null : ChangeEffect.RESTART;
-      case Snapshot _, DeleteSnapshot _, Rollback _, SendSecret _, Destroy _, SetUp _ -> null;
+      default -> null;
     };
   }
 

@@ -120,7 +120,7 @@ public final class AssistantGate {
     return records.assistantPlans().stream()
         .filter(
             plan -> plan.state() == State.OPEN && plan.approved() && plan.asked().request() != null)
-        .filter(plan -> !plan.isExpired(context.time().now()));
+        .filter(plan -> plan.order().start() == null && !plan.isExpired(context.time().now()));
   }
 
   /** Returns the approved plan that covers a command's plan, or else a new one. */

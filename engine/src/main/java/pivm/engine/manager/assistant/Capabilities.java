@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import pivm.engine.model.action.Action;
 
 /** Lists where each command is offered, what PIVM can't do, and where to go instead. */
 public final class Capabilities {
@@ -43,9 +44,23 @@ public final class Capabilities {
   private record Limit(List<String> words, String sentence) {}
 
   public static List<Offer> offers() {
-    return rows("commands.txt").stream()
-        .map(row -> new Offer(row.get(0), row.get(1), row.get(2)))
-        .toList();
+    List<Offer> offers = new ArrayList<>();
+    rows("commands.txt").forEach(row -> offers.add(new Offer(row.get(0), row.get(1), row.get(2))));
+    for (Action action : Action.values()) {
+      Action.Usage usage = action.usage();
+      if (usage != null) {
+        offers.add(new Offer(usage.command(), "plan_task " + action.task(), page(action.target())));
+      }
+    }
+    return offers;
+  }
+
+  private static String page(Action.Target target) {
+    return switch (target) {
+      case NODE -> "/nodes/pve-1";
+      case VOLUMES -> "/storages/local";
+      default -> "/guests";
+    };
   }
 
   private static List<Limit> limits() {

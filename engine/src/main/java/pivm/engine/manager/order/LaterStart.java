@@ -38,14 +38,27 @@ public record LaterStart(Instant at, boolean automatic) {
                   .collect(Collectors.joining(", "))
               + ". Other tasks start when they are applied.");
     }
-    Instant start = next(words, now);
-    if (start == null || start.isAfter(now.plus(FURTHEST))) {
+    Instant start = time(words, now);
+    if (start == null) {
       throw Order.refused(
-          "The \"at\" field must be a time within the next year, such as 22:00, Sat 22:00 or "
-              + now.plus(Duration.ofDays(1)).atZone(ZoneId.systemDefault()).toLocalDate()
-              + " 22:00. For regular updates, set schedule in container_updates and host_updates.");
+          "The \"at\" field must be "
+              + examples(now)
+              + ". For regular updates, set schedule in container_updates and host_updates.");
     }
     return order.startingAt(start);
+  }
+
+  /** Returns the next time that matches the words; null if there is none within a year. */
+  public static @Nullable Instant time(String words, Instant now) {
+    Instant start = next(words, now);
+    return start == null || start.isAfter(now.plus(FURTHEST)) ? null : start;
+  }
+
+  /** Says which words {@link #time} accepts. */
+  public static String examples(Instant now) {
+    return "a time within the next year, such as 22:00, Sat 22:00 or "
+        + now.plus(Duration.ofDays(1)).atZone(ZoneId.systemDefault()).toLocalDate()
+        + " 22:00";
   }
 
   private static @Nullable Instant next(String words, Instant now) {

@@ -3,6 +3,7 @@ package pivm.engine.manager.order;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -78,16 +79,23 @@ public final class OrderDraft implements AutoCloseable {
   /** Names and tags may refer to other guests by now, and some guests may be gone. */
   private Order onApprovedGuests(Grant grant) {
     Task task = order.task();
-    if (task == null || !task.action().isOnGuests()) {
+    if (!(order.request() instanceof Request.Act)
+        && (task == null || !task.action().isOnGuests())) {
       return order;
     }
     SortedSet<Integer> guests = grant.effect().guests();
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
-    List<String> left =
-        guests.stream().filter(vmid -> seen.guest(vmid) != null).map(String::valueOf).toList();
     guests.stream().filter(vmid -> seen.guest(vmid) == null).forEach(leftOut::add);
-    return order.with(left.isEmpty() ? task : task.on(left));
+    guests.removeAll(leftOut);
+    if (guests.isEmpty()) {
+      return order;
+    }
+    if (order.request() instanceof Request.Act act) {
+      return Order.of(new Request.Act(guests, act.action(), act.manner()));
+    }
+    return order.with(
+        Objects.requireNonNull(task).on(guests.stream().map(String::valueOf).toList()));
   }
 
   /** Leaves out the guests that weren't approved, if the rest can be done without them. */
@@ -164,12 +172,18 @@ public final class OrderDraft implements AutoCloseable {
             question.isAboutWholePlan()
                 ? !grant.effect().objects().isEmpty() && (askedAboutAll || adapts())
                 : adapts()
-                    && order.is(Action.Trait.SWITCHES_POWER)
+                    && switchesPower()
                     && !question.takesName()
                     && question.binding() != null
                     && grant.answers().stream()
                         .noneMatch(one -> one.question().sameQuestion(question)))
         .toList();
+  }
+
+  private boolean switchesPower() {
+    return prepared != null
+        && prepared.request() instanceof Request.Act act
+        && act.action().power() != null;
   }
 
   ClusterManager manager() {

@@ -131,7 +131,9 @@ public final class OrderRequests {
               action,
               new ActionRequests.Details(
                   action.isOnGuests() ? guests(targets, manager) : new TreeSet<>(),
-                  action.isOnGuests() ? List.of() : task.nodes(),
+                  action.isOnGuests()
+                      ? List.of()
+                      : action.target() == Action.Target.VOLUMES ? targets : task.nodes(),
                   task.values(),
                   "made for an assistant",
                   NetworkOptions.unattended(manager.workspace().settings()),

@@ -229,7 +229,8 @@ public final class PlanDraft implements AutoCloseable {
 
   private boolean hasId(PlanRecord plan) {
     if (plan.asked().request() != null) {
-      return plan.trackedId(prepared().getFirst().planned().plan().id()).equals(plan.id());
+      return plan.trackedId(prepared().getFirst().planned().plan().id()).equals(plan.id())
+          || (plan.asked().isScheduled() && id(plan.user()).equals(plan.id()));
     }
     return plan.earlier().isEmpty()
         ? id(plan.user()).equals(plan.id())

@@ -199,6 +199,11 @@ public record PlanRecord(
     return new PlanRecord(id, asked, orders, by, user, at, directory, options, earlier, other);
   }
 
+  /** Returns a copy that uses the manifests of whichever process runs it. */
+  public PlanRecord anywhere() {
+    return new PlanRecord(id, asked, orders, by, user, at, ANYWHERE, Map.of(), earlier, progress);
+  }
+
   /** Returns the order that is next, or the last one. */
   public Order order() {
     return orders.get(Math.min(progress.done(), orders.size() - 1));

@@ -139,6 +139,18 @@ public record PlanRecords(Store store) {
     return all().stream().filter(PlanRecord::ofAssistant).toList();
   }
 
+  /**
+   * Returns the plans that people approve or cancel by id: those of assistants, and those with a
+   * start time.
+   */
+  public List<PlanRecord> reviewable() {
+    return all().stream()
+        .filter(plan ->
+            plan.ofAssistant()
+                || (plan.order().isScheduled() && ScheduledMaintenance.of(plan) == null))
+        .toList();
+  }
+
   /** Finds a plan by its id or an unambiguous prefix of the id; null if not found. */
   public @Nullable PlanRecord find(String id) {
     List<Json.Obj> found = forms().filter(one -> one.text("id", "").startsWith(id)).toList();
@@ -155,8 +167,17 @@ public record PlanRecords(Store store) {
    * null if not found.
    */
   public @Nullable PlanRecord findAssistantPlan(String id) {
+    return among(assistantPlans(), id);
+  }
+
+  /** Like {@link #findAssistantPlan}, but among all {@link #reviewable} plans. */
+  public @Nullable PlanRecord findReviewable(String id) {
+    return among(reviewable(), id);
+  }
+
+  private static @Nullable PlanRecord among(List<PlanRecord> plans, String id) {
     List<PlanRecord> found =
-        assistantPlans().stream()
+        plans.stream()
             .filter(one -> one.id().startsWith(id) || one.progress().runs().contains(id))
             .toList();
     return id.length() >= SHORTEST && found.size() == 1 ? found.getFirst() : null;

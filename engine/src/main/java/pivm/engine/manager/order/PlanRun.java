@@ -3,7 +3,6 @@ package pivm.engine.manager.order;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +22,7 @@ import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
@@ -183,7 +183,7 @@ public final class PlanRun {
 
   /**
    * Updates the entries of guests that were started, stopped, moved or destroyed, so that the next
-   * apply doesn't undo the change.
+   * apply doesn't undo the change. If git has the entries, the guests are held instead.
    */
   private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
       throws IOException {
@@ -191,15 +191,16 @@ public final class PlanRun {
     if (done.isEmpty()) {
       return;
     }
-    List<ManifestChange> changes = new ArrayList<>();
     if (act.action() instanceof GuestActionPlanner.Destroy) {
-      changes.add(new ManifestChange.RemoveGuests(done));
-    } else if (manager.source() == null) {
-      ActionFollowUp.fields(manager.declared().guests().only(done), act.action())
-          .forEach((vmid, fields) -> changes.add(new ManifestChange.SetFields(vmid, fields)));
+      ManifestTexts.write(manager.workspace(), List.of(new ManifestChange.RemoveGuests(done)));
+      return;
     }
-    if (!changes.isEmpty()) {
-      ManifestTexts.write(manager.workspace(), changes);
+    ActionFollowUp followUp = ActionFollowUp.of(manager, done, act.action());
+    Actor actor = manager.context().actor();
+    if (manager.source() == null && !followUp.fields().isEmpty()) {
+      ManifestTexts.write(manager.workspace(), followUp.changes());
+    } else if (actor instanceof Actor.Human || act.action().power() == null) {
+      followUp.hold(manager, actor);
     }
   }
 }

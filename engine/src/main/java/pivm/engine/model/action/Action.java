@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares what can be done besides editing manifests. The assistants' tool and the web page's
- * requests, permission checks and headings are derived from these declarations; {@code
+ * Declares what can be done besides editing manifests. Commands, the assistants' tool, and the web
+ * page's forms, requests and permission checks are derived from these declarations; {@code
  * ActionRequests} says which request carries an action out.
  *
  * <p>The constants' names are part of the page's URLs, and the tasks' names are stored in plans.
@@ -138,18 +138,51 @@ public enum Action {
 
   /** What an action applies to. */
   public enum Target {
-    GUEST,
+    GUEST("GUEST", "a VMID or name"),
     /** At least one guest. */
-    GUESTS,
-    GUESTS_OR_ALL,
-    NODE,
-    NODES_OR_ALL,
+    GUESTS("GUEST", "VMIDs, ranges, names, tag:NAME or pool:NAME"),
+    GUESTS_OR_ALL("", ""),
+    NODE("NODE", "the node"),
+    NODES_OR_ALL("", ""),
+    /** At least one volume on a storage. */
+    VOLUMES(
+        "VOLUME", "STORAGE:NAME, as pivm storages lists it; add @NODE if several nodes have it"),
     /** Guests or nodes. */
-    ANY,
+    ANY("", ""),
     /** What the manifests declare. */
-    DECLARED,
-    RUN
+    DECLARED("", ""),
+    RUN("RUN", "a run, as pivm history lists it");
+
+    private final String placeholder;
+    private final String meaning;
+
+    Target(String placeholder, String meaning) {
+      this.placeholder = placeholder;
+      this.meaning = meaning;
+    }
+
+    /** Its placeholder in a command's usage; empty if its actions need hand-written commands. */
+    public String placeholder() {
+      return placeholder;
+    }
+
+    public String meaning() {
+      return meaning;
+    }
+
+    /** True if an action takes exactly one. */
+    public boolean isSingle() {
+      return this == GUEST || this == NODE || this == RUN;
+    }
   }
+
+  /**
+   * The texts of a derived command.
+   *
+   * @param command its name: {@code node reboot}
+   * @param examples command lines, each followed by its purpose
+   */
+  public record Usage(String command, String summary, String help, List<String> examples) {}
 
   /** Properties that front ends and rules ask about. */
   public enum Trait {
@@ -215,6 +248,11 @@ public enum Action {
     return declared.task;
   }
 
+  /** Returns null if it has no command, or a hand-written one. */
+  public @Nullable Usage usage() {
+    return declared.usage;
+  }
+
   /** The label of its button; empty if the page doesn't offer it by this name. */
   public String title() {
     return declared.title;
@@ -252,7 +290,7 @@ public enum Action {
     return declared.privileges;
   }
 
-  private static final class Declaration {
+  static final class Declaration {
     private final Target target;
     private final List<Parameter> parameters;
     private String task = "";
@@ -262,6 +300,7 @@ public enum Action {
     private String wayBack = "";
     private List<String> privileges = List.of();
     private Set<Trait> traits = Set.of();
+    private @Nullable Usage usage;
 
     Declaration(Target target, List<Parameter> parameters) {
       this.target = target;
@@ -277,6 +316,11 @@ public enum Action {
       title = button;
       one = headingForOne;
       all = headingForAll;
+      return this;
+    }
+
+    Declaration command(String name, String summary, String help, String... examples) {
+      usage = new Usage(name, summary, help, List.of(examples));
       return this;
     }
 

@@ -1,28 +1,47 @@
 package pivm.engine.model.action;
 
+import java.util.Locale;
+
 /** A value that an {@link Action} takes besides its targets. */
 public enum Parameter {
-  NODE("to", "a node", true),
+  NODE("Node", "to", "a node", true),
   /** The storage for a backup; PIVM chooses one if it is left out. */
-  BACKUP_STORAGE("to", "a storage", false),
+  BACKUP_STORAGE("Storage", "to", "a storage", false),
   /** An existing snapshot; assistants get the newest one if it is left out. */
-  SNAPSHOT("to", "the snapshot's name", true),
+  SNAPSHOT("Snapshot", "to", "the snapshot's name", true),
   /** Front ends make up a name if it is left out. */
-  NEW_SNAPSHOT("to", "the snapshot's name", true),
+  NEW_SNAPSHOT("Name", "to", "the snapshot's name", true),
   /** A backup's volume, or a date; the latest backup if it is left out. */
-  BACKUP("to", "a backup or date, default latest", false),
+  BACKUP("Backup", "to", "a backup or date, default latest", false),
   /** The moment that a date in {@link #BACKUP} meant when it was given. */
-  BACKUP_TIME("", "", false),
-  NEW_VMID("as", "new VMID", false);
+  BACKUP_TIME("", "", "", false),
+  NEW_VMID("VMID", "as", "new VMID", false);
 
+  private final String label;
   private final String field;
   private final String meaning;
   private final boolean required;
 
-  Parameter(String field, String meaning, boolean required) {
+  Parameter(String label, String field, String meaning, boolean required) {
+    this.label = label;
     this.field = field;
     this.meaning = meaning;
     this.required = required;
+  }
+
+  /** Its label in forms; empty if only PIVM sets it. */
+  public String label() {
+    return label;
+  }
+
+  /** Its placeholder in a command's usage: {@code NODE}. */
+  public String placeholder() {
+    return label.toUpperCase(Locale.ROOT);
+  }
+
+  /** The command's option, if it isn't required: {@code --storage}. */
+  public String option() {
+    return "--" + label.toLowerCase(Locale.ROOT);
   }
 
   /** The field of {@code plan_task} that carries it; empty if only PIVM sets it. */

@@ -1,9 +1,8 @@
-package pivm.gitops.proposal;
+package pivm.engine.manager;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;

@@ -1,0 +1,115 @@
+package pivm.cli.actions;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import pivm.cli.nodes.StayingOptions;
+import pivm.cli.plan.ActionFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandEntry;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.manager.ActionRequests;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
+import pivm.engine.rails.move.StayingGuests;
+
+/**
+ * The command of a declared action: its targets, then its required parameters. Other parameters are
+ * options.
+ */
+public record ActionCommand(Action action, FollowedCluster followed) implements Command {
+
+  /** Returns the commands of the actions that declare one. */
+  public static List<CommandEntry> entries(FollowedCluster followed, Predicate<Action> which) {
+    List<CommandEntry> entries = new ArrayList<>();
+    for (Action action : Action.values()) {
+      Action.Usage usage = action.usage();
+      if (usage != null && which.test(action)) {
+        entries.add(
+            CommandEntry.of(
+                usage.command(),
+                usage.summary(),
+                usage.help(),
+                () -> new ActionCommand(action, followed),
+                usage.examples().toArray(String[]::new)));
+      }
+    }
+    return entries;
+  }
+
+  private List<Parameter> required() {
+    return action.parameters().stream().filter(Parameter::isRequired).toList();
+  }
+
+  private List<Parameter> optional() {
+    return action.parameters().stream()
+        .filter(one -> !one.isRequired() && !one.label().isEmpty())
+        .toList();
+  }
+
+  @Override
+  public void declare(CommandOptions options) {
+    Action.Target target = action.target();
+    int least = 1 + required().size();
+    options.parameters(
+        target.placeholder()
+            + required().stream().map(one -> " " + one.placeholder()).collect(Collectors.joining()),
+        least,
+        target.isSingle() ? least : Integer.MAX_VALUE,
+        target.meaning()
+            + required().stream()
+                .map(one -> "; then " + one.meaning())
+                .collect(Collectors.joining()));
+    optional().forEach(one -> options.value(one.option(), one.placeholder(), one.meaning()));
+    if (action.is(Action.Trait.MOVES_ALL_GUESTS)) {
+      StayingOptions.declare(options);
+    }
+    ActionFlow.declare(action, options);
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    List<String> words = call.parsed().parameters();
+    List<String> targets = words.subList(0, words.size() - required().size());
+    try (ClusterManager manager = followed.acting(call)) {
+      Request request;
+      try {
+        request =
+            ActionRequests.of(
+                action,
+                new ActionRequests.Details(
+                    action.isOnGuests() ? manager.guests(targets) : new TreeSet<>(),
+                    action.isOnGuests() ? List.of() : targets,
+                    values(call, words.subList(targets.size(), words.size())),
+                    "",
+                    NetworkOptions.DEFAULT,
+                    action.is(Action.Trait.MOVES_ALL_GUESTS)
+                        ? StayingOptions.choose(call, manager, targets.getFirst())
+                        : StayingGuests.NONE));
+      } catch (IllegalArgumentException wrong) {
+        throw call.parsed().usage("This can't be done: " + wrong.getMessage() + ".");
+      }
+      return new ActionFlow(call, manager, followed).run(request);
+    }
+  }
+
+  private Map<Parameter, String> values(CommandCall call, List<String> words) {
+    var values = new EnumMap<Parameter, String>(Parameter.class);
+    for (int i = 0; i < words.size(); i++) {
+      values.put(required().get(i), words.get(i));
+    }
+    optional().forEach(one -> values.computeIfAbsent(one, _ -> call.parsed().given(one.option())));
+    return values;
+  }
+}

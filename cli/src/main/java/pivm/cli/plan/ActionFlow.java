@@ -1,0 +1,50 @@
+package pivm.cli.plan;
+
+import java.io.IOException;
+import java.util.SortedSet;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ActionFollowUp;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.engine.model.action.Action;
+
+/**
+ * Shows, schedules or runs an action's request. Afterwards, the guests' entries are updated, so
+ * that the next apply doesn't revert the action.
+ */
+public record ActionFlow(CommandCall call, ClusterManager manager, FollowedCluster followed) {
+  static final String AT = "--at";
+  static final String DRY_RUN = "--dry-run";
+
+  /** Declares the options that all actions share. */
+  public static void declare(Action action, CommandOptions options) {
+    if (action.is(Action.Trait.SCHEDULABLE)) {
+      options.value(AT, "TIME", "approve it now, and start it at this time: 22:00, \"Sat 22:00\"");
+    }
+    ApplyFlow.declare(options.flag(DRY_RUN, "only show the plan")).manifest();
+  }
+
+  public ExitCode run(Request request) throws IOException, InterruptedException {
+    String at = call.parsed().given(AT);
+    if (at != null) {
+      return new ScheduleFlow(call, manager, followed.proposals(call) != null).run(request, at);
+    }
+    var flow = new ApplyFlow(call, manager, request);
+    if (call.parsed().has(DRY_RUN)) {
+      flow.show();
+      return flow.shown();
+    }
+    ExitCode exit = flow.apply();
+    if (request instanceof Request.Act(var vmids, var action, _)) {
+      // The action may have succeeded for some guests, although it failed for others.
+      SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
+      ActionFollowUp followUp = ActionFollowUp.of(manager, done, action);
+      if (!followUp.fields().isEmpty()) {
+        new ManualGuestChange(call, manager).declare(followed.proposals(call), followUp);
+      }
+    }
+    return exit;
+  }
+}

@@ -1,0 +1,118 @@
+package pivm.cli.plan;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanApprovals;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.order.LaterStart;
+import pivm.engine.manager.order.Order;
+import pivm.engine.manager.order.PlanDraft;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.proxmox.json.Json;
+
+/**
+ * Shows a request's plan, asks for approval now, and stores the plan for a later start.
+ *
+ * @param followsGit true if the manifests are those of whichever commit is applied by then
+ */
+record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit) {
+
+  ExitCode run(Request request, String time) throws InterruptedException {
+    Instant now = manager.context().time().now();
+    Order order = Order.of(request).startingAt(start(time, now));
+    Actor actor = call.caller().actor();
+    try (PlanDraft draft = PlanDraft.of(manager.workspace(), List.of(order), call.caller())) {
+      PlanningResult planned = Objects.requireNonNull(draft.next().prepared()).planned();
+      PlanRecord plan =
+          PlanRecord.of(draft.id(""), order, List.of(order), manager.workspace(), actor, "", now);
+      plan = followsGit ? plan.anywhere() : plan;
+      show(draft, planned);
+      ApprovalNeed need = draft.need(plan);
+      if (need.needs() == PlanRecord.Needs.RIGHT || need.needs() == PlanRecord.Needs.RETRY) {
+        call.printReason(
+            "\nNothing was scheduled. " + (need.inPlan() ? "The plan is blocked." : need.why()));
+        return need.needs() == PlanRecord.Needs.RIGHT ? ExitCode.NOT_PERMITTED : ExitCode.BLOCKED;
+      }
+      if (draft.next().isEmpty() || call.parsed().has(ActionFlow.DRY_RUN)) {
+        call.printProgress("Nothing was scheduled.");
+        return ExitCode.DONE;
+      }
+      return store(draft, plan, planned);
+    }
+  }
+
+  private Instant start(String time, Instant now) {
+    if (call.parsed().has("--confirm")) {
+      throw call.parsed()
+          .usage(
+              "--confirm would expire before the plan starts. Omit it and use pivm approve instead.");
+    }
+    Instant start = LaterStart.time(time, now);
+    if (start == null) {
+      throw call.parsed().usage("--at is " + time + "; it must be " + LaterStart.examples(now));
+    }
+    return start;
+  }
+
+  private void show(PlanDraft draft, PlanningResult planned) {
+    if (!call.output().json()) {
+      call.output().line("To be scheduled: " + draft.next().order().words());
+      AssistantApproval.show(call, draft.next(), () -> PlanPrinter.show(call, planned));
+    }
+  }
+
+  private ExitCode store(PlanDraft draft, PlanRecord plan, PlanningResult planned) {
+    var records = new PlanRecords(manager.context().store());
+    var prompt = new Prompt(call);
+    boolean plain = call.parsed().has("--yes") && PlanApprovals.questions(planned).isEmpty();
+    if (!(plan.actor() instanceof Actor.Human) || !(plain || prompt.present())) {
+      if (plan.actor() instanceof Actor.Assistant) {
+        AssistantGate.check(records.store());
+      }
+      call.printReason(
+          "\nNothing is scheduled yet: this needs a person's approval: pivm approve "
+              + records.ask(plan).id());
+      return printed(records.current(plan), ExitCode.UNCONFIRMED);
+    }
+    @Nullable List<Answer> answers = plain ? List.of() : prompt.approve(List.of(planned), false);
+    if (answers == null) {
+      call.printReason("Nothing was scheduled.");
+      return ExitCode.UNCONFIRMED;
+    }
+    PlanRecord kept = records.keep(plan);
+    if (!draft.approve(kept, plan.actor(), answers)) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          "Plan " + plan.id() + " has just been cancelled or started. Nothing was scheduled.");
+    }
+    return call.output().json()
+        ? printed(records.current(kept), ExitCode.DONE)
+        : AssistantApproval.schedule(call, prompt, call.workspace(), records.current(kept));
+  }
+
+  private ExitCode printed(PlanRecord plan, ExitCode exit) {
+    if (call.output().json()) {
+      call.output()
+          .json(
+              Json.object()
+                  .put("plan", plan.id())
+                  .put("start", plan.order().startOr(plan.at()).toString())
+                  .put("approved", plan.approved())
+                  .build());
+    }
+    return exit;
+  }
+}
