@@ -45,6 +45,7 @@ import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.ServiceUnavailable;
+import pivm.server.service.StorageView;
 import pivm.server.service.UpdatesView;
 import pivm.server.socket.ErrorFilter;
 
@@ -384,8 +385,10 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   @Override
-  public StorageContent storage(LoggedInUser visitor, String name) {
-    return new DatacenterApi(cache).storage(visitors.rights(visitor), name);
+  public StorageView storage(LoggedInUser visitor, String name) {
+    AccessRights rights = visitors.rights(visitor);
+    StorageContent content = new DatacenterApi(cache).storage(rights, name);
+    return new StorageView(content, new ActionForms(rights).of(content));
   }
 
   @Override

@@ -143,6 +143,15 @@ final class GuestApi implements GuestService {
         rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null,
         history,
         line.unseen() == null ? PageRequests.offered(rights, vmid) : List.of(),
+        line.unseen() == null
+            ? new ActionForms(rights).of(details.guest(), view.planned().inventory())
+            : List.of(),
+        new ActionForms(rights)
+            .ofBackups(
+                details.saved().stream()
+                    .filter(one -> !one.snapshot())
+                    .map(RestorePoint::name)
+                    .toList()),
         rights.has("/vms/" + vmid, "VM.Console") ? console(details.guest()) : "",
         fleet.node(line.node(), rights),
         fleet.seenBy(rights).stream().filter(one -> one.node().equals(line.node())).toList(),

@@ -12,6 +12,7 @@ import pivm.engine.observe.LoadReader;
 import pivm.engine.report.DateText;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.ActionForm;
 import pivm.server.service.GuestLine;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NodeDetails;
@@ -37,8 +38,9 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
     Loads loads = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
     boolean maintains = PageRequests.may(new PageRequest(Action.EMPTY_NODE, name, ""), rights);
+    List<ActionForm> forms = node.online() ? new ActionForms(rights).of(name, guests) : List.of();
     if (loads == null) {
-      return new NodeDetails(node, guests, null, maintains);
+      return new NodeDetails(node, guests, null, maintains, forms);
     }
     NodeLoad load = loads.day();
     DateText dates = all.view().dates();
@@ -55,7 +57,8 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
             loads.week(),
             node.total(),
             dates),
-        maintains);
+        maintains,
+        forms);
   }
 
   private @Nullable Loads load(String name) {

@@ -12,10 +12,11 @@ public final class AssistantPlanPage {
     @Nullable Effect effect = plan.effect();
     return Html.of(
         """
-        <header class="lead"><h1>{} asks for your approval</h1><p>{}</p><p class="soft">Plan {}, {}</p></header>
+        <header class="lead"><h1>{} {}</h1><p>{}</p><p class="soft">Plan {}, {}</p></header>
         {}
         """,
         plan.by(),
+        plan.scheduled() ? "has scheduled a plan" : "asks for your approval",
         plan.title(),
         plan.id(),
         MomentText.past(plan.at()),

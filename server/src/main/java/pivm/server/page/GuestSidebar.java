@@ -31,14 +31,15 @@ final class GuestSidebar {
 
   private Html render() {
     return Html.of(
-        "<aside class=\"stack facts\">{}{}{}{}{}</aside>",
+        "<aside class=\"stack facts\">{}{}{}{}{}{}</aside>",
         seen.node() == null
             ? Html.NONE
             : NodeMap.around(seen.node(), seen.neighbours(), guest.vmid()),
         power(),
         hold(),
         saved("Snapshots", true),
-        saved("Backups", false));
+        saved("Backups", false),
+        ActionControls.section(seen.forms()));
   }
 
   private Html power() {
@@ -177,10 +178,17 @@ final class GuestSidebar {
             : Html.when(
                 !one.snapshot() && forms.may(Action.RESTORE),
                 Html.of(
-                    "<br>{} · {}",
+                    "<br>{} · {}{}",
                     restore(Action.RESTORE, one),
-                    restore(Action.RESTORE_COPY, one)));
+                    restore(Action.RESTORE_COPY, one),
+                    more(one)));
     return Html.of("<p class=\"fold\">{}{}{}</p>", one.name(), when(one.at()), back);
+  }
+
+  private Html more(RestorePoint backup) {
+    return Html.when(
+        seen.onBackups().stream().anyMatch(one -> one.object().equals(backup.name())),
+        Html.of(" ·{}", ActionControls.links(seen.onBackups(), backup.name())));
   }
 
   private static String when(@Nullable Instant at) {

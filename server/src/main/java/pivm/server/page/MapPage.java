@@ -346,17 +346,25 @@ public final class MapPage {
   }
 
   private static Html assistants(Assistants now, PageFrame frame) {
+    List<Html> scheduled =
+        now.scheduled().stream()
+            .map(one ->
+                Html.of("<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
+            .toList();
+    return Html.of(
+        "{}{}",
+        Html.when(
+            !scheduled.isEmpty(),
+            Html.of("<section><h2>Later</h2>{}</section>", Html.all(scheduled))),
+        Html.when(!now.may().isEmpty(), emergencyStop(now, frame)));
+  }
+
+  private static Html emergencyStop(Assistants now, PageFrame frame) {
     return Html.of(
         """
-        <section><h2>AI assistants</h2><p>{}</p>{}<form class="row slim after" method="post" action="/assistants">{}<button name="do" value="{}"{}>{}</button></form></section>
+        <section><h2>AI assistants</h2><p>{}</p><form class="row slim after" method="post" action="/assistants">{}<button name="do" value="{}"{}>{}</button></form></section>
         """,
         now.may(),
-        Html.all(
-            now.scheduled().stream()
-                .map(one ->
-                    Html.of(
-                        "<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
-                .toList()),
         frame.field(),
         now.stopped() ? "resume" : "stop",
         Html.when(!now.stopped(), new Html(" class=\"danger\"")),

@@ -14,7 +14,7 @@ public final class NodePage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}{}{}</aside></div>
+        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}{}{}{}</aside></div>
         """,
         title(seen),
         count(seen),
@@ -22,6 +22,7 @@ public final class NodePage {
         guests(seen),
         NodeMap.singleNode(node, seen.guests()),
         Html.when(seen.maintains(), MaintenancePage.button(node)),
+        ActionControls.section(seen.forms()),
         Html.when(
             node.online(),
             Html.of(

@@ -1,7 +1,6 @@
 package pivm.server.service;
 
 import java.util.List;
-import pivm.engine.report.StorageContent;
 
 /**
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
@@ -97,7 +96,7 @@ public interface ClusterService {
   DatacenterView datacenter(LoggedInUser visitor);
 
   /** Returns the volumes on a storage. */
-  StorageContent storage(LoggedInUser visitor, String name);
+  StorageView storage(LoggedInUser visitor, String name);
 
   NetworksView networks(LoggedInUser visitor);
 

@@ -25,6 +25,8 @@ import pivm.server.service.Overview.NodeView;
  * @param hold null if it isn't held
  * @param saved snapshots and backups, newest first
  * @param verbs the actions that the user may request
+ * @param forms the forms of those actions that have no control of their own
+ * @param onBackups the actions on its backups that the user may request, besides restoring them
  * @param console the address of Proxmox's console; empty if the user may not use it
  * @param node the node of the guest
  * @param neighbours all guests on the node that the user may see, including this one
@@ -51,6 +53,8 @@ public record GuestView(
     @Nullable RehearsalResult rehearsed,
     List<RunLine> history,
     List<Action> verbs,
+    List<ActionForm> forms,
+    List<PageRequest> onBackups,
     String console,
     @Nullable NodeView node,
     List<GuestLine> neighbours,

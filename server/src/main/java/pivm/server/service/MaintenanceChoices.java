@@ -26,9 +26,9 @@ public record MaintenanceChoices(
         detail.startsWith(WINDOW));
   }
 
-  /** Reads VMIDs that are separated by commas, and ignores anything else. */
+  /** Reads VMIDs that are separated by commas or spaces, and ignores anything else. */
   public static SortedSet<Integer> vmids(String text) {
-    return Stream.of(text.split(","))
+    return Stream.of(text.split("[, ]"))
         .filter(word -> word.matches("\\d{3,9}"))
         .map(Integer::valueOf)
         .collect(Collectors.toCollection(TreeSet::new));

@@ -11,4 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param maintains true if the user may take it out of service
  */
 public record NodeDetails(
-    Overview.NodeView node, List<GuestLine> guests, @Nullable LoadView load, boolean maintains) {}
+    Overview.NodeView node,
+    List<GuestLine> guests,
+    @Nullable LoadView load,
+    boolean maintains,
+    List<ActionForm> forms) {}

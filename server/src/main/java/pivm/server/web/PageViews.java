@@ -251,7 +251,8 @@ record PageViews(ClusterService service) {
   /** Parses the request that a URL or form contains. */
   static PageRequest request(FormData form) {
     PageRequest request =
-        PageRequestForm.read(form.text("do"), form.text("of"), form.text("with"), Instant.now());
+        PageRequestForm.read(
+            form.text("do"), form.text("of"), String.join(" ", form.all("with")), Instant.now());
     if (request == null) {
       throw new AccessRefused(false, "There is no such action.");
     }

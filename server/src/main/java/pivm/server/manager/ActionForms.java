@@ -1,0 +1,160 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.report.StorageContent;
+import pivm.server.service.ActionForm;
+import pivm.server.service.ActionForm.Choice;
+import pivm.server.service.ActionForm.Field;
+import pivm.server.service.ActionForm.Kind;
+import pivm.server.service.GuestLine;
+import pivm.server.service.PageRequest;
+
+/** Derives forms from the declared actions, for a user who may request them. */
+record ActionForms(AccessRights rights) {
+  /** The pages have controls of their own for these. */
+  private static final Set<Action> HAND_MADE =
+      EnumSet.of(
+          Action.START,
+          Action.SHUTDOWN,
+          Action.POWER_OFF,
+          Action.RESTART,
+          Action.SNAPSHOT,
+          Action.ROLL_BACK,
+          Action.BACK_UP,
+          Action.RESTORE,
+          Action.RESTORE_COPY,
+          Action.REHEARSE,
+          Action.EMPTY_NODE,
+          Action.BRING_BACK_NODE,
+          Action.REVERT_NETWORK);
+
+  private static Stream<Action> on(Action.Target target) {
+    return Stream.of(Action.values())
+        .filter(action -> action.target() == target)
+        .filter(ActionForms::isDerived);
+  }
+
+  private static boolean isDerived(Action action) {
+    return !action.title().isEmpty() && !HAND_MADE.contains(action);
+  }
+
+  /**
+   * Leaves out the forms in which there is nothing to choose.
+   *
+   * @param guest with its configuration and snapshots
+   */
+  List<ActionForm> of(ObservedGuest guest, Inventory seen) {
+    List<ActionForm> forms = new ArrayList<>();
+    for (Action action : PageRequests.offered(rights, guest.vmid())) {
+      if (isDerived(action)) {
+        forms.add(
+            new ActionForm(
+                action,
+                Integer.toString(guest.vmid()),
+                required(action).map(one -> field(one, choices(one, guest, seen))).toList()));
+      }
+    }
+    on(Action.Target.VOLUMES)
+        .forEach(
+            action -> forms.add(new ActionForm(action, "", List.of(unusedDisks(action, guest)))));
+    forms.removeIf(form ->
+        form.fields().stream().anyMatch(one -> one.kind() != Kind.TEXT && one.choices().isEmpty()));
+    return forms;
+  }
+
+  private Field unusedDisks(Action action, ObservedGuest guest) {
+    List<GuestDisk> disks =
+        guest.config() == null ? List.of() : GuestDisk.withUnused(guest.config());
+    return new Field(
+        "Unused disk",
+        Kind.OBJECT,
+        disks.stream()
+            .filter(disk -> GuestDisk.isUnused(disk.key()))
+            .map(disk ->
+                new Choice(disk.volume() + "@" + guest.node(), disk.key() + ", " + disk.volume()))
+            .filter(one -> PageRequests.may(new PageRequest(action, one.value(), ""), rights))
+            .toList());
+  }
+
+  /**
+   * @param guests those on the node
+   */
+  List<ActionForm> of(String node, List<GuestLine> guests) {
+    List<Choice> running =
+        guests.stream()
+            .filter(GuestLine::running)
+            .map(one -> new Choice(Integer.toString(one.vmid()), one.vmid() + " " + one.name()))
+            .toList();
+    return on(Action.Target.NODE)
+        .filter(action -> PageRequests.mayOn(action, node, rights))
+        .map(action ->
+            new ActionForm(
+                action,
+                node,
+                action.is(Action.Trait.MOVES_ALL_GUESTS) && !running.isEmpty()
+                    ? List.of(new Field("Shut down instead of moving", Kind.ANY_OF, running))
+                    : required(action).map(one -> field(one, null)).toList()))
+        .toList();
+  }
+
+  /** Returns the requests for the volumes that no guest is known to need. */
+  List<PageRequest> of(StorageContent content) {
+    return content.items().stream()
+        .filter(StorageContent.Item::mayBeUnneeded)
+        .flatMap(item ->
+            on(Action.Target.VOLUMES).map(action -> new PageRequest(action, item.target(), "")))
+        .filter(request -> PageRequests.may(request, rights))
+        .toList();
+  }
+
+  /** Returns the requests for a guest's backups. */
+  List<PageRequest> ofBackups(List<String> volumes) {
+    return volumes.stream()
+        .flatMap(
+            volume -> on(Action.Target.VOLUMES).map(action -> new PageRequest(action, volume, "")))
+        .filter(request -> PageRequests.may(request, rights))
+        .toList();
+  }
+
+  private static Stream<Parameter> required(Action action) {
+    return action.parameters().stream().filter(Parameter::isRequired);
+  }
+
+  private static Field field(Parameter parameter, @Nullable List<Choice> choices) {
+    return choices == null
+        ? new Field(parameter.label(), Kind.TEXT, List.of())
+        : new Field(parameter.label(), Kind.ONE_OF, choices);
+  }
+
+  /** Returns null if the user has to type the value. */
+  private @Nullable List<Choice> choices(Parameter parameter, ObservedGuest guest, Inventory seen) {
+    return switch (parameter) {
+      case NODE ->
+          seen.nodes().keySet().stream()
+              .filter(node ->
+                  !node.equals(guest.node())
+                      && seen.online(node)
+                      && !seen.cluster().isOutOfService(node))
+              .map(node -> new Choice(node, node))
+              .toList();
+      case SNAPSHOT ->
+          Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).reversed().stream()
+              .map(one -> new Choice(one.name(), one.name()))
+              .toList();
+      default -> null;
+    };
+  }
+}

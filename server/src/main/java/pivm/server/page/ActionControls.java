@@ -1,0 +1,79 @@
+package pivm.server.page;
+
+import java.util.List;
+import pivm.server.service.ActionForm;
+import pivm.server.service.ActionForm.Choice;
+import pivm.server.service.ActionForm.Field;
+import pivm.server.service.PageRequest;
+
+/** The forms and links of declared actions. They only lead to the action's plan. */
+final class ActionControls {
+  static Html section(List<ActionForm> forms) {
+    return Html.when(
+        !forms.isEmpty(),
+        Html.of(
+            "<section class=\"actions\"><h2>More actions</h2>{}</section>",
+            Html.all(forms.stream().map(ActionControls::form).toList())));
+  }
+
+  private static Html form(ActionForm form) {
+    return Html.of(
+        """
+        <details><summary>{}</summary><form method="get" action="/plan"><input type="hidden" name="do" value="{}">{}{}<p class="with-note slim"><button aria-label="{}: Show the plan">Show the plan</button><small>changes nothing yet</small></p></form></details>
+        """,
+        form.action().title(),
+        form.action().word(),
+        Html.when(
+            !form.object().isEmpty(),
+            Html.of("<input type=\"hidden\" name=\"of\" value=\"{}\">", form.object())),
+        Html.all(form.fields().stream().map(ActionControls::field).toList()),
+        form.action().title());
+  }
+
+  private static Html field(Field field) {
+    return switch (field.kind()) {
+      case OBJECT -> select("of", field);
+      case ONE_OF -> select("with", field);
+      case TEXT -> Html.of("<label>{}<input name=\"with\" required></label>", field.label());
+      case ANY_OF ->
+          Html.of(
+              "<fieldset><legend>{}</legend>{}</fieldset>",
+              field.label(),
+              Html.all(field.choices().stream().map(ActionControls::box).toList()));
+    };
+  }
+
+  private static Html select(String name, Field field) {
+    return Html.of(
+        "<label>{}<select name=\"{}\">{}</select></label>",
+        field.label(),
+        name,
+        Html.all(
+            field.choices().stream()
+                .map(one -> Html.of("<option value=\"{}\">{}</option>", one.value(), one.text()))
+                .toList()));
+  }
+
+  private static Html box(Choice choice) {
+    return Html.of(
+        "<label><input type=\"checkbox\" name=\"with\" value=\"{}\"> {}</label>",
+        choice.value(),
+        choice.text());
+  }
+
+  /** Returns a link for each request that is about the object, each after a space. */
+  static Html links(List<PageRequest> offers, String object) {
+    return Html.all(
+        offers.stream()
+            .filter(one -> one.object().equals(object))
+            .map(one ->
+                Html.of(
+                    " <a href=\"{}\" aria-label=\"{}\">{}</a>",
+                    one.address(),
+                    one.heading(object),
+                    one.action().title()))
+            .toList());
+  }
+
+  private ActionControls() {}
+}
