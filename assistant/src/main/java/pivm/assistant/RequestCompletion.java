@@ -94,7 +94,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
                   + vmid
                   + " has no disk on "
                   + named.group(1)
-                  + ", and PIVM doesn't move disks between storages; the user can do that in Proxmox (Move Storage). To enlarge the disk where it is: storage=+10G.");
+                  + ". To move a disk there: plan_task move_disk. To enlarge the disk where it is: storage=+10G.");
         }
       }
     }

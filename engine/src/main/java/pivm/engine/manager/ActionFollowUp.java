@@ -8,12 +8,19 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.Hold;
 
 /**
@@ -38,11 +45,13 @@ public record ActionFollowUp(
           case GuestActionPlanner.Start _ -> "started";
           case GuestActionPlanner.Shutdown _, GuestActionPlanner.Stop _ -> "shut down";
           case GuestActionPlanner.Migrate(String node) -> "moved to " + node;
+          case GuestActionPlanner.MoveDisk(String disk, String storage) ->
+              disk + " moved to " + storage;
           default -> "changed";
         };
     return new ActionFollowUp(
         // An empty selection would mean all guests.
-        vmids.isEmpty() ? new TreeMap<>() : fields(manager.declared().guests().only(vmids), action),
+        vmids.isEmpty() ? new TreeMap<>() : fields(manager, vmids, action),
         action.power() == null ? Hold.Cause.CHANGED : Hold.Cause.SWITCHED,
         done);
   }
@@ -64,21 +73,60 @@ public record ActionFollowUp(
   }
 
   private static SortedMap<Integer, List<String>> fields(
-      DesiredState entries, GuestActionPlanner action) {
+      ClusterManager manager, SortedSet<Integer> vmids, GuestActionPlanner action) {
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
     DesiredGuest.Power power = action.power();
-    for (DesiredGuest guest : entries.guests()) {
+    for (DesiredGuest guest : manager.declared().guests().only(vmids).guests()) {
       List<String> assignments = power == null ? new ArrayList<>() : switched(guest, power);
       if (action instanceof GuestActionPlanner.Migrate(String node)
           && guest.node() != null
           && !guest.node().equals(node)) {
         assignments.add("node=" + node);
       }
+      if (action instanceof GuestActionPlanner.MoveDisk move) {
+        assignments.addAll(moved(guest, move, manager.connection().observer()));
+      }
       if (!assignments.isEmpty()) {
         fields.put(guest.vmid(), assignments);
       }
     }
     return fields;
+  }
+
+  /** An entry names either the disk's storage or its volume. The format depends on the storage. */
+  private static List<String> moved(
+      DesiredGuest guest, GuestActionPlanner.MoveDisk move, Observer observer) {
+    String key = move.disk();
+    if (!(guest.compared().settings().get(key) instanceof Setting.Value(String text))) {
+      return List.of();
+    }
+    DiskSetting declared = GuestDisk.read(guest.type(), key, text).setting();
+    if (declared == null
+        || declared.storage() == null
+        || move.storage().equals(declared.storage())) {
+      return List.of();
+    }
+    String old = declared.storage() + ":";
+    String now = move.storage() + ":";
+    if (declared instanceof DiskSetting.Attach) {
+      ObservedGuest seen = observer.guest(guest.vmid());
+      List<GuestDisk> disks = seen == null ? List.of() : GuestDisk.of(seen);
+      old = declared.volume();
+      now =
+          disks.stream()
+              .filter(disk -> disk.key().equals(key))
+              .map(GuestDisk::volume)
+              .findFirst()
+              .orElse(old);
+    }
+    String value =
+        text.replaceFirst(
+                "(^|,)(file=|volume=)?" + Pattern.quote(old),
+                "$1$2" + Matcher.quoteReplacement(now))
+            .replaceFirst(",format=\\w+", "");
+    boolean root =
+        guest.shortDisk() && key.equals(DeclaredField.key(guest.type(), List.of("storage")));
+    return List.of((root ? "storage" : "options." + key) + "=" + value);
   }
 
   private static List<String> switched(DesiredGuest guest, DesiredGuest.Power power) {

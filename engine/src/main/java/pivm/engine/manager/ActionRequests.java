@@ -80,6 +80,11 @@ public final class ActionRequests {
               guests, new GuestActionPlanner.Rollback(snapshot(details.value(Parameter.SNAPSHOT))));
       case MOVE ->
           new Request.Act(guests, new GuestActionPlanner.Migrate(details.value(Parameter.NODE)));
+      case MOVE_DISK ->
+          new Request.Act(
+              guests,
+              new GuestActionPlanner.MoveDisk(
+                  details.value(Parameter.DISK), details.value(Parameter.DISK_STORAGE)));
       case BACK_UP -> new Request.BackUp(guests, details.values().get(Parameter.BACKUP_STORAGE));
       case REHEARSE -> new Request.Rehearse(guests, 100, null);
       case TRY -> new Request.TryOut(guests, false);

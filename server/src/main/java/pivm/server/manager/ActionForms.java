@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.DiskMove;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.AccessRights;
@@ -153,6 +154,19 @@ record ActionForms(AccessRights rights) {
       case SNAPSHOT ->
           Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).reversed().stream()
               .map(one -> new Choice(one.name(), one.name()))
+              .toList();
+      case DISK ->
+          DiskMove.disks(guest).stream()
+              .map(disk -> new Choice(disk.key(), disk.key() + " on " + disk.storage()))
+              .toList();
+      case DISK_STORAGE ->
+          DiskMove.storages(guest, seen).stream()
+              .filter(storage -> rights.has("/storage/" + storage.id(), "Datastore.AllocateSpace"))
+              .filter(storage ->
+                  DiskMove.disks(guest).stream()
+                      .anyMatch(disk -> !storage.id().equals(disk.storage())))
+              .map(storage ->
+                  new Choice(storage.id(), storage.id() + (storage.shared() ? ", shared" : "")))
               .toList();
       default -> null;
     };

@@ -22,6 +22,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
@@ -83,6 +84,13 @@ public sealed interface GuestActionPlanner {
 
   record Migrate(String target) implements GuestActionPlanner {}
 
+  /** Moves a disk to another storage. */
+  record MoveDisk(String disk, String storage) implements GuestActionPlanner {
+    DiskMove of(ObservedGuest guest) {
+      return new DiskMove(guest, disk, storage);
+    }
+  }
+
   /** Runs a guest's setup, even if it has run before. */
   record SetUp(GuestSetup setup) implements GuestActionPlanner {}
 
@@ -113,6 +121,8 @@ public sealed interface GuestActionPlanner {
       case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
       case Migrate(String target) when guest.node().equals(target) ->
           guest.subject() + " is already on " + target;
+      case MoveDisk move when move.of(guest).isDone() ->
+          move.disk() + " of " + guest.subject() + " is already on " + move.storage();
       default -> null;
     };
   }
@@ -148,13 +158,26 @@ public sealed interface GuestActionPlanner {
     }
     var change =
         new Change(
-                ObjectKind.GUESTS, guest.asSubject(), guest.node(), action, "asked", fields, notes)
+                ObjectKind.GUESTS,
+                guest.asSubject(),
+                guest.node(),
+                action,
+                "asked",
+                fields,
+                notes,
+                this instanceof MoveDisk ? prominent(notes) : List.of())
             .withMomentary(
                 this instanceof Destroy ? GuestRemoval.replicas(guest, inventory) : null);
     var basis = new TreeMap<Integer, PlanBasis>();
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
     return Planner.assemble(
         List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
+  }
+
+  private static List<MarkedNote> prominent(List<String> notes) {
+    return notes.stream()
+        .map(note -> new MarkedNote(note, note, Set.of(MarkedNote.Mark.PROMINENT)))
+        .toList();
   }
 
   private static List<PendingChange> pending(ObservedGuest guest) {
@@ -171,6 +194,7 @@ public sealed interface GuestActionPlanner {
       case Reboot _ -> ChangeEffect.RESTART;
       case Start _ -> ChangeEffect.NONE;
       case Shutdown _, Stop _ -> vm ? ChangeEffect.LIVE : ChangeEffect.PENDING;
+      case MoveDisk move -> move.of(guest).restarts() ? ChangeEffect.RESTART : null;
       case Migrate _ -> vm || !guest.running() ? null : ChangeEffect.RESTART;
       default -> null;
     };
@@ -245,6 +269,10 @@ public sealed interface GuestActionPlanner {
       case SetUp(GuestSetup setup) -> {
         chain.add("setup", SetupOperation.of(type, vmid, setup, true), ChangeEffect.LIVE);
         fields.addAll(FirstSetup.shown(setup));
+        yield ChangeAction.CHANGE;
+      }
+      case MoveDisk move -> {
+        move.of(guest).add(inventory, chain, fields, notes);
         yield ChangeAction.CHANGE;
       }
       case Migrate(String target) -> {

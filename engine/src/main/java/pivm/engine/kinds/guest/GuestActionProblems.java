@@ -32,6 +32,7 @@ final class GuestActionProblems {
       GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
     return switch (action) {
       case GuestActionPlanner.Migrate(String target) -> unknownNode(target, inventory);
+      case GuestActionPlanner.MoveDisk move -> move.of(guest).problem(inventory);
       case GuestActionPlanner.Start _ when guest.template() ->
           "it is a template, which can't be started; clone it instead";
       case GuestActionPlanner.SetUp _ when !guest.running() ->

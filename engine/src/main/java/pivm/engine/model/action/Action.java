@@ -55,6 +55,20 @@ public enum Action {
           .page("Move", "Move NAME to DETAIL", "")
           .needs("VM.Migrate")
           .is(ROUTINE, SCHEDULABLE)),
+  MOVE_DISK(
+      on(Target.GUEST, Parameter.DISK, Parameter.DISK_STORAGE)
+          .task("move_disk")
+          .page("Move a disk", "Move a disk of NAME", "")
+          .command(
+              "guest move-disk",
+              "move a disk to another storage",
+              "A VM keeps running. A container has to restart, which needs your approval. The old volume is kept as an unused disk. If the manifest declares the disk, the manifest is updated too.",
+              "pivm guest move-disk db-1 scsi0 ceph",
+              "pivm undo moves it back",
+              "pivm guest move-disk 210 rootfs local-zfs --at 22:00",
+              "approve the restart now, and move it tonight")
+          .needs("VM.Config.Disk")
+          .is(SCHEDULABLE)),
   /** Takes a node out of service. */
   EMPTY_NODE(
       on(Target.NODE)

@@ -15,7 +15,9 @@ public enum Parameter {
   BACKUP("Backup", "to", "a backup or date, default latest", false),
   /** The moment that a date in {@link #BACKUP} meant when it was given. */
   BACKUP_TIME("", "", "", false),
-  NEW_VMID("VMID", "as", "new VMID", false);
+  NEW_VMID("VMID", "as", "new VMID", false),
+  DISK("Disk", "disk", "a disk: scsi0, rootfs", true),
+  DISK_STORAGE("Storage", "to", "a storage", true);
 
   private final String label;
   private final String field;

@@ -36,6 +36,7 @@ public final class SharedVolumes {
           Operation.ConvertToTemplate _,
           Operation.Rollback _,
           Operation.HandOver _,
+          Operation.MoveDisk _,
           Operation.Migrate _ ->
           true;
       case Operation.Create create -> create.overwrites();
@@ -82,6 +83,7 @@ public final class SharedVolumes {
       case Operation.Rollback _ -> "be rolled back with it";
       case Operation.Migrate _, Operation.ConvertToTemplate _, Operation.HandOver _ ->
           "no longer find it";
+      case Operation.MoveDisk _ -> "go on using the old copy";
       default -> "lose it";
     };
   }
@@ -93,6 +95,7 @@ public final class SharedVolumes {
     Predicate<Use> own = use -> use.isOf(vmid) && isReferenced(use, uses.by(vmid));
     return switch (step.operation()) {
       case Operation.DeleteVolume delete -> named(List.of(delete.key()), config, own);
+      case Operation.MoveDisk move -> named(List.of(move.disk()), config, own);
       case Operation.HandOver handOver -> named(List.of(handOver.disk()), config, own);
       case Operation.Configure configure ->
           named(configure.delete().stream().filter(GuestDisk::isUnused).toList(), config, own);

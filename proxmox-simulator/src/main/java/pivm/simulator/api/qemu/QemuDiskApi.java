@@ -123,6 +123,10 @@ public final class QemuDiskApi {
                   + "' to target storage '"
                   + target
                   + "'");
+          if (key.equals("tpmstate0") && guest.isRunning()) {
+            throw ApiError.die(
+                "storage migration failed: cannot move TPM state while VM is running");
+          }
           task.log("create full clone of drive " + key + " (" + source.id() + ")");
           var created =
               QemuDrives.allocateCopy(

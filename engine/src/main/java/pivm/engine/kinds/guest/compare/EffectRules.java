@@ -91,4 +91,12 @@ public final class EffectRules {
   public static boolean movesLive(GuestType type) {
     return type == GuestType.QEMU;
   }
+
+  /**
+   * True if Proxmox moves a disk to another storage while its guest runs (qemu-server,
+   * src/PVE/QemuServer.pm {@code clone_disk}).
+   */
+  public static boolean movesLive(GuestType type, String disk) {
+    return movesLive(type) && !disk.equals("tpmstate0");
+  }
 }

@@ -78,8 +78,11 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
     if (declared instanceof DiskSetting.Attach || to == null || to.equals(from)) {
       return;
     }
-    if (running && !EffectRules.movesLive(type)) {
-      String why = "a container's volume can only be moved while the container is stopped";
+    if (running && !EffectRules.movesLive(type, name)) {
+      String why =
+          type == GuestType.LXC
+              ? "a container's volume can only be moved while the container is stopped"
+              : "the TPM state can only be moved while the VM is stopped";
       found.add(
           new KeyDifference.NeedsStop(
               name,

@@ -32,6 +32,15 @@ final class FieldPart {
    * @throws IllegalArgumentException if the guest doesn't declare the field
    */
   static String toFullField(String text, int vmid, String field) {
+    if (field.matches("options\\.(rootfs|scsi0)=.+")
+        && FieldSource.of(text, vmid, STORAGE) != null) {
+      // The entry declares this disk under its other name.
+      DesiredGuest entry = ManifestReader.read("", text).value().guest(vmid);
+      if (entry != null
+          && field.startsWith("options." + DeclaredField.key(entry.type(), STORAGE))) {
+        return "storage" + field.substring(field.indexOf('='));
+      }
+    }
     Matcher part = PART.matcher(field);
     DesiredGuest guest = part.matches() ? ManifestReader.read("", text).value().guest(vmid) : null;
     if (guest == null) {
