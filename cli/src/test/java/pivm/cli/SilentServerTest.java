@@ -122,8 +122,7 @@ class SilentServerTest {
       assertThat(result.err())
           .contains("Backups of the previous guest 210", "local:backup/vzdump-lxc-210-")
           .containsPattern(
-              "To delete it, on pve-1:\\s+pvesh set \\S+ --protected 0 .*&& pvesm free"
-                  + " local:backup");
+              "To delete it:\\s+pivm\\s+volume\\s+delete\\s+local:backup");
     }
   }
 }

@@ -76,7 +76,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest backup",
             "back up guests now",
-            "The backup is protected from automatic pruning, so it stays until you delete it.",
+            "The backup is protected from automatic pruning, so it stays until you run pivm volume delete.",
             () -> new GuestBackupCommand(followed),
             "pivm guest backup 210",
             "back up to the same storage as last time",

@@ -8,9 +8,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.model.plan.StepCommand;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.backup.LastBackup;
@@ -64,16 +62,7 @@ final class KeptBackups {
     call.printProgress(
         "To delete "
             + (backups.size() == 1 ? "it" : "the oldest")
-            + ", on "
-            + guest.node()
-            + ": "
-            + command(guest, oldest, true)
-            + " && "
-            + command(guest, oldest, false));
-  }
-
-  private static String command(ObservedGuest guest, String backup, boolean release) {
-    return StepCommand.of(
-        new Operation.RemoveBackup(guest.type(), guest.vmid(), backup, release), guest.node());
+            + ": pivm volume delete "
+            + oldest);
   }
 }

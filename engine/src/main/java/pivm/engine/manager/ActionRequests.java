@@ -86,6 +86,7 @@ public final class ActionRequests {
               new GuestActionPlanner.MoveDisk(
                   details.value(Parameter.DISK), details.value(Parameter.DISK_STORAGE)));
       case BACK_UP -> new Request.BackUp(guests, details.values().get(Parameter.BACKUP_STORAGE));
+      case DELETE_VOLUME -> new Request.DeleteVolumes(details.names());
       case REHEARSE -> new Request.Rehearse(guests, 100, null);
       case TRY -> new Request.TryOut(guests, false);
       case RESTORE -> new Request.Restore(guests.first(), restore(details));

@@ -36,6 +36,7 @@ import pivm.engine.model.plan.ReattachOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.ReplicationRun;
 import pivm.engine.model.plan.SetupOperation;
+import pivm.engine.model.plan.VolumeDeletion;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
@@ -51,6 +52,7 @@ import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.procedures.rehearsal.RehearsalSettings;
 import pivm.engine.procedures.rehearsal.RehearsalWorker;
+import pivm.engine.procedures.volume.VolumeWorker;
 import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.RunConnection;
@@ -160,6 +162,7 @@ final class ClusterParts {
             store,
             shell,
             new GuestRoles(null, machine)::runsPivm);
+    workers.put(VolumeDeletion.KIND, new VolumeWorker());
     workers.put(ReplicationRun.KIND, new ReplicationWorker());
     workers.put(PowerOperation.KIND, power.worker(store));
     workers.put(ReattachOperation.KIND, new ReattachWorker());

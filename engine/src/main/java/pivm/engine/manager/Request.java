@@ -191,6 +191,17 @@ public sealed interface Request {
     }
   }
 
+  /**
+   * Deletes disks, backups or images that nothing uses.
+   *
+   * @param volumes in the form of {@link pivm.engine.model.inventory.VolumeName}
+   */
+  record DeleteVolumes(List<String> volumes) implements Request {
+    public DeleteVolumes {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
   /** Re-creates a guest from its entry and keeps its data disks. */
   record Recreate(int vmid) implements Request {}
 

@@ -85,6 +85,9 @@ final class RequestPlanner {
       case Request.TryOut trial ->
           RehearsalPlanning.of(parts, declared, workspace, null)
               .plan(trial, plan(trial.changes(), answers).planned());
+      case Request.DeleteVolumes delete ->
+          PreparedPlan.of(
+              delete, new VolumeRequests(parts.context(), declared).delete(delete, answers));
       case Request.Undo undo -> recovery().undo(undo, answers);
       case Request.UpdateContainers update ->
           updates(answers).guests(update, GuestType.LXC, update.vmids());

@@ -39,6 +39,8 @@ public record Visibility(AccessRights rights) {
     return switch (address.kind()) {
       case Address.GUESTS, Address.REHEARSALS -> seesGuest(address.owner());
       case Address.NODES, Address.NETWORK -> seesNode(address.node());
+      case Address.VOLUMES ->
+          address.id().isEmpty() ? seesEverything() : sees(new VolumeName(address.id(), ""));
       case Address.IMAGES -> seesImage(address.id());
       default -> {
         ClusterCollection row = ClusterCollections.find(address.kind());

@@ -185,9 +185,8 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
     }
     List<String> notes = new ArrayList<>();
     notes.add(
-        "the old volume "
-            + disk.volume()
-            + " is kept as an unused disk, and takes its space until you delete it");
+        "the old volume is kept as an unused disk, and takes its space until you run: pivm volume delete "
+            + disk.volume());
     if (format != null && !format.equals(disk.format())) {
       notes.add("the copy is in the format " + format + ", which allows snapshots there");
     }

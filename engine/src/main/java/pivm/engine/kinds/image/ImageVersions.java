@@ -6,7 +6,7 @@ import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.ImageSource;
 
 /** Finds the stored versions of an entry's image and sorts them. */
-record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
+public record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
 
   static ImageVersions of(DesiredImage image) {
     String regex =
@@ -50,5 +50,18 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
   /** Sorts file names, newest last. */
   Comparator<String> order() {
     return pattern == null ? VersionOrder.NEWEST_LAST : pattern.names();
+  }
+
+  /**
+   * True if a file is a version of a declared image.
+   *
+   * @param known PIVM's record of the file; null if it has none
+   */
+  public static boolean includes(DesiredImage image, String name, @Nullable ImageRecord known) {
+    ImageVersions versions = of(image);
+    return versions.has(name, known)
+        || versions.fits(name)
+        || (!image.file().isEmpty()
+            && (image.file().startsWith(name) || name.startsWith(image.file())));
   }
 }

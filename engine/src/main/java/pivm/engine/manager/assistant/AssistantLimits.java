@@ -17,10 +17,12 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.VolumeDeletion;
 import pivm.engine.model.plan.Work;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
@@ -182,6 +184,9 @@ public record AssistantLimits(
         && !(nodes.isEmpty() && pools.isEmpty() && tags.isEmpty())) {
       return "This moves all guests off a node";
     }
+    if (step.operation() instanceof VolumeDeletion deletion && !holdsOwner(deletion, planned)) {
+      return "This affects other nodes";
+    }
     if (!nodes.isEmpty() && releasesToHa(step.operation())) {
       return "This lets HA move guest " + step.vmid() + " to other nodes";
     }
@@ -200,7 +205,16 @@ public record AssistantLimits(
         || (operation instanceof Operation.SetHa care && !care.exists());
   }
 
+  /** The guests of a shared storage may be on any node, and so may the guest of a local backup. */
+  private boolean holdsOwner(VolumeDeletion deletion, PlanningResult planned) {
+    ObservedGuest owner = planned.inventory().guest(deletion.name().owner());
+    return owner == null ? nodes.isEmpty() || !deletion.shared() : holdsNode(owner.node());
+  }
+
   private static String kind(Operation operation) {
+    if (operation instanceof VolumeDeletion deletion && deletion.name().owner() == 0) {
+      return ImageOperation.KIND.entry();
+    }
     return operation instanceof Work work ? work.kind().entry() : ObjectKind.GUESTS.entry();
   }
 
@@ -221,6 +235,8 @@ public record AssistantLimits(
   private static List<Integer> guests(Step step) {
     return switch (step.operation()) {
       case Operation.Clone clone -> List.of(clone.vmid(), clone.source());
+      case VolumeDeletion deletion ->
+          deletion.name().owner() == 0 ? List.of() : List.of(deletion.name().owner());
       case Operation.HandOver give -> List.of(give.vmid(), give.to());
       default -> step.onGuest() ? List.of(step.vmid()) : List.of();
     };

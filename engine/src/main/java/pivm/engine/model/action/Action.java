@@ -62,7 +62,7 @@ public enum Action {
           .command(
               "guest move-disk",
               "move a disk to another storage",
-              "A VM keeps running. A container has to restart, which needs your approval. The old volume is kept as an unused disk. If the manifest declares the disk, the manifest is updated too.",
+              "A VM keeps running. A container has to restart, which needs your approval. The old volume is kept as an unused disk, which pivm volume delete removes. If the manifest declares the disk, the manifest is updated too.",
               "pivm guest move-disk db-1 scsi0 ceph",
               "pivm undo moves it back",
               "pivm guest move-disk 210 rootfs local-zfs --at 22:00",
@@ -124,6 +124,18 @@ public enum Action {
           .task("rehearse")
           .page("Rehearse", "Rehearse the backup of NAME", "")
           .needs("VM.Backup")),
+  DELETE_VOLUME(
+      on(Target.VOLUMES)
+          .task("delete_volume")
+          .page("Delete volume", "Delete NAME", "")
+          .command(
+              "volume delete",
+              "delete an unused disk, a backup or an image",
+              "PIVM checks that no guest, snapshot, task or manifest uses the volume, and asks you to type a name. This can't be undone.",
+              "pivm volume delete local-lvm:vm-900-disk-0",
+              "an orphaned or unused disk from pivm storages local-lvm",
+              "pivm volume delete nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
+              "a backup, even a protected one")),
   /** Tests the planned changes on copies. */
   TRY(
       on(Target.GUESTS_OR_ALL)

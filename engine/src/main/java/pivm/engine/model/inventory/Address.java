@@ -17,6 +17,7 @@ public record Address(String kind, String scope, String id) {
   public static final String NODES = "nodes";
   public static final String NETWORK = "network";
   public static final String IMAGES = "images";
+  public static final String VOLUMES = "volumes";
   public static final String PLANS = "plans";
 
   /** The id of a rehearsal is the VMID of the rehearsed guest. */

@@ -36,7 +36,7 @@ public record DesiredImage(
   }
 
   /** Returns the file name of a pinned image; empty if the latest version still has to be found. */
-  String file() {
+  public String file() {
     String name =
         switch (source) {
           case ImageSource.Address(String url) -> url.substring(url.lastIndexOf('/') + 1);

@@ -28,7 +28,8 @@ public sealed interface Work extends Operation
         PowerOperation,
         SetupHandOver,
         SetupOperation,
-        SetupTakeBack {
+        SetupTakeBack,
+        VolumeDeletion {
 
   ObjectKind kind();
 
@@ -103,6 +104,7 @@ public sealed interface Work extends Operation
     words.putAll(ReplicationRun.JOURNAL_WORDS);
     words.putAll(PowerOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);
+    words.putAll(VolumeDeletion.JOURNAL_WORDS);
     return words;
   }
 

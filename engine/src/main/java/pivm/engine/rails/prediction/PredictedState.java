@@ -45,6 +45,7 @@ import pivm.engine.model.plan.SetupHandOver;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.SetupTakeBack;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.VolumeDeletion;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.move.MoveChecker;
@@ -180,6 +181,10 @@ public final class PredictedState {
       case ReattachOperation reattach ->
           change(
               work.vmid(), guest -> reattach.attachments().forEach(one -> reattached(guest, one)));
+      case VolumeDeletion deletion ->
+          deletion.key().isEmpty()
+              ? Set.of()
+              : configure(deletion.vmid(), config -> config.remove(deletion.key()));
       case ImageOperation image -> filesChanged(image.storage());
       case SetupHandOver setup -> filesChanged(setup.storage());
       // The step that opens a drain stands for its parts.

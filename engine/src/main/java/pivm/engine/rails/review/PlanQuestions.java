@@ -131,12 +131,20 @@ final class PlanQuestions {
         }
       });
       String action = String.join(", then ", words);
+      boolean losesData = DestructiveActions.loss(actions(all)) == Question.Loss.DATA;
       Subject about =
           all.getFirst().step().operation() instanceof Work work
               ? work.asSubject()
               : Subject.plain(subject);
       ask(
-          question(about, action, action, steps, null, actions(all), Question.Loss.SERVICE),
+          question(
+              about,
+              action,
+              action,
+              steps,
+              null,
+              actions(all),
+              losesData ? Question.Loss.DATA : Question.Loss.SERVICE),
           Rail.DESTRUCTIVE);
     });
   }

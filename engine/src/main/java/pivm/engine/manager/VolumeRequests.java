@@ -1,0 +1,60 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import java.util.SortedSet;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.image.ImageRecord;
+import pivm.engine.kinds.image.ImageVersions;
+import pivm.engine.kinds.image.source.ImageRecords;
+import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.procedures.volume.VolumePlanner;
+import pivm.engine.procedures.volume.VolumeSurvey;
+
+/** Plans the deletion of volumes, except those that manifests need. */
+record VolumeRequests(PipelineContext context, DeclaredResources declared) {
+
+  PlanningResult delete(Request.DeleteVolumes request, PlanApprovals answers)
+      throws InterruptedException {
+    List<VolumeName> names = request.volumes().stream().map(VolumeName::parse).toList();
+    var survey = new VolumeSurvey(context.proxmox(), context.observer(), names);
+    SortedSet<Integer> guests = VolumePlanner.guests(survey, names);
+    return new Pipeline(context)
+        .planDirectly(
+            declared.guests(),
+            guests,
+            (inventory, _) -> new VolumePlanner(survey, inventory, this::isDeclared).plan(names),
+            answers.with(guests));
+  }
+
+  private boolean isDeclared(VolumeName name) {
+    return declared.guests().guests().stream().anyMatch(guest -> names(guest, name.id()))
+        || (name.owner() == 0 && !name.isBackup() && isDeclaredImage(name));
+  }
+
+  private boolean isDeclaredImage(VolumeName name) {
+    ImageRecord known =
+        new ImageRecords(context.store())
+            .all().stream().filter(one -> one.volume().equals(name.id())).findFirst().orElse(null);
+    return declared.of(ResourceKinds.IMAGES).images().stream()
+        .anyMatch(image -> ImageVersions.includes(image, name.file(), known));
+  }
+
+  private static boolean names(DesiredGuest guest, String volume) {
+    String origin =
+        switch (guest.origin()) {
+          case Origin.ContainerTemplate(String template) -> template;
+          case Origin.DiskImage(String image) -> image;
+          case Origin.Iso(String image) -> image;
+          case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> "";
+        };
+    return origin.equals(volume)
+        || Setting.values(guest.settings()).values().stream()
+            .anyMatch(value -> List.of(value.split("[,=]")).contains(volume));
+  }
+}

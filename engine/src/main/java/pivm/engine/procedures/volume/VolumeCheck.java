@@ -1,0 +1,191 @@
+package pivm.engine.procedures.volume;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.model.inventory.VolumeUses.Use;
+import pivm.engine.procedures.volume.VolumeSurvey.Found;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.json.Json;
+
+/**
+ * Decides whether anything may still use a volume. Proxmox itself only protects protected backups
+ * and the bases of linked clones (pve-storage, src/PVE/Storage.pm {@code vdisk_free}).
+ */
+record VolumeCheck(VolumeSurvey survey, Found found) {
+  /** These tasks may read any backup, disk or image, and don't say which. */
+  private static final Set<String> READERS =
+      Set.of("qmrestore", "vzrestore", "qmcreate", "vzcreate", "imgcopy");
+
+  /** These storages can't be reached from two nodes, whatever their definition says. */
+  private static final Set<String> LOCAL = Set.of("zfspool", "lvmthin");
+
+  private static final Set<String> IMAGES = Set.of("iso", "vztmpl", "import");
+
+  private Inventory seen() {
+    return survey.inventory();
+  }
+
+  private int owner() {
+    return found.name().owner();
+  }
+
+  boolean isDisk() {
+    return Set.of("images", "rootdir").contains(found.volume().content());
+  }
+
+  boolean isImage() {
+    return IMAGES.contains(found.volume().content());
+  }
+
+  /**
+   * Returns why the volume must stay; null if nothing uses it but its unused key and {@link
+   * #ownSnapshots}.
+   */
+  @Nullable String problem() {
+    if (found.name().isBackup()) {
+      return found.volume().unfinished() ? "it is still being written" : busy();
+    }
+    if (!isImage() && (!isDisk() || owner() == 0)) {
+      return "PIVM can't tell what uses such a volume";
+    }
+    List<String> unread = uses().unreadBut("");
+    if (!unread.isEmpty()) {
+      return "PIVM can't tell whether it is used by " + SpelledNumbers.list(unread);
+    }
+    String used = used();
+    String kept = used == null && isDisk() ? keptDisk() : used;
+    return kept != null ? kept : busy();
+  }
+
+  private VolumeUses uses() {
+    return Objects.requireNonNull(seen().uses());
+  }
+
+  /** Returns the references to the volume, except those that mean another node's own volume. */
+  private List<Use> references() {
+    boolean local = !found.storage().shared() && LOCAL.contains(found.storage().type());
+    return uses().uses().stream()
+        .filter(use ->
+            Aliases.mayBeSame(use, found, survey) && (!local || use.node().equals(found.node())))
+        .toList();
+  }
+
+  private boolean isOwn(Use use) {
+    return use.vmid() == owner()
+        && use.volume().equals(found.volume().id())
+        && (found.storage().shared() || use.node().equals(found.node()));
+  }
+
+  /** Returns the key under which its guest lists it as unused; null if there is none. */
+  @Nullable Use unusedKey() {
+    return !isDisk()
+        ? null
+        : references().stream()
+            .filter(use -> isOwn(use) && use.section().isEmpty() && GuestDisk.isUnused(use.key()))
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Returns the snapshots that hold an unused disk and are named like PIVM's safety snapshots. */
+  List<String> ownSnapshots() {
+    return unusedKey() == null
+        ? List.of()
+        : references().stream()
+            .filter(use -> isOwn(use) && OwnSnapshot.isName(use.section()))
+            .map(Use::section)
+            .distinct()
+            .toList();
+  }
+
+  private @Nullable String used() {
+    Use key = unusedKey();
+    List<String> own = ownSnapshots();
+    List<Use> others =
+        references().stream()
+            .filter(use -> !use.equals(key) && !(isOwn(use) && own.contains(use.section())))
+            .toList();
+    if (others.isEmpty()) {
+      return null;
+    }
+    Use first = others.getFirst();
+    boolean certain =
+        first.volume().equals(found.volume().id())
+            && (found.storage().shared() || first.node().equals(found.node()));
+    return certain
+        ? "it is "
+            + first.place()
+            + (first.section().isEmpty() ? "; detach it first" : "; delete that snapshot first")
+        : "it may be the same data as "
+            + first.volume()
+            + " on "
+            + first.node()
+            + ", which is "
+            + first.place();
+  }
+
+  private @Nullable String keptDisk() {
+    String file = found.name().file();
+    boolean base =
+        uses().uses().stream().anyMatch(use -> use.volume().matches(".*[:/]\\Q" + file + "\\E/.*"))
+            || survey.all(_ -> true).stream()
+                .anyMatch(one -> one.volume().id().matches(".*[:/]\\Q" + file + "\\E/.*"));
+    if (base) {
+      return "it is the base of a linked clone";
+    }
+    ObservedGuest guest = seen().guest(owner());
+    if (guest == null) {
+      return found.storage().shared() && !survey.wasDestroyedHere(owner())
+          ? "this cluster has no record of a guest "
+              + owner()
+              + ", so the disk may belong to another cluster that uses "
+              + found.storage().id()
+              + "; if you know that it doesn't, run this on a node: pvesm free "
+              + found.volume().id()
+          : null;
+    }
+    if (guest.lock() != null) {
+      return guest.subject() + " is locked (" + guest.lock() + ")";
+    }
+    boolean replica =
+        !found.storage().shared()
+            && !guest.node().equals(found.node())
+            && seen().cluster().replicationOf(owner()).stream()
+                .anyMatch(job -> job.target().equals(found.node()));
+    return replica
+        ? "it is a replica of " + guest.subject() + ", and belongs to its replication job"
+        : null;
+  }
+
+  private @Nullable String busy() {
+    if (!survey.withoutTasks().isEmpty()) {
+      return "PIVM can't see the running tasks of "
+          + SpelledNumbers.list(survey.withoutTasks())
+          + ", which may use it";
+    }
+    String task = survey.task(this::mayUse);
+    return task == null ? null : task + " may be using it; try again when that task has ended";
+  }
+
+  /** A backup job's task has no VMID. Consoles are tasks too, but they don't touch volumes. */
+  private boolean mayUse(Json.Obj task) {
+    String type = task.text("type", "");
+    String id = task.text("id", "");
+    boolean ofOwner = id.equals(Integer.toString(owner()));
+    if (READERS.contains(type)) {
+      return true;
+    }
+    if (isImage()) {
+      return type.equals("download") || type.equals("ociregistrypull");
+    }
+    return type.equals("vzdump")
+        ? ofOwner || id.isEmpty()
+        : isDisk() && ofOwner && !type.matches(".*(proxy|shell)");
+  }
+}

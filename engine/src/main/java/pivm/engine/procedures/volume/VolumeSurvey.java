@@ -1,0 +1,174 @@
+package pivm.engine.procedures.volume;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/** Reads some volumes, and everything that may use them. */
+public final class VolumeSurvey {
+  private static final Set<String> GUEST_ENDS = Set.of("qmdestroy", "vzdestroy");
+
+  private final Proxmox proxmox;
+  private final Inventory inventory;
+  private final Map<String, List<Json.Obj>> tasks = new TreeMap<>();
+  private final List<String> withoutTasks = new ArrayList<>();
+  private final Map<Integer, Boolean> destroyed = new HashMap<>();
+
+  /**
+   * A volume where it is listed.
+   *
+   * @param node for a shared storage, any node that has it
+   */
+  record Found(Storage storage, String node, Storage.Volume volume) {
+    VolumeName name() {
+      return new VolumeName(volume.id(), storage.shared() ? "" : node);
+    }
+  }
+
+  /**
+   * The tasks and configurations are read last, so that a disk that is being created doesn't look
+   * orphaned.
+   */
+  public VolumeSurvey(Proxmox proxmox, Observer observer, List<VolumeName> names) {
+    this.proxmox = proxmox;
+    Inventory first = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    var places = new TreeMap<String, SortedSet<String>>();
+    for (StoragePlace place : StoragePlace.of(first)) {
+      if (names.stream().anyMatch(name -> concerns(name, place.storage(), first))) {
+        places.computeIfAbsent(place.node(), _ -> new TreeSet<>()).add(place.storage().id());
+      }
+    }
+    var owners = new TreeSet<>(names.stream().map(VolumeName::owner).toList());
+    Inventory listed =
+        observer.details(
+            first,
+            PlanningNeeds.listed(places).ofGuests(owners.contains(0) ? new TreeSet<>() : owners));
+    first.nodes().keySet().stream().filter(first::online).forEach(node -> readTasks(node, first));
+    if (names.stream().allMatch(VolumeName::isBackup)) {
+      this.inventory = listed;
+    } else {
+      Inventory again = observer.observe(ObservationRequest.of(new TreeSet<>()));
+      this.inventory = observer.withUses(listed.withGuests(again.guests()));
+    }
+  }
+
+  /** A backup is compared with the guest's other backups, and a disk with its possible aliases. */
+  private static boolean concerns(VolumeName name, Storage storage, Inventory seen) {
+    Storage own = seen.storage(name.storage());
+    return own != null
+        && (storage.id().equals(own.id())
+            || (name.isBackup()
+                ? storage.content().contains("backup")
+                : Aliases.family(storage).equals(Aliases.family(own))));
+  }
+
+  /** Without Sys.Audit, Proxmox only lists the caller's own tasks. */
+  private void readTasks(String node, Inventory seen) {
+    if (!seen.rights().has("/nodes/" + node, "Sys.Audit")) {
+      withoutTasks.add(node + " (Sys.Audit is missing)");
+      return;
+    }
+    try {
+      List<Json.Obj> active =
+          proxmox
+              .call(
+                  ApiCall.get("/nodes/" + node + "/tasks")
+                      .with("source", "active")
+                      .with("limit", 1000))
+              .objects();
+      tasks.put(node, active.stream().filter(task -> task.integer("endtime") == null).toList());
+    } catch (ProxmoxException unread) {
+      if (unread.concernsAllCalls()) {
+        throw unread;
+      }
+      withoutTasks.add(node);
+    }
+  }
+
+  Inventory inventory() {
+    return inventory;
+  }
+
+  /** Returns the nodes whose running tasks are unknown. */
+  List<String> withoutTasks() {
+    return withoutTasks;
+  }
+
+  /** Describes a running task that matches; null if there is none. */
+  @Nullable String task(Predicate<Json.Obj> which) {
+    for (var ofNode : tasks.entrySet()) {
+      for (Json.Obj task : ofNode.getValue()) {
+        if (which.test(task)) {
+          return "the task " + task.text("type", "") + " on " + ofNode.getKey();
+        }
+      }
+    }
+    return null;
+  }
+
+  /** True if a node's task history shows that this cluster had a guest with this VMID. */
+  boolean wasDestroyedHere(int vmid) {
+    return destroyed.computeIfAbsent(
+        vmid,
+        _ ->
+            tasks.keySet().stream()
+                .flatMap(node ->
+                    proxmox
+                        .call(ApiCall.get("/nodes/" + node + "/tasks").with("vmid", vmid))
+                        .objects()
+                        .stream())
+                .anyMatch(task ->
+                    GUEST_ENDS.contains(task.text("type", ""))
+                        && task.text("id", "").equals(Integer.toString(vmid))));
+  }
+
+  /** Returns the places that have a volume. */
+  List<Found> find(VolumeName name) {
+    return all(storage -> storage.id().equals(name.storage())).stream()
+        .filter(one -> one.volume().id().equals(name.id()) && isAt(name, one.storage(), one.node()))
+        .toList();
+  }
+
+  private static boolean isAt(VolumeName name, Storage storage, String node) {
+    return name.node().isEmpty() || storage.shared() || name.node().equals(node);
+  }
+
+  List<Found> all(Predicate<Storage> which) {
+    List<Found> found = new ArrayList<>();
+    for (Storage storage : inventory.storages().values().stream().filter(which).toList()) {
+      storage
+          .volumes()
+          .forEach((node, volumes) ->
+              volumes.values().forEach(one -> found.add(new Found(storage, node, one))));
+    }
+    return found;
+  }
+
+  /** Returns the nodes that may have a volume, but whose storage couldn't be listed. */
+  List<String> unlisted(VolumeName name) {
+    Storage storage = Objects.requireNonNull(inventory.storage(name.storage()));
+    return inventory.nodes().keySet().stream()
+        .filter(node ->
+            storage.onNode(node) && isAt(name, storage, node) && storage.listedOn(node) == null)
+        .toList();
+  }
+}
