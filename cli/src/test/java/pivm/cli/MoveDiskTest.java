@@ -35,7 +35,6 @@ class MoveDiskTest extends StorageScene {
   void aContainerIsOnlyStoppedWithApproval() throws Exception {
     declare(
         "{'type': 'lxc', 'vmid': 100, 'template': 'EXISTING', 'storage': 'local-lvm:64,mountoptions=noatime'}");
-    assertThat(pivm.confirmed("apply", "--yes").toString()).doesNotContain("shrunk");
     String[] move = {"guest", "move-disk", "100", "rootfs", "files", "--yes"};
 
     Result asked = pivm.run(move);

@@ -10,6 +10,7 @@ import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKey;
@@ -89,6 +90,13 @@ final class FormerEntry {
       if (!Objects.equals(one.get(part), other.get(part))) {
         text = text.with(part, other.get(part));
       }
+    }
+    String volume = entry.type() == GuestType.QEMU ? "file" : "volume";
+    if (key.holdsVolume()
+        && other.get("size") == null
+        && !Objects.equals(one.get(volume), other.get(volume))) {
+      // STORAGE:SIZE has replaced a volume's name, which had the size as a part of its own.
+      text = text.with("size", null);
     }
     String mergedText = text.print();
     return mergedText.equals(before) ? was : Json.of(mergedText);

@@ -31,6 +31,13 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
         : value == null ? "no " + name : name + ": " + JsonText.write(value);
   }
 
+  /** An entry may declare its first disk among the options, and must not get it twice. */
+  private List<String> pathIn(String text) {
+    DesiredGuest guest = path.equals(List.of("storage")) ? ManifestReader.read("", text).value().guest(vmid) : null;
+    List<String> option = guest == null ? null : List.of("options", DeclaredField.key(guest.type(), path));
+    return option != null && FieldSource.of(text, vmid, option) != null ? option : path;
+  }
+
   /** Returns the edit that removes the field, so that profiles and defaults apply. */
   public EntryEdit without() {
     return new EntryEdit(vmid, path, null);
@@ -65,7 +72,7 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
     for (EntryEdit edit : edits) {
       if (ManifestEditor.declares(text, edit.vmid())) {
         alike
-            .computeIfAbsent(new EntryEdit(0, edit.path(), edit.value()), _ -> new TreeSet<>())
+            .computeIfAbsent(new EntryEdit(0, edit.pathIn(text), edit.value()), _ -> new TreeSet<>())
             .add(edit.vmid());
       }
     }
