@@ -1,6 +1,5 @@
 package pivm.cli;
 
-import pivm.simulator.fault.Fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess.Result;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
 import pivm.simulator.state.Volume;
 

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.state.Access;
 
 /** The forms that are derived from declared actions. */
 class ActionFormsTest {
-  private static final String VM = "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\", \"node\": \"pve-2\"}";
+  private static final String VM =
+      "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\", \"node\": \"pve-2\"}";
 
   @TempDir Path folder;
 
@@ -19,47 +21,73 @@ class ActionFormsTest {
       Visitor root = site.root();
       assertThat(root.get("/guests/101").body())
           .contains("<option value=\"pve-1\">", ">scsi0 on local-lvm<", "value=\"move-disk\"")
-          .doesNotContain("<option value=\"pve-2\">", "<option value=\"local-lvm\">", "delete-snapshot");
-      assertThat(root.get("/plan?do=move-disk&of=101&with=scsi0&with=local").body()).contains("Move a disk of vm101", "kept as an unused disk");
+          .doesNotContain(
+              "<option value=\"pve-2\">", "<option value=\"local-lvm\">", "delete-snapshot");
+      assertThat(root.get("/plan?do=move-disk&of=101&with=scsi0&with=local").body())
+          .contains("Move a disk of vm101", "kept as an unused disk");
 
       root.post("/apply", root.answers("/plan?do=move&of=101&with=pve-3"));
       site.awaitIdle();
 
-      assertThat(folder.resolve("compute/guest/proxmox_dsc_state.json")).content().contains("pve-3");
+      assertThat(folder.resolve("compute/guest/proxmox_dsc_state.json"))
+          .content()
+          .contains("pve-3");
     }
   }
 
   @Test
   void anOrphanIsDeletedFromItsStoragesPage() throws Exception {
     try (var site = new Site(folder, VM)) {
-      site.simulation.cluster().handle(SimRequest.of("POST", "/nodes/pve-2/storage/local-lvm/content").root().with("vmid", "900").with("filename", "vm-900-disk-0").with("size", "5G"));
+      site.simulation
+          .cluster()
+          .handle(
+              SimRequest.of("POST", "/nodes/pve-2/storage/local-lvm/content")
+                  .root()
+                  .with("vmid", "900")
+                  .with("filename", "vm-900-disk-0")
+                  .with("size", "5G"));
       Visitor root = site.root();
       String plan = "/plan?do=delete-volume&of=local-lvm%3Avm-900-disk-0%40pve-2&with=";
-      assertThat(root.get("/storages/local-lvm").body()).contains(plan.replace("&", "&amp;")).containsOnlyOnce("do=delete-volume");
+      assertThat(root.get("/storages/local-lvm").body())
+          .contains(plan.replace("&", "&amp;"))
+          .containsOnlyOnce("do=delete-volume");
       assertThat(root.get(plan).body()).contains("Type <strong>vm-900-disk-0</strong>");
 
       root.post("/apply", root.answers(plan));
       site.awaitIdle();
 
       assertThat(root.get("/run").body()).contains("deleted");
-      assertThat(site.simulation.cluster().<Boolean>with(all -> all.storages().find("pve-2", "local-lvm:vm-900-disk-0") == null)).isTrue();
+      assertThat(
+              site.simulation
+                  .cluster()
+                  .<Boolean>with(
+                      all -> all.storages().find("pve-2", "local-lvm:vm-900-disk-0") == null))
+          .isTrue();
     }
   }
 
   @Test
   void aUserOnlyGetsWhatTheirRightsAllow() throws Exception {
     try (var site = new Site(folder, VM)) {
-      site.simulation.cluster().change(cluster -> {
-        cluster.access().addUser("mara@pve").password("mara");
-        cluster.access().grant(new Access.Entry("/vms/101", "user", "mara@pve", "PVEVMUser", true));
-        cluster.access().grant(new Access.Entry("/storage", "user", "mara@pve", "PVEDatastoreAdmin", true));
-      });
+      site.simulation
+          .cluster()
+          .change(cluster -> {
+            cluster.access().addUser("mara@pve").password("mara");
+            cluster
+                .access()
+                .grant(new Access.Entry("/vms/101", "user", "mara@pve", "PVEVMUser", true));
+            cluster
+                .access()
+                .grant(new Access.Entry("/storage", "user", "mara@pve", "PVEDatastoreAdmin", true));
+          });
       var user = new Visitor(site);
       user.login("mara@pve", "mara");
 
       assertThat(user.get("/guests/101").body()).doesNotContain("More actions");
-      assertThat(user.get("/plan?do=move-disk&of=101&with=scsi0&with=local").statusCode()).isEqualTo(403);
-      assertThat(user.get("/plan?do=delete-volume&of=local-lvm:vm-103-disk-0").statusCode()).isEqualTo(403);
+      assertThat(user.get("/plan?do=move-disk&of=101&with=scsi0&with=local").statusCode())
+          .isEqualTo(403);
+      assertThat(user.get("/plan?do=delete-volume&of=local-lvm:vm-103-disk-0").statusCode())
+          .isEqualTo(403);
     }
   }
 }

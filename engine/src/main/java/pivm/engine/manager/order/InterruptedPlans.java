@@ -122,7 +122,7 @@ record InterruptedPlans(ClusterManager manager) {
     return new RunWords(
         done ? State.DONE : State.FAILED,
         run.id(),
-        "The update continued after PIVM's node had restarted"
+        "The run continued after PIVM's node had restarted"
             + (done
                 ? ", and has finished."
                 : ", but didn't finish. To see what is left: pivm status"),

@@ -168,7 +168,7 @@ public final class PlanRun {
         return new RunWords(
             State.RUNNING,
             watched.run(),
-            "The update continues after PIVM's node has restarted.",
+            "The run continues after PIVM's node has restarted.",
             false);
       }
       if (request instanceof Request.Act act) {

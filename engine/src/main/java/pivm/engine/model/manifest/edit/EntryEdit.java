@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -33,8 +34,10 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
 
   /** An entry may declare its first disk among the options, and must not get it twice. */
   private List<String> pathIn(String text) {
-    DesiredGuest guest = path.equals(List.of("storage")) ? ManifestReader.read("", text).value().guest(vmid) : null;
-    List<String> option = guest == null ? null : List.of("options", DeclaredField.key(guest.type(), path));
+    DesiredGuest guest =
+        path.equals(List.of("storage")) ? ManifestReader.read("", text).value().guest(vmid) : null;
+    List<String> option =
+        guest == null ? null : List.of("options", DeclaredField.key(guest.type(), path));
     return option != null && FieldSource.of(text, vmid, option) != null ? option : path;
   }
 
@@ -72,7 +75,8 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
     for (EntryEdit edit : edits) {
       if (ManifestEditor.declares(text, edit.vmid())) {
         alike
-            .computeIfAbsent(new EntryEdit(0, edit.pathIn(text), edit.value()), _ -> new TreeSet<>())
+            .computeIfAbsent(
+                new EntryEdit(0, edit.pathIn(text), edit.value()), _ -> new TreeSet<>())
             .add(edit.vmid());
       }
     }
