@@ -75,6 +75,9 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
     if (action.is(Action.Trait.MOVES_ALL_GUESTS)) {
       StayingOptions.declare(options);
     }
+    if (action.is(Action.Trait.CONTINUES)) {
+      options.flag("--continue", "only finish an interrupted run");
+    }
     ActionFlow.declare(action, options);
   }
 
@@ -100,7 +103,8 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
       } catch (IllegalArgumentException wrong) {
         throw call.parsed().usage("This can't be done: " + wrong.getMessage() + ".");
       }
-      return new ActionFlow(call, manager, followed).run(request);
+      return new ActionFlow(call, manager, followed)
+          .run(call.parsed().has("--continue") ? ActionRequests.continuing(request) : request);
     }
   }
 

@@ -102,11 +102,20 @@ public final class ActionRequests {
               details.description(),
               details.staying(),
               false);
+      case REBOOT_NODE ->
+          new Request.RebootNode(details.names().getFirst(), details.staying(), false);
       case UPDATE -> new Request.UpdateAll(false, details.staying(), null);
       case UPDATE_NODES -> new Request.UpdateHosts(details.names(), false, details.staying());
       case UPDATE_CONTAINERS -> new Request.UpdateContainers(guests);
       case UNDO -> new Request.Undo(details.names().getFirst(), guests);
     };
+  }
+
+  /** Returns the request that only finishes an earlier run; see {@link Action.Trait#CONTINUES}. */
+  public static Request continuing(Request request) {
+    return request instanceof Request.RebootNode(var node, var staying, _)
+        ? new Request.RebootNode(node, staying, true)
+        : request;
   }
 
   /**

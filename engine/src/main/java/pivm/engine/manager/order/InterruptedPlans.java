@@ -11,6 +11,7 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -38,8 +39,10 @@ record InterruptedPlans(ClusterManager manager) {
         && own != null
         && outcome.proposal().planned().plan().steps().stream()
             .filter(step ->
-                step.operation() instanceof HostOperation.Reboot reboot
-                    && reboot.node().equals(own.node()))
+                (step.operation() instanceof HostOperation.Reboot update
+                        && update.node().equals(own.node()))
+                    || (step.operation() instanceof MaintenanceOperation.Reboot reboot
+                        && reboot.node().equals(own.node())))
             .anyMatch(step ->
                 result.steps().stream()
                     .anyMatch(one ->

@@ -168,7 +168,7 @@ public final class OrderRequests {
             target
                 + " is a node; for its guests, write node:"
                 + target
-                + ". To reboot or switch off the node itself, use empty_node, let the user do that, then use bring_back_node.");
+                + ". To reboot the node itself, use reboot_node. To switch it off, use empty_node and let the user do that.");
       }
       if (!Set.of("all", CONTAINERS, VMS).contains(target)) {
         throw unknown;

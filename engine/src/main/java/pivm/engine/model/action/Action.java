@@ -84,6 +84,20 @@ public enum Action {
           .page("Bring back", "Bring NAME back", "")
           .needs("Sys.Modify")
           .is(SCHEDULABLE, MOVES_ALL_GUESTS)),
+  REBOOT_NODE(
+      on(Target.NODE)
+          .task("reboot_node")
+          .page("Reboot", "Reboot NAME", "")
+          .command(
+              "node reboot",
+              "empty a node, reboot it and bring its guests back",
+              "Moves the guests as pivm node maintenance does, and always needs a person's approval. If the command is interrupted, run it again.",
+              "pivm node reboot pve-2 --dry-run",
+              "show where each guest would go",
+              "pivm node reboot pve-2 --shutdown 102 --at \"Sat 22:00\"",
+              "approve it now; 102 can't move, so it is shut down meanwhile")
+          .needs("Sys.PowerMgmt")
+          .is(SCHEDULABLE, MOVES_ALL_GUESTS, Trait.CONTINUES)),
   SNAPSHOT(
       on(Target.GUESTS, Parameter.NEW_SNAPSHOT)
           .task("snapshot")
@@ -222,7 +236,9 @@ public enum Action {
     /** It may leave a guest in another power state than its entry declares. */
     SWITCHES_POWER,
     /** It moves all guests of a node, so the user must be allowed to see them all. */
-    MOVES_ALL_GUESTS
+    MOVES_ALL_GUESTS,
+    /** It may restart PIVM's own node, which then runs its command with {@code --continue}. */
+    CONTINUES
   }
 
   /** Only the constants' arguments change a declaration. */
