@@ -2,6 +2,7 @@ package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -118,6 +119,19 @@ class DeleteVolumeTest extends StorageScene {
     allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
     set(101, "scsi3", "/dev/pve/vm-900-disk-0");
     assertThat(refusal("volume", "delete", ORPHAN)).contains("may be the same data");
+  }
+
+  @Test
+  void aFileIsNotMistakenForItsCopyOnAnotherStorage() {
+    call("POST", "/nodes/pve-2/qemu/101/status/stop");
+    pivm.run("guest", "move-disk", "101", "scsi0", "local", "--yes");
+    simulation.cluster().advance(Duration.ofSeconds(5));
+    pivm.run("guest", "move-disk", "101", "scsi0", "files", "--yes");
+
+    Result deleted = pivm.confirmed("volume", "delete", "local:101/vm-101-disk-0.qcow2", "--yes");
+
+    assertThat(deleted.exit()).as(deleted.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(volumes("pve-2", "files")).contains("files:101/vm-101-disk-0.qcow2");
   }
 
   @Test

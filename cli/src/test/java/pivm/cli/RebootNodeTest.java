@@ -24,7 +24,7 @@ class RebootNodeTest extends AssistantScene {
           all.node(guest.node()).hardware().provide(guest.config().values());
         });
     assertThat(person("node reboot pve-1 --yes").exit()).isEqualTo(ExitCode.BLOCKED);
-    assertThat(person("node reboot pve-1 --shutdown 103 --yes").exit())
+    assertThat(as("human").run("node", "reboot", "pve-1", "--shutdown", "103", "--yes").exit())
         .isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(person("node reboot pve-1 --continue --yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(hasRebooted()).isFalse();

@@ -63,7 +63,14 @@ public sealed interface Request {
   /** True if the request must be carried out completely or not at all. */
   default boolean atomic() {
     return switch (this) {
-      case Recreate _, Restore _, Resume _, RevertNetwork _, Maintenance _, RebootNode _ -> true;
+      case Recreate _,
+          Restore _,
+          Resume _,
+          RevertNetwork _,
+          Maintenance _,
+          RebootNode _,
+          DeleteVolumes _ ->
+          true;
       default -> false;
     };
   }

@@ -2,6 +2,8 @@ package pivm.engine.procedures.volume;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
@@ -9,6 +11,10 @@ import pivm.engine.procedures.volume.VolumeSurvey.Found;
 /** Tells whether a volume of the same name on another storage may be the same data. */
 final class Aliases {
   private static final String FILES = "files";
+  private static final Set<String> NETWORK = Set.of("nfs", "cifs");
+
+  /** The client of a network file system may show a file's old time for this long. */
+  private static final long CACHE_SECONDS = 60;
 
   /** Only storages of one family can lead to the same volume. */
   static String family(Storage storage) {
@@ -35,27 +41,28 @@ final class Aliases {
     if (!family(own).equals(FILES)) {
       return List.of("pool", "vgname").stream().noneMatch(field -> differ(own, other, field));
     }
-    // Links and mounts can give one file two paths, but not two times or sizes.
-    List<Found> twins =
-        survey.all(storage -> storage.id().equals(other.id())).stream()
-            .filter(one ->
-                one.volume().id().equals(use.volume())
-                    && (other.shared() || one.node().equals(use.node())))
-            .toList();
-    return !differ(own, other, "path")
-        || twins.isEmpty()
-        || twins.stream().anyMatch(twin -> isAlike(twin.volume(), found.volume()));
+    Storage.Volume mine = found.volume();
+    Storage.Volume twin = survey.listed(other.id(), use.node(), use.volume(), false);
+    Storage.Volume mineLater = survey.listed(own.id(), found.node(), mine.id(), true);
+    Storage.Volume twinLater = survey.listed(other.id(), use.node(), use.volume(), true);
+    if (!differ(own, other, "path") || twin == null || mineLater == null || twinLater == null) {
+      return true;
+    }
+    ObservedGuest guest = survey.inventory().guest(use.vmid());
+    boolean cached =
+        (guest == null || guest.running())
+            && (NETWORK.contains(own.type()) || NETWORK.contains(other.type()));
+    long margin = cached ? CACHE_SECONDS : 0;
+    return !isAhead(twin, mineLater, margin) && !isAhead(mine, twinLater, margin);
   }
 
   /**
-   * The time of a file that is in use changes between two listings, so only a clear gap proves a
-   * difference.
+   * Links and mounts can give a file two paths. But its time and size never go back, so a later
+   * listing can't show less.
    */
-  private static boolean isAlike(Storage.Volume used, Storage.Volume other) {
-    return used.size() == other.size()
-        && (used.created() == 0
-            || other.created() == 0
-            || Math.abs(used.created() - other.created()) < 30);
+  private static boolean isAhead(Storage.Volume earlier, Storage.Volume later, long margin) {
+    return earlier.size() > later.size()
+        || (later.created() != 0 && earlier.created() > later.created() + margin);
   }
 
   private static boolean differ(Storage one, Storage other, String field) {

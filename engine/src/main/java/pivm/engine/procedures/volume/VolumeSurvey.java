@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
@@ -29,6 +30,8 @@ public final class VolumeSurvey {
 
   private final Proxmox proxmox;
   private final Inventory inventory;
+  private final Supplier<Inventory> listAgain;
+  private @Nullable Inventory relisted;
   private final Map<String, List<Json.Obj>> tasks = new TreeMap<>();
   private final List<String> withoutTasks = new ArrayList<>();
   private final Map<Integer, Boolean> destroyed = new HashMap<>();
@@ -58,10 +61,10 @@ public final class VolumeSurvey {
       }
     }
     var owners = new TreeSet<>(names.stream().map(VolumeName::owner).toList());
-    Inventory listed =
-        observer.details(
-            first,
-            PlanningNeeds.listed(places).ofGuests(owners.contains(0) ? new TreeSet<>() : owners));
+    PlanningNeeds lists =
+        PlanningNeeds.listed(places).ofGuests(owners.contains(0) ? new TreeSet<>() : owners);
+    Inventory listed = observer.details(first, lists);
+    this.listAgain = () -> observer.details(first, lists);
     first.nodes().keySet().stream().filter(first::online).forEach(node -> readTasks(node, first));
     if (names.stream().allMatch(VolumeName::isBackup)) {
       this.inventory = listed;
@@ -139,6 +142,22 @@ public final class VolumeSurvey {
                 .anyMatch(task ->
                     GUEST_ENDS.contains(task.text("type", ""))
                         && task.text("id", "").equals(Integer.toString(vmid))));
+  }
+
+  /**
+   * Returns a volume as a node lists it; null if it doesn't.
+   *
+   * @param later true for a second listing, which is made after the first has ended
+   */
+  Storage.@Nullable Volume listed(String storage, String node, String volume, boolean later) {
+    if (later && relisted == null) {
+      relisted = listAgain.get();
+    }
+    Storage one = (later ? Objects.requireNonNull(relisted) : inventory).storage(storage);
+    String place = one == null ? null : one.listedOn(node);
+    return one == null || place == null
+        ? null
+        : Objects.requireNonNull(one.volumes().get(place)).get(volume);
   }
 
   /** Returns the places that have a volume. */

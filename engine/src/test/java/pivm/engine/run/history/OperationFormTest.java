@@ -44,6 +44,7 @@ import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.SetupTakeBack;
+import pivm.engine.model.plan.VolumeDeletion;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.JsonText;
@@ -200,7 +201,9 @@ class OperationFormTest {
         new DrainOperation.OfNode(
             "pve-1", DrainOperation.Purpose.UPDATE_IF_NEEDED, DrainOperation.Stage.EMPTIED),
         new MaintenanceOperation.PrepareReboot("pve-1", 60),
-        new MaintenanceOperation.Reboot("pve-1", List.of("true"), 60));
+        new MaintenanceOperation.Reboot("pve-1", List.of("true"), 60),
+        new VolumeDeletion(
+            "zfs:vm-1-disk-0", "unused0", VM, 1024, 7, false, true, VolumeDeletion.Rank.OTHER));
   }
 
   @ParameterizedTest
