@@ -16,7 +16,9 @@ public final class AssistantPlanPage {
         {}
         """,
         plan.by(),
-        plan.scheduled() ? "has scheduled a plan" : "asks for your approval",
+        plan.scheduled()
+            ? "has scheduled a plan"
+            : effect == null ? "has made a plan" : "asks for your approval",
         plan.title(),
         plan.id(),
         MomentText.past(plan.at()),

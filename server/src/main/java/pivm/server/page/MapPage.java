@@ -50,7 +50,10 @@ public final class MapPage {
             Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
             facts("Also managed", seen.facts().managed(), Html.NONE),
             seen.git() == null ? Html.NONE : hold(seen, frame),
-            seen.assistants() == null ? Html.NONE : assistants(seen.assistants(), frame),
+            later(seen),
+            seen.assistants() == null || seen.assistants().may().isEmpty()
+                ? Html.NONE
+                : assistants(seen.assistants(), frame),
             section("Not seen", seen.risks()),
             section("Notices not sent", seen.unsentNotices()));
     return Html.of(
@@ -345,21 +348,19 @@ public final class MapPage {
             frame.field());
   }
 
-  private static Html assistants(Assistants now, PageFrame frame) {
-    List<Html> scheduled =
-        now.scheduled().stream()
+  /** Lists the plans that wait for their start time. */
+  static Html later(Overview seen) {
+    List<PendingPlan> plans = seen.assistants() == null ? List.of() : seen.assistants().scheduled();
+    List<Html> lines =
+        plans.stream()
             .map(one ->
                 Html.of("<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
             .toList();
-    return Html.of(
-        "{}{}",
-        Html.when(
-            !scheduled.isEmpty(),
-            Html.of("<section><h2>Later</h2>{}</section>", Html.all(scheduled))),
-        Html.when(!now.may().isEmpty(), emergencyStop(now, frame)));
+    return Html.when(
+        !lines.isEmpty(), Html.of("<section><h2>Later</h2>{}</section>", Html.all(lines)));
   }
 
-  private static Html emergencyStop(Assistants now, PageFrame frame) {
+  private static Html assistants(Assistants now, PageFrame frame) {
     return Html.of(
         """
         <section><h2>AI assistants</h2><p>{}</p><form class="row slim after" method="post" action="/assistants">{}<button name="do" value="{}"{}>{}</button></form></section>

@@ -16,7 +16,7 @@ final class WelcomePage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        {}{}{}
+        {}{}{}{}
         <ol class="steps"><li>{}</li><li>{}</li><li>{}</li></ol>
         """,
         title(progress.guests()),
@@ -27,6 +27,7 @@ final class WelcomePage {
         asked.isEmpty()
             ? Html.NONE
             : Html.of("<section><ul class=\"list\">{}</ul></section>", Html.all(asked)),
+        MapPage.later(seen),
         GuestBalance.of(seen.states(), "", null),
         NodeMap.of(seen.nodes(), seen.guests()),
         connect(progress),
