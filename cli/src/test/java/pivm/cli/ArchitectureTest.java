@@ -259,7 +259,10 @@ class ArchitectureTest {
             // These ping the guest agent, or describe PIVM's own snapshot.
             "GuestSession",
             "InsideCheck",
-            "RunSnapshot");
+            "RunSnapshot",
+            // It deletes volumes that belong to no configuration; unused disks go through the
+            // sender.
+            "VolumeWorker");
   }
 
   private static Set<String> callers(Predicate<JavaMethodCall> which, String... packages) {

@@ -135,6 +135,32 @@ class DeleteVolumeTest extends StorageScene {
   }
 
   @Test
+  void aBackupStaysWhileARestoreRunsAndADiskWhileANodeIsOff() {
+    String backup = backUp();
+    allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
+    Faults.in(simulation.cluster())
+        .once(
+            request -> request.method().equals("POST") && request.path().endsWith("/lxc"),
+            new Fault.SlowTask(1e6));
+    call(
+        "POST",
+        "/nodes/pve-1/lxc",
+        "vmid",
+        "800",
+        "ostemplate",
+        backup,
+        "restore",
+        "1",
+        "storage",
+        "local-lvm");
+    assertThat(refusal("volume", "delete", backup))
+        .contains("task vzrestore on pve-1 may be using it");
+
+    pivm.run("sim", "fault", "node-off", "pve-3");
+    assertThat(refusal("volume", "delete", ORPHAN)).contains("can't tell whether", "pve-3");
+  }
+
+  @Test
   void whatPivmCannotKnowIsBlocked() throws Exception {
     allocate("pve-1", "files", 900, "vm-900-disk-0.raw");
     assertThat(refusal("volume", "delete", "files:900/vm-900-disk-0.raw"))

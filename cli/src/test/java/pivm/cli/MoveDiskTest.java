@@ -73,6 +73,25 @@ class MoveDiskTest extends StorageScene {
   }
 
   @Test
+  void anHaGuestThatCouldNoLongerFailOverNeedsApproval() {
+    call(
+        "POST",
+        "/nodes/pve-2/qemu/101/move_disk",
+        "disk",
+        "scsi0",
+        "storage",
+        "files",
+        "delete",
+        "1");
+    call("POST", "/cluster/ha/resources", "sid", "vm:101");
+
+    Result asked = pivm.run("guest", "move-disk", "101", "scsi0", "local-lvm", "--yes");
+
+    assertThat(asked.exit()).as(asked.toString()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(asked.out()).contains("would no longer come back if pve-2 fails");
+  }
+
+  @Test
   void aDiskThatAnotherGuestUsesStays() {
     set(103, "scsi5", config(101, "scsi0"));
 

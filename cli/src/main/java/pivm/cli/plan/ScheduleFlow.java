@@ -84,7 +84,7 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
       }
       call.printReason(
           "\nNothing is scheduled yet: this needs a person's approval: pivm approve "
-              + records.ask(plan).id());
+              + records.keep(plan.with(PlanRecord.Progress.open(PlanRecord.Needs.PERSON))).id());
       return printed(records.current(plan), ExitCode.UNCONFIRMED);
     }
     @Nullable List<Answer> answers = plain ? List.of() : prompt.approve(List.of(planned), false);

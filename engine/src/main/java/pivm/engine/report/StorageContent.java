@@ -89,9 +89,12 @@ public record StorageContent(String storage, List<Item> items, List<String> unre
       return new VolumeName(volume, node).toString();
     }
 
-    /** False if a guest needs the volume, or if PIVM can't tell. */
+    /** False if a guest runs on the volume, or if PIVM can't tell. */
     public boolean mayBeUnneeded() {
-      return use.isSpare() || use == Use.COPY || (use == Use.FILE && !kind.equals("snippet"));
+      return use.isSpare()
+          || use == Use.COPY
+          || use == Use.SNAPSHOT
+          || (use == Use.FILE && !kind.equals("snippet"));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,8 +21,13 @@ class PageRequestsTest {
   @ParameterizedTest
   @EnumSource(names = "UPDATE", mode = EnumSource.Mode.EXCLUDE)
   void everyActionOfThePageIsOneOfTheEngine(Action verb) {
-    String detail = verb.parameters().contains(Parameter.BACKUP) ? "" : "before";
-    assertThat(PageRequests.request(new PageRequest(verb, "100", detail))).isNotNull();
+    String detail =
+        verb.parameters().stream()
+            .filter(Parameter::isRequired)
+            .map(_ -> "before")
+            .collect(Collectors.joining(" "));
+    String object = verb.target() == Action.Target.VOLUMES ? "local:iso/a.iso" : "100";
+    assertThat(PageRequests.request(new PageRequest(verb, object, detail))).isNotNull();
     assertThat(new PageRequest(verb, "100", "").heading("web-1")).isNotEmpty();
   }
 

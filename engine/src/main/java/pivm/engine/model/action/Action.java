@@ -68,7 +68,9 @@ public enum Action {
               "pivm guest move-disk 210 rootfs local-zfs --at 22:00",
               "approve the restart now, and move it tonight")
           .needs("VM.Config.Disk")
-          .is(SCHEDULABLE)),
+          .is(SCHEDULABLE)
+          .wayBack(
+              "The old volume is kept as an unused disk until plan_task delete_volume; undo moves the disk back.")),
   /** Takes a node out of service. */
   EMPTY_NODE(
       on(Target.NODE)
@@ -149,7 +151,8 @@ public enum Action {
               "pivm volume delete local-lvm:vm-900-disk-0",
               "an orphaned or unused disk from pivm storages local-lvm",
               "pivm volume delete nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
-              "a backup, even a protected one")),
+              "a backup, even a protected one")
+          .wayBack("A deleted volume can't be brought back.")),
   /** Tests the planned changes on copies. */
   TRY(
       on(Target.GUESTS_OR_ALL)
