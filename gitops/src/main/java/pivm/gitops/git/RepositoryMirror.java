@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.ReadValues;
@@ -28,6 +29,12 @@ public final class RepositoryMirror {
   private static final long MOST_OF_OTHERS = 64L << 20;
 
   private static final int MOST_NAMED = 5;
+
+  /** What git says, depending on its version, if another process has just updated a ref. */
+  private static final Pattern OVERTAKEN =
+      Pattern.compile("cannot lock ref|incorrect old value|reference already exists");
+
+  private static final int FETCHES = 5;
 
   private static final byte[] NOTHING = new byte[0];
   static final String FORM = "--format=%H%x00%an%x00%ct%x00%s";
@@ -156,8 +163,12 @@ public final class RepositoryMirror {
     words.addAll(options);
     words.addAll(FolderServer.toRead(address));
     words.addAll(List.of("--", address.text(), refspec));
-    GitCommand.Result result =
-        git.bounded(folder.resolve("objects"), most).run(AWAY, NOTHING, words);
+    GitCommand.Result result;
+    int tries = 0;
+    // The agent, the web page and commands share this copy, and may fetch the same commit at once.
+    do {
+      result = git.bounded(folder.resolve("objects"), most).run(AWAY, NOTHING, words);
+    } while (!result.done() && OVERTAKEN.matcher(result.errors()).find() && ++tries < FETCHES);
     if (!result.done()) {
       GitException refused = GitErrors.refused(result.errors(), name);
       throw refused.kind() == GitException.Kind.MISSING ? missing(refused.reason()) : refused;

@@ -8,8 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,6 +313,20 @@ class RepositoryMirrorTest {
           "is not signed with a trusted key");
     } finally {
       Author.run(List.of("gpgconf", "--kill", "all"), signs.environment());
+    }
+  }
+
+  @Test
+  void severalProcessesFetchTheSameCommitAtOnce() throws Exception {
+    RepositoryMirror mirror = mirror();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int round = 0; round < 4; round++) {
+        String newest = anna.commit("Round " + round);
+        Callable<String> fetch = () -> mirror.fetch("main").id();
+        for (Future<String> fetched : threads.invokeAll(Collections.nCopies(4, fetch))) {
+          assertThat(fetched.get()).isEqualTo(newest);
+        }
+      }
     }
   }
 }
