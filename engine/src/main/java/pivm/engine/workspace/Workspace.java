@@ -19,6 +19,9 @@ public final class Workspace {
   /** The options that select manifests. */
   public static final Set<String> MANIFESTS = Set.of("--variables", "--manifest", "--updates");
 
+  /** The settings file that {@link #at} has left behind. */
+  private static final String FORMER_VARIABLES = "former variables";
+
   /** The option that selects a cluster. */
   public static final String CLUSTER = "--cluster";
 
@@ -59,9 +62,27 @@ public final class Workspace {
   /** Returns a workspace for another folder, which has its own manifests. */
   public Workspace at(Path folder, Map<String, String> manifests) {
     var other = new HashMap<>(options);
+    String variables = other.get("--variables");
     other.keySet().removeAll(MANIFESTS);
+    if (variables != null) {
+      other.putIfAbsent(FORMER_VARIABLES, directory.resolve(variables).toString());
+    }
     other.putAll(manifests);
     return new Workspace(folder, home, shipped, environment, other, remarks);
+  }
+
+  /**
+   * Returns this workspace with the settings file that it had before {@link #at}; null if it had
+   * none.
+   */
+  public @Nullable Workspace withFormerSettings() {
+    var other = new HashMap<>(options);
+    String variables = other.remove(FORMER_VARIABLES);
+    if (variables == null) {
+      return null;
+    }
+    other.put("--variables", variables);
+    return with(directory, environment, other);
   }
 
   /** Returns a workspace with the given folder, environment and options. */

@@ -88,6 +88,12 @@ public record ClusterConnection(
           null);
     }
     if (endpoint == null) {
+      // A stored plan's folder may name no cluster, while the git agent that starts the plan has
+      // its connection in its own settings.
+      Workspace starter = workspace.withFormerSettings();
+      if (starter != null) {
+        return open(starter);
+      }
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
