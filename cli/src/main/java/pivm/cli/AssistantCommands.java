@@ -8,10 +8,9 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
+import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 
@@ -87,21 +86,16 @@ final class AssistantCommands {
     if (!EDITING_GUESTS.contains(name)) {
       return command.run(call);
     }
-    DesiredState before = declared(call);
+    // A timer must never find an edit that isn't recorded yet, even if this process is killed.
+    ScopedValue.Carrier recording =
+        ManifestTexts.watchedBy((before, after) ->
+            stores.forEach(store -> new AssistantEdits(store).note(actor, before, after)));
     try {
-      return command.run(call);
-    } finally {
-      DesiredState after = declared(call);
-      stores.forEach(store -> new AssistantEdits(store).note(actor, before, after));
-    }
-  }
-
-  /** The command itself reports the errors in manifests. */
-  private static DesiredState declared(CommandCall call) throws IOException {
-    try {
-      return call.declared();
-    } catch (PivmException unreadable) {
-      return new DesiredState(List.of());
+      return recording.call(() -> command.run(call));
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      throw failed;
+    } catch (Exception impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 }

@@ -2,6 +2,9 @@ package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,6 +13,8 @@ import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.rails.Hold;
+import pivm.engine.store.FileStores;
+import pivm.engine.workspace.GuestManifests;
 
 /** An assistant's mode, limits and emergency stop hold for its shell as for its tools. */
 class AssistantGateTest extends AssistantScene {
@@ -128,5 +133,34 @@ class AssistantGateTest extends AssistantScene {
             + unprivileged);
     Result applied = shell("apply 200 --yes");
     assertThat(applied.exit()).as(applied.toString()).isEqualTo(exit);
+  }
+
+  @Test
+  void aTimerLeavesOutAnEditThatTheAssistantReplacesMeanwhile() throws IOException {
+    Path manifest = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+    shell("guest set 100 memory=768");
+    String asTheTimerReadIt = Files.readString(manifest);
+    shell("guest set 100 memory=1024");
+    Files.writeString(manifest, asTheTimerReadIt);
+
+    timer();
+
+    assertThat(config(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void anEditThatCannotBeRecordedIsNotWritten() throws IOException {
+    person("guest set 104 memory=768");
+    timer();
+    Files.createDirectory(
+        FileStores.all(folder.resolve("state"))
+            .getFirst()
+            .folder()
+            .resolve("assistant-edits.lock"));
+
+    assertThat(shell("guest set 100 memory=768").exit()).isEqualTo(ExitCode.FAILED);
+    timer();
+
+    assertThat(config(100, "memory")).isEqualTo("512");
   }
 }

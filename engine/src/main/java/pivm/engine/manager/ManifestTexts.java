@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,9 @@ import pivm.proxmox.json.Json;
  */
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
+
+  private static final ScopedValue<BiConsumer<DesiredState, DesiredState>> WATCHER =
+      ScopedValue.newInstance();
 
   private final Workspace workspace;
   private final KnownKeys keys;
@@ -99,6 +103,13 @@ public final class ManifestTexts {
       throws IOException {
     return ManifestEditLock.withLock(
         workspace, () -> new ManifestTexts(workspace).apply(changes).write());
+  }
+
+  /**
+   * Returns a scope in which a watcher sees the old and new guest entries just before each write.
+   */
+  public static ScopedValue.Carrier watchedBy(BiConsumer<DesiredState, DesiredState> watcher) {
+    return ScopedValue.where(WATCHER, watcher);
   }
 
   /** Applies changes in their order. */
@@ -345,6 +356,9 @@ public final class ManifestTexts {
   public FileEdits write() throws IOException {
     if (adoption != null) {
       guests.main(); // Prevents writing to PIVM's own sources.
+    }
+    if (WATCHER.isBound() && !changed().isEmpty()) {
+      WATCHER.get().accept(guests.read(keys).value(), entries.desired());
     }
     return texts.write();
   }

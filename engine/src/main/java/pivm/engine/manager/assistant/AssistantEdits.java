@@ -1,6 +1,8 @@
 package pivm.engine.manager.assistant;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,12 +24,15 @@ import pivm.proxmox.json.Json;
 public record AssistantEdits(Store store) {
 
   private static final String DOCUMENT = "assistant-edits";
+  private static final int MOST_EARLIER = 100;
 
   /**
    * @param entry see {@link Hold#entry}
    * @param fields the hashes of the values that the assistant has set
+   * @param earlier the entry after each of its earlier edits, which a timer may have read
    */
-  private record Edited(String by, String entry, Map<String, String> fields) {}
+  private record Edited(
+      String by, String entry, Map<String, String> fields, List<String> earlier) {}
 
   /** Records the entries that differ between two versions of the manifests. */
   public void note(Actor by, DesiredState before, DesiredState after) {
@@ -45,13 +50,15 @@ public record AssistantEdits(Store store) {
         store.change(
             DOCUMENT,
             all -> {
-              RecordCodec.COMMON
-                  .map(String.class, all.asObject().get(vmid).asObject().get("fields"))
-                  .forEach(fields::putIfAbsent);
-              return all.asObject()
-                  .with(
-                      vmid,
-                      RecordCodec.COMMON.write(new Edited(by.label(), Hold.entry(guest), fields)));
+              var earlier = new ArrayList<String>();
+              Edited last = RecordCodec.COMMON.map(Edited.class, all).get(vmid);
+              if (last != null) {
+                last.fields().forEach(fields::putIfAbsent);
+                earlier.add(last.entry());
+                last.earlier().stream().limit(MOST_EARLIER - 1).forEach(earlier::add);
+              }
+              var edited = new Edited(by.label(), Hold.entry(guest), fields, earlier);
+              return all.asObject().with(vmid, RecordCodec.COMMON.write(edited));
             });
       }
     }
@@ -66,6 +73,7 @@ public record AssistantEdits(Store store) {
   private static boolean stands(Edited edited, DesiredGuest guest) {
     Map<String, String> now = values(guest);
     return Hold.entry(guest).equals(edited.entry())
+        || edited.earlier().contains(Hold.entry(guest))
         || edited.fields().entrySet().stream()
             .anyMatch(field -> field.getValue().equals(now.getOrDefault(field.getKey(), "")));
   }
