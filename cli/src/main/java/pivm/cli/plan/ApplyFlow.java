@@ -50,6 +50,7 @@ public final class ApplyFlow implements ApplyClient {
   private final ClusterManager manager;
   private final Request request;
   private @Nullable String awaited;
+  private Runnable check = () -> {};
   private boolean shows = true;
   private boolean printsResult = true;
   private boolean asks = true;
@@ -95,6 +96,12 @@ public final class ApplyFlow implements ApplyClient {
   /** Restricts the apply so that it only runs the plan with this id. */
   public ApplyFlow of(@Nullable String plan) {
     awaited = plan;
+    return this;
+  }
+
+  /** Runs a check, which may throw, whenever another run can have come in between. */
+  ApplyFlow checking(Runnable stillWanted) {
+    check = stillWanted;
     return this;
   }
 
@@ -212,10 +219,12 @@ public final class ApplyFlow implements ApplyClient {
         finding.remarks().forEach(remark -> call.printProgress("  " + remark));
       }
     }
+    check.run();
   }
 
   @Override
   public PlanDecision decide(PreparedPlan prepared) {
+    check.run();
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();
     remarks(prepared);

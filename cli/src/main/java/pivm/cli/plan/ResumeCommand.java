@@ -9,9 +9,11 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.GitSource;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.UnfinishedRuns;
+import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -52,14 +54,20 @@ public final class ResumeCommand implements Command {
       throws InterruptedException {
     var runs = new UnfinishedRuns(manager.context().store());
     var settling = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS));
-    UnfinishedRuns.Begun begun = runs.latest(manager.context().time().now());
+    UnfinishedRuns.Begun begun;
+    // A run that is in progress would look like an interrupted one.
+    try (Store.Held _ =
+        manager.awaitTurn("resume by " + call.caller().actor().displayName(), settling)) {
+      begun = runs.latest(manager.context().time().now());
+    }
     manager.settle(settling);
-    Request rest = begun == null ? null : runs.rest(begun);
-    if (begun == null || rest == null) {
-      if (begun != null) {
-        runs.end(begun.plan());
-      }
+    if (begun == null) {
       return settling.nothingLeft();
+    }
+    Request rest = runs.rest(begun);
+    if (rest == null || isLeftToGit(manager, rest)) {
+      runs.end(begun.plan());
+      return finish(call, manager);
     }
     boolean sameManifests =
         begun.directory().equals(PlanRecord.ANYWHERE)
@@ -68,11 +76,32 @@ public final class ResumeCommand implements Command {
     Workspace workspace =
         sameManifests ? call.workspace() : call.workspace().at(begun.directory(), begun.options());
     try (ClusterManager own = ClusterManager.open(workspace, call.caller())) {
-      ExitCode exit = new ApplyFlow(call, own, rest).apply();
+      Runnable stillOpen =
+          () -> {
+            if (runs.isOvertaken(begun)) {
+              throw new Overtaken();
+            }
+          };
+      ExitCode exit = new ApplyFlow(call, own, rest).checking(stillOpen).apply();
       if (exit == ExitCode.DONE) {
         runs.end(begun.plan());
       }
       return exit;
+    } catch (Overtaken overtaken) {
+      return finish(call, manager);
+    }
+  }
+
+  /** The git agent finishes its commits itself, and nobody else may apply manifests meanwhile. */
+  private static boolean isLeftToGit(ClusterManager manager, Request rest) {
+    GitSource source = rest instanceof Request.Reconcile ? manager.source() : null;
+    return source != null && source.pauseAt(manager.context().time().now()) == null;
+  }
+
+  /** Another run has taken over the work, so it must not be done again. */
+  private static final class Overtaken extends RuntimeException {
+    Overtaken() {
+      super("overtaken", null, false, false);
     }
   }
 }

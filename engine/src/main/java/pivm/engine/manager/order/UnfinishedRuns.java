@@ -167,6 +167,11 @@ public record UnfinishedRuns(Store store) {
     return request.on(fields.guests().isEmpty() ? request.guests() : fields.guests()).only(fields);
   }
 
+  /** True if a later run has taken over some or all of a run's work. */
+  public boolean isOvertaken(Begun begun) {
+    return !begun.objects().isEmpty() && !all().contains(begun);
+  }
+
   /** Forgets a run that has nothing left to do. */
   public void end(String plan) {
     if (all().stream().anyMatch(one -> one.plan().equals(plan))) {
