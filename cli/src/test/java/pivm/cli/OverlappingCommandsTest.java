@@ -1,0 +1,139 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.SharedMachine.Ended;
+import pivm.cli.SharedMachine.Kill;
+import pivm.cli.SharedMachine.Moment;
+import pivm.engine.workspace.SafeFile;
+
+/** Single cases of what {@link TogetherTest} draws at random. */
+@Timeout(120)
+class OverlappingCommandsTest {
+  private static final Typist.Line YES = new Typist.Line("", "yes");
+
+  private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
+  private static final String ENTRY =
+      """
+      [{"type": "lxc", "vmid": 100, "template": "EXISTING", "hostname": "ct100", "memory": 512}]
+      """;
+
+  @TempDir Path folder;
+  private SharedMachine machine;
+
+  @BeforeEach
+  void start() throws IOException {
+    machine = new SharedMachine(folder, new Referee());
+    SafeFile.write(machine.manifests().resolve(MANIFEST), ENTRY);
+  }
+
+  @AfterEach
+  void end() {
+    machine.close();
+  }
+
+  private Ended person(String line, Moment killed, Typist.Line... typed) {
+    try {
+      return machine.command("human", line, new Kill(killed, 0), typed);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private Ended person(String line, Typist.Line... typed) {
+    return person(line, Moment.NEVER, typed);
+  }
+
+  private static Typist.Line yesAfter(Runnable meanwhile) {
+    return new Typist.Line(
+        "",
+        () -> {
+          meanwhile.run();
+          return "yes";
+        });
+  }
+
+  @Test
+  void resumeLooksPastARunThatHasNothingLeft() {
+    person("snapshot 100 first --yes", Moment.BEFORE_WRITE);
+    person("snapshot 104 second --yes", Moment.AFTER_WRITE);
+
+    assertThat(person("resume --yes").caller().wrote).containsExactly("snapshot 100 first");
+  }
+
+  @Test
+  void ofTwoResumesOnlyOneRestartsTheGuest() {
+    person("guest reboot 100", Moment.BEFORE_WRITE, YES);
+
+    Ended second =
+        person(
+            "resume",
+            yesAfter(() -> assertThat(person("resume", YES).caller().wrote).hasSize(2)),
+            YES);
+
+    assertThat(second.caller().wrote).isEmpty();
+    assertThat(second.done()).as(second.text()).isTrue();
+  }
+
+  @Test
+  void resumeOnlyStartsAGuestThatARestartHasLeftStopped() {
+    person("guest reboot 100", Moment.AFTER_WRITE, YES);
+
+    Ended resumed = person("resume", YES);
+
+    assertThat(resumed.caller().wrote).as(resumed.text()).containsExactly("start 100");
+  }
+
+  @Test
+  void anApplyThatWasOvertakenDoesNotUndoALaterEdit() {
+    person("guest set 100 memory=600");
+    Runnable later =
+        () -> {
+          person("guest set 100 memory=700");
+          person("apply --yes");
+        };
+
+    assertThat(person("apply", yesAfter(later), YES).caller().wrote).isEmpty();
+  }
+
+  private GitFolder followGit() throws IOException, InterruptedException {
+    Files.delete(machine.manifests().resolve(MANIFEST));
+    GitFolder git = GitFolder.in(folder.resolve("git"));
+    git.write(MANIFEST, ENTRY);
+    git.commit("Begin");
+    person("gitops enable " + git.folder() + " --yes");
+    machine.forgetAgentsToken();
+    return git;
+  }
+
+  @Test
+  void resumeLeavesACommitToTheAgentAndFinishesTheRunBeforeIt() throws Exception {
+    GitFolder git = followGit();
+    person("snapshot 104 first --yes", Moment.BEFORE_WRITE);
+    git.write(MANIFEST, ENTRY.replace("512", "600"));
+    git.commit("More memory");
+    person("gitops run --once", Moment.AFTER_WRITE);
+
+    assertThat(person("resume --yes").caller().wrote).containsExactly("snapshot 104 first");
+    assertThat(person("gitops run --once").caller().wrote).contains("set 100 memory=600");
+  }
+
+  @Test
+  void theAgentStartsAPlanWhoseFolderNamesNoCluster() throws Exception {
+    followGit();
+    String task = "{'task': 'start', 'targets': ['102'], 'at': '" + SharedMachine.due() + "'}";
+    person(
+        "approve " + AssistantScene.plan(machine.tool("plan_task", task, Kill.NEVER).text()), YES);
+
+    assertThat(person("gitops run --once").caller().wrote).containsExactly("start 102");
+  }
+}
