@@ -35,11 +35,25 @@
     <excludedGroups>long</excludedGroups>
     <!-- Only long tests repay the optimizing compiler (4); the others need a fifth less processor time without it. -->
     <test.jitLevel>1</test.jitLevel>
-    <!-- More than there are processors: many tests wait for a real timer or process. -->
-    <test.forks>4</test.forks>
+    <!-- Test classes that run at once. More than there are processors: many wait for a real timer or process. -->
+    <test.threads>6</test.threads>
+    <!-- Short keys and TLS 1.2, whose resumed sessions need no key exchange, save a third of the processor time. -->
+    <test.tls>-Dpivm.simulator.keyBits=1024 -Djdk.tls.server.protocols=TLSv1.2 -Djdk.tls.client.protocols=TLSv1.2</test.tls>
+    <test.jvm>-Xms1g -Xmx2g -Xmn400m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jitLevel} ${test.tls}</test.jvm>
+    <!-- One JVM for all classes of a module: each further one would load and compile the same code again. -->
+    <test.parallel>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+      junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
+    </test.parallel>
 
     <jackson.version>3.2.4</jackson.version>
     <httpcore.version>5.4.3</httpcore.version>
+    <jetty.version>12.1.15</jetty.version>
+    <mcp.version>2.2.0</mcp.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -185,8 +199,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <forkCount>${test.forks}</forkCount>
-          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=${test.jitLevel} -Dpivm.simulator.keyBits=1024</argLine>
+          <argLine>${test.jvm}</argLine>
+          <properties>
+            <configurationParameters>${test.parallel}</configurationParameters>
+          </properties>
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>
@@ -202,6 +218,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <modules>
+        <module>checks</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
@@ -224,32 +243,6 @@
                 <phase>process-sources</phase>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <showWarnings>true</showWarnings>
-              <compilerArgs>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
-                <arg>-Werror</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -1,6 +1,11 @@
 #!/usr/bin/env bash
-# Runs the tests. ./test.sh --e2e runs the end-to-end suite alone, against the Proxmox VE that the
-# variables PIVM_E2E_ENDPOINT, _TOKEN, _FINGERPRINT, _NODE, _VMIDS, _VM_STORAGE, _CT_STORAGE and
+# Runs the tests.
+#
+# --quick checks the Java files that have changed since the last commit, or else in the last commit,
+# and runs the tests that are nearest to them.
+#
+# --e2e runs the end-to-end suite alone, against the Proxmox VE that the variables
+# PIVM_E2E_ENDPOINT, _TOKEN, _FINGERPRINT, _NODE, _VMIDS, _VM_STORAGE, _CT_STORAGE and
 # _CT_TEMPLATE name; without them it runs against the simulator. With PIVM_E2E_NODE_SHELL=local on a
 # node as root (elsewhere: the words that run a command on the node, and PIVM_E2E_PMXCFS for where
 # its /etc/pve can be read) it acts by the node's commands as well.
@@ -29,23 +34,59 @@
 set -eu
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
 
+# Prints the changed Java files that still exist.
+changed_files() {
+  local files file
+  files=$(git diff --name-only HEAD -- '*.java' && git ls-files --others --exclude-standard -- '*.java')
+  [[ -n $files ]] || files=$(git show --name-only --format= HEAD -- '*.java')
+  for file in $files; do
+    [[ ! -f $file ]] || printf '%s\n' "$file"
+  done
+}
+
+# Prints the tests for these files: changed tests, then those named after a changed class, those that
+# mention one, and those in the same package.
+nearest_tests() {
+  local names
+  names=$(basename -s .java -- "$@")
+  {
+    printf '%s\n' "$@"
+    sed 's,/src/main/,/src/test/,; s,\.java$,Test.java,' < <(printf '%s\n' "$@")
+    git grep -lwF "$names" -- '*Test.java' || true
+    dirname -- "${@/src\/main/src/test}" | xargs -I{} git ls-files -- ':(glob){}/*Test.java'
+  } | grep 'Test\.java$' | awk '!seen[$0]++' | xargs -r grep -sL '^@Tag("long")' | head -n 8
+}
+
 case ${1-} in
-  "") goals=(verify -T2) ;;
-  --e2e) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest.forks=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
+  "") goals=(verify -T3) ;;
+  --quick)
+    mapfile -t files < <(changed_files)
+    if ((${#files[@]} == 0)); then
+      printf 'No Java file has changed. To run all tests: ./test.sh\n'
+      exit 0
+    fi
+    mapfile -t tests < <(nearest_tests "${files[@]}")
+    names=$(basename -s .java -- "${tests[@]:-None}" | paste -sd,)
+    printf 'Tests: %s\n' "${names//,/, }"
+    goals=(test -T3 -am -pl "$(printf '%s\n' checks "${files[@]%%/*}" "${tests[@]%%/*}" | sort -u | paste -sd,)"
+      "-Dchecks.files=$(printf '%s\n' "${files[@]#*/java/}" | paste -sd,)" "-Dtest=$names"
+      -Dmaven.compiler.useIncrementalCompilation=false -Dsurefire.failIfNoSpecifiedTests=false)
+    ;;
+  --e2e) goals=(verify -pl engine -am -Dquick -Dtest.threads=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --compare) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=RealComparisonTest "-Dpivm.calls=${2:-5000}"
+  --compare) goals=(verify -pl engine -am -Dquick -Dtest=RealComparisonTest "-Dpivm.calls=${2:-5000}"
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4 -Dtest.forks=2) ;;
+  --long) goals=(verify -Dquick -DexcludedGroups= -Dgroups=long -T2) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
-  --random) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
-  --clients) goals=(verify -pl assistant -am -Dspotless.check.skip '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
+  --random) goals=(verify -Dquick -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
+  --clients) goals=(verify -pl assistant -am -Dquick '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
     -Dpivm.clients=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --faults) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=SeededFaultsTest -Dpivm.faults=true
-    -Djunit.jupiter.execution.parallel.enabled=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --mutants) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest=None -Pmutants
+  --faults) goals=(verify -pl engine -am -Dquick -Dtest=SeededFaultsTest -Dpivm.faults=true
+    -Dsurefire.failIfNoSpecifiedTests=false) ;;
+  --mutants) goals=(verify -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
-    printf 'Usage: ./test.sh [--e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2
+    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2
     exit 64
     ;;
 esac
@@ -91,8 +132,10 @@ fi
 # The launcher finds or installs JDK and Maven, and says what is missing.
 JAVA_HOME=$(PIVM_SHOW=maven ./pivm)
 export JAVA_HOME
-# Classes that were built only to run PIVM have not passed the checks.
-[[ ${1-} == --long || ${1-} == --user || ${1-} == --random ]] || rm -rf -- */target/classes */target/test-classes */target/maven-status
+# The checks leave classes behind, and would skip the files that these belong to.
+rm -rf -- checks/target
+# --quick doesn't recompile the users of a changed class.
+[[ -n ${1-} ]] || rm -rf -- */target/classes */target/test-classes */target/maven-status
 
 log=target/test.log
 : >"$log"
@@ -109,6 +152,8 @@ tail -n +1 -f --pid="$maven" "$log" | while IFS= read -r line; do
 done
 code=0
 wait "$maven" || code=$?
+# Without its list of sources, the next ordinary build compiles everything again.
+[[ ${1-} != --quick ]] || rm -rf -- */target/maven-status
 
 # Each run of tests ends with its sum; those of single classes name the class.
 sum=$(sed -nE 's/.*Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Skipped: ([0-9]+)(, Flakes: [0-9]+)?$/\1 \2 \3 \4/p' "$log" |

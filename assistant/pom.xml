@@ -8,10 +8,6 @@
   </parent>
   <artifactId>assistant</artifactId>
 
-  <properties>
-    <mcp.version>2.2.0</mcp.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>pivm</groupId>

@@ -33,18 +33,11 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- JMH's generated code is compiled apart, without the checks that the project's own code passes. -->
           <execution>
-            <id>jmh</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
+            <id>default-compile</id>
             <configuration>
               <proc>full</proc>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override" />
-              <annotationProcessorPaths combine.self="override">
+              <annotationProcessorPaths>
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
                   <artifactId>jmh-generator-annprocess</artifactId>

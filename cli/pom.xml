@@ -135,8 +135,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <forkCount>${test.forks}</forkCount>
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jitLevel} -Dpivm.simulator.keyBits=1024</argLine>
+          <argLine>${test.jvm}</argLine>
+          <properties>
+            <configurationParameters>${test.parallel}</configurationParameters>
+          </properties>
         </configuration>
         <executions>
           <execution>

@@ -11,6 +11,8 @@
   <properties>
     <!-- These tests hardly ever wait. -->
     <test.forks>2</test.forks>
+    <!-- The client is tested with the TLS version that Proxmox prefers. -->
+    <test.tls />
   </properties>
 
   <dependencies>

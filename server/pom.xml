@@ -8,10 +8,6 @@
   </parent>
   <artifactId>server</artifactId>
 
-  <properties>
-    <jetty.version>12.1.15</jetty.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>pivm</groupId>

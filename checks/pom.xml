@@ -1,0 +1,145 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>pivm</groupId>
+    <artifactId>pivm-parent</artifactId>
+    <version>1.0.0</version>
+  </parent>
+
+  <artifactId>checks</artifactId>
+  <packaging>pom</packaging>
+  <description>
+    Checks the sources and tests of all modules with the compiler's warnings, Error Prone and NullAway. One pass over
+    everything takes half as long as one for each module, and runs beside the tests.
+  </description>
+
+  <properties>
+    <!-- The files to check, relative to their source folders and separated by commas. -->
+    <checks.files>**/*.java</checks.files>
+  </properties>
+
+  <!-- The libraries of all modules. -->
+  <dependencies>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-server</artifactId>
+      <version>${jetty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-alpn-java-server</artifactId>
+      <version>${jetty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty.http2</groupId>
+      <artifactId>jetty-http2-server</artifactId>
+      <version>${jetty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.modelcontextprotocol.sdk</groupId>
+      <artifactId>mcp-core</artifactId>
+      <version>${mcp.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.modelcontextprotocol.sdk</groupId>
+      <artifactId>mcp-json-jackson3</artifactId>
+      <version>${mcp.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>check</id>
+            <phase>test-compile</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.parent.basedir}/proxmox-client/src/main/java</root>
+                <root>${project.parent.basedir}/proxmox-client/src/test/java</root>
+                <root>${project.parent.basedir}/proxmox-simulator/src/main/java</root>
+                <root>${project.parent.basedir}/proxmox-simulator/src/test/java</root>
+                <root>${project.parent.basedir}/engine/src/main/java</root>
+                <root>${project.parent.basedir}/engine/src/test/java</root>
+                <root>${project.parent.basedir}/gitops/src/main/java</root>
+                <root>${project.parent.basedir}/gitops/src/test/java</root>
+                <root>${project.parent.basedir}/server/src/main/java</root>
+                <root>${project.parent.basedir}/server/src/test/java</root>
+                <root>${project.parent.basedir}/assistant/src/main/java</root>
+                <root>${project.parent.basedir}/assistant/src/test/java</root>
+                <root>${project.parent.basedir}/cli/src/main/java</root>
+                <root>${project.parent.basedir}/cli/src/test/java</root>
+                <root>${project.parent.basedir}/benchmarks/src/main/java</root>
+              </compileSourceRoots>
+              <testIncludes>${checks.files}</testIncludes>
+              <!-- Sources and tests have one each; the compiler finds the first by itself. -->
+              <testExcludes>**/package-info.java</testExcludes>
+              <implicit>none</implicit>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+                <arg>-Werror</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
