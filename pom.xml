@@ -19,6 +19,7 @@
   <modules>
     <module>proxmox-client</module>
     <module>proxmox-simulator</module>
+    <module>core</module>
     <module>engine</module>
     <module>gitops</module>
     <module>server</module>
@@ -89,6 +90,11 @@
       <dependency>
         <groupId>pivm</groupId>
         <artifactId>proxmox-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>pivm</groupId>
+        <artifactId>core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

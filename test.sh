@@ -83,7 +83,7 @@ case ${1-} in
     -Dpivm.clients=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --faults) goals=(verify -pl engine -am -Dquick -Dtest=SeededFaultsTest -Dpivm.faults=true
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --mutants) goals=(verify -pl engine -am -Dquick -Dtest=None -Pmutants
+  --mutants) goals=(test -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
     printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2

@@ -99,6 +99,8 @@
                 <root>${project.parent.basedir}/proxmox-client/src/test/java</root>
                 <root>${project.parent.basedir}/proxmox-simulator/src/main/java</root>
                 <root>${project.parent.basedir}/proxmox-simulator/src/test/java</root>
+                <root>${project.parent.basedir}/core/src/main/java</root>
+                <root>${project.parent.basedir}/core/src/test/java</root>
                 <root>${project.parent.basedir}/engine/src/main/java</root>
                 <root>${project.parent.basedir}/engine/src/test/java</root>
                 <root>${project.parent.basedir}/gitops/src/main/java</root>

@@ -14,6 +14,10 @@
       <artifactId>proxmox-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>pivm</groupId>
+      <artifactId>core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -35,6 +39,24 @@
   </dependencies>
 
   <profiles>
+    <!-- A build without tests has no test jar to depend on. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>pivm</groupId>
+          <artifactId>core</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- For test.sh: changes the pure packages in thousands of ways, and counts what no test notices. -->
     <profile>
       <id>mutants</id>
@@ -55,6 +77,8 @@
               </dependency>
             </dependencies>
             <configuration>
+              <!-- The classes are in core, and their tests in both modules. -->
+              <crossModule>true</crossModule>
               <targetClasses>
                 <param>pivm.engine.rails.*</param>
                 <param>pivm.engine.kinds.guest.*</param>
@@ -64,7 +88,7 @@
                 <param>pivm.engine.kinds.guest.*</param>
                 <param>pivm.engine.manager.pipeline.*</param>
                 <param>pivm.engine.observe.preflight.*</param>
-                <param>pivm.engine.kinds.firstboot.*</param>
+                <param>pivm.engine.workers.firstboot.*</param>
                 <param>pivm.engine.report.*</param>
               </targetTests>
               <!-- Of each class as many, spread over it: all of them take hours. -->
@@ -93,7 +117,7 @@
             </configuration>
             <executions>
               <execution>
-                <phase>verify</phase>
+                <phase>test</phase>
                 <goals>
                   <goal>mutationCoverage</goal>
                 </goals>

@@ -17,12 +17,12 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.GuestLikeness;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Preflight;
@@ -30,8 +30,8 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
-import pivm.engine.report.RunOptionNotes;
-import pivm.engine.report.ServicesText;
+import pivm.engine.report.plan.RunOptionNotes;
+import pivm.engine.report.plan.ServicesText;
 import pivm.proxmox.GuestType;
 
 /**

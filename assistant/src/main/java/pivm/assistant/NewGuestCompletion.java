@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
-import pivm.engine.manager.FoundImage;
+import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.inventory.ObservedGuest;

@@ -7,7 +7,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.load.NodeLoad;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.LoadText;

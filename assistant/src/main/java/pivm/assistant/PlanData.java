@@ -10,7 +10,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.report.ConsequenceLine;
+import pivm.engine.report.plan.ConsequenceLine;
 import pivm.proxmox.json.Json;
 
 /** A plan as structured data, with the same content as its text. */

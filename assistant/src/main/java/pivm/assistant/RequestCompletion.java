@@ -18,7 +18,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.GuestDisk;
-import pivm.engine.report.DiskGrowth;
+import pivm.engine.report.plan.DiskGrowth;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 

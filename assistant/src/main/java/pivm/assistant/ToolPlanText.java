@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
@@ -22,6 +21,7 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.manager.order.RequestedChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -32,9 +32,9 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.VerdictDetail;
-import pivm.engine.report.ConsequenceLine;
 import pivm.engine.report.OthersText;
-import pivm.engine.report.PlanReport;
+import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanReport;
 import pivm.gitops.proposal.GitPlanRecords;
 
 /** Describes a plan briefly: its effect, and the approval that it needs. */

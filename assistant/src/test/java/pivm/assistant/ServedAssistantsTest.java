@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;

@@ -13,7 +13,7 @@ import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
@@ -97,9 +97,9 @@ final class ApplyBenchmark {
             .toList();
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     var took = new AtomicReference<Double>();
-    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
+    try (PlanApplier applier = PlanApplier.begin(context, "benchmark")) {
       RunResult result =
-          application.run(
+          applier.run(
               confirmed,
               new StopSignal(),
               event -> {

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import pivm.engine.kinds.image.Compression;
-import pivm.engine.kinds.image.source.FetchedFile;
-import pivm.engine.kinds.image.source.ImageCache;
-import pivm.engine.kinds.image.source.ImageFetcher;
-import pivm.engine.kinds.image.source.TransferProgress;
-import pivm.engine.kinds.image.source.WebClient;
-import pivm.engine.kinds.image.source.WebException;
+import pivm.engine.workers.image.FetchedFile;
+import pivm.engine.workers.image.ImageCache;
+import pivm.engine.workers.image.ImageFetcher;
+import pivm.engine.workers.image.TransferProgress;
+import pivm.engine.workers.image.WebClient;
+import pivm.engine.workers.image.WebException;
 import pivm.proxmox.TimeSource;
 
 /**

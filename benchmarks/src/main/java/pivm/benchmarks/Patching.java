@@ -22,7 +22,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
@@ -182,9 +182,9 @@ final class Patching {
                 Pipeline.ReviewInput.forGuests(prepared.guests()));
     long began = context.time().now().getEpochSecond();
     var took = new AtomicReference<Double>();
-    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
+    try (PlanApplier applier = PlanApplier.begin(context, "benchmark")) {
       RunResult result =
-          application.run(
+          applier.run(
               planned,
               new StopSignal(),
               event -> {

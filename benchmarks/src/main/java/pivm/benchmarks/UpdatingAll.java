@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateAllRun;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.HostOperation;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.preflight.AgentShell;
@@ -168,8 +168,8 @@ final class UpdatingAll {
                 (inventory, entries) ->
                     UpdateAllRun.together(prepared.plan(inventory, entries), hosts),
                 Pipeline.ReviewInput.forGuests(prepared.guests()));
-    try (PlanApplier application = PlanApplier.begin(context, "benchmark")) {
-      RunResult result = application.run(planned, new StopSignal(), RunEventListener.none());
+    try (PlanApplier applier = PlanApplier.begin(context, "benchmark")) {
+      RunResult result = applier.run(planned, new StopSignal(), RunEventListener.none());
       if (!result.succeeded() || prepared.guests().size() != GUESTS || !prepared.left().isEmpty()) {
         throw new IllegalStateException(
             "not all was done: "

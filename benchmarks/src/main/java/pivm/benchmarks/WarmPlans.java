@@ -3,11 +3,11 @@ package pivm.benchmarks;
 import java.nio.file.Path;
 import java.util.Map;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 
 /** Measures plans in a running process, without the start-up time of Java. */

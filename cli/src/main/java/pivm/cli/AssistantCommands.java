@@ -8,9 +8,9 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 

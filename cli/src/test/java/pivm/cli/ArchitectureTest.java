@@ -3,11 +3,13 @@ package pivm.cli;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -22,16 +24,12 @@ class ArchitectureTest {
           .importPackages("pivm");
 
   private static final String[] PURE = {
-    "pivm.engine.model.manifest..",
-    "pivm.engine.model.inventory..",
-    "pivm.engine.model.plan..",
+    "pivm.engine",
+    "pivm.engine.text..",
+    "pivm.engine.model..",
     "pivm.engine.rails..",
-    "pivm.engine.kinds.guest..",
-    "pivm.engine.kinds.image",
-    "pivm.engine.kinds.collection",
-    "pivm.engine.kinds.network",
-    "pivm.engine.report",
-    "pivm.engine.model.settings..",
+    "pivm.engine.kinds..",
+    "pivm.engine.report..",
     "pivm.proxmox.config..",
     "pivm.proxmox.json.."
   };
@@ -119,27 +117,54 @@ class ArchitectureTest {
   }
 
   @Test
-  void theStagesOfTheEngineOnlyKnowThoseBefore() {
-    below("pivm.engine.text..", "model", "rails", "observe", "kinds", "run", "store", "manager");
-    below("pivm.engine.model..", "rails", "observe", "kinds", "run", "store", "manager");
-    below("pivm.engine.rails..", "kinds", "observe", "run", "store", "manager");
-    below("pivm.engine.kinds.guest..", "observe", "run", "store", "manager");
-    below("pivm.engine.run..", "report", "manager");
-    below("pivm.engine.report", "run", "observe", "manager");
+  void noDependencyInTheEnginePointsUpwards() {
+    List<String> order =
+        List.of(
+            "text",
+            "model",
+            "rails",
+            "kinds",
+            "report",
+            "store",
+            "secret",
+            "http",
+            "workspace",
+            "observe",
+            "run",
+            "progress",
+            "notice",
+            "workers",
+            "procedures",
+            "install",
+            "manager");
+    Set<String> upwards = new TreeSet<>();
+    for (JavaClass one : ALL) {
+      String from = enginePackage(one);
+      if (from.isEmpty()) {
+        continue;
+      }
+      assertThat(order).as("the place of %s", one.getName()).contains(from);
+      for (Dependency use : one.getDirectDependenciesFromSelf()) {
+        if (order.indexOf(enginePackage(use.getTargetClass())) > order.indexOf(from)) {
+          upwards.add(one.getName() + " → " + use.getTargetClass().getName());
+        }
+      }
+    }
+    assertThat(upwards).isEmpty();
   }
 
-  private static void below(String stage, String... later) {
-    String[] packages = new String[later.length];
-    for (int i = 0; i < later.length; i++) {
-      packages[i] = "pivm.engine." + later[i] + "..";
-    }
-    noClasses()
-        .that()
-        .resideInAPackage(stage)
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(packages)
-        .check(ALL);
+  /** Returns the package directly below {@code pivm.engine}; empty for other classes. */
+  private static String enginePackage(JavaClass one) {
+    String name = one.getPackageName();
+    return name.startsWith("pivm.engine.") ? name.split("\\.")[2] : "";
+  }
+
+  @Test
+  void theWholeCoreIsCheckedForPurity() {
+    assertThat(ALL)
+        .filteredOn(one -> one.getSource().toString().matches(".*/core/target/.*"))
+        .isNotEmpty()
+        .allMatch(JavaClass.Predicates.resideInAnyPackage(PURE));
   }
 
   @Test
@@ -247,8 +272,8 @@ class ArchitectureTest {
                     call.getTargetOwner().getSimpleName().equals("ApiCall")
                         && Set.of("post", "put", "delete").contains(call.getName()),
                 "pivm.engine.procedures.",
-                "pivm.engine.kinds.script",
-                "pivm.engine.kinds.firstboot"))
+                "pivm.engine.workers.script",
+                "pivm.engine.workers.firstboot"))
         .containsExactlyInAnyOrder(
             // These switch nodes, HA and Ceph, or keep the record of a maintenance.
             "NodeRestart",

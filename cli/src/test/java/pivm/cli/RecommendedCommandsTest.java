@@ -99,7 +99,7 @@ class RecommendedCommandsTest {
   /** All messages and documentation, with their positions. */
   private static Map<String, List<String>> texts() throws IOException {
     var texts = new TreeMap<String, List<String>>();
-    for (String folder : List.of("engine", "cli", "proxmox-client")) {
+    for (String folder : List.of("core", "engine", "cli", "proxmox-client")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(folder).resolve("src/main/java"))) {
         for (Path file : files.filter(one -> one.toString().endsWith(".java")).toList()) {
           String code = COMMENT.matcher(Files.readString(file)).replaceAll("");

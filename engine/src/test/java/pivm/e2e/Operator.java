@@ -128,8 +128,8 @@ final class Operator {
             given.add(Answer.typed(question, Answer.When.NOW, question.word()).withBackup(backup)));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     events.clear();
-    try (PlanApplier application = PlanApplier.begin(context, "e2e")) {
-      RunResult result = application.run(confirmed, new StopSignal(), this::note);
+    try (PlanApplier applier = PlanApplier.begin(context, "e2e")) {
+      RunResult result = applier.run(confirmed, new StopSignal(), this::note);
       assertThat(result.succeeded()).as("%s\n%s", result.steps(), events).isTrue();
     }
     PredictionCheck.verify(confirmed, context.observer());

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dpivm.faults=WORDS} only the faults whose description contains the words.
  */
 class SeededFaultsTest {
-  private static final Path SOURCES = Path.of("src/main/java/pivm/engine");
-  private static final Path TESTS = Path.of("src/test/java");
+  private static final List<Path> MODULES = List.of(Path.of("../core"), Path.of("."));
 
   private static List<SeededFault> faults() throws IOException {
     try (InputStream list = SeededFaultsTest.class.getResourceAsStream("faults.txt")) {
@@ -40,7 +40,7 @@ class SeededFaultsTest {
   void eachFaultStillFitsTheCode() throws IOException {
     assertThat(faults())
         .allSatisfy(fault -> {
-          String code = Files.readString(SOURCES.resolve(fault.source() + ".java"));
+          String code = code(fault);
           assertThat(fault.putInto(code)).isNotEqualTo(code);
           assertThat(classes(fault.tests())).as(fault.toString()).isNotEmpty();
         });
@@ -104,8 +104,7 @@ class SeededFaultsTest {
   private static Path compile(SeededFault fault, Path folder) throws IOException {
     Path source = folder.resolve("source").resolve(fault.source() + ".java");
     Files.createDirectories(Objects.requireNonNull(source.getParent()));
-    Files.writeString(
-        source, fault.putInto(Files.readString(SOURCES.resolve(fault.source() + ".java"))));
+    Files.writeString(source, fault.putInto(code(fault)));
     Path classes = Files.createDirectories(folder.resolve("classes"));
     int code =
         ToolProvider.getSystemJavaCompiler()
@@ -126,11 +125,26 @@ class SeededFaultsTest {
 
   /** The full names of the test classes. */
   private static List<String> classes(List<String> tests) throws IOException {
-    try (Stream<Path> files = Files.walk(TESTS)) {
-      return files
-          .filter(file -> tests.contains(file.getFileName().toString().replace(".java", "")))
-          .map(file -> TESTS.relativize(file).toString().replace(".java", "").replace('/', '.'))
-          .toList();
+    List<String> names = new ArrayList<>();
+    for (Path module : MODULES) {
+      Path folder = module.resolve("src/test/java");
+      try (Stream<Path> files = Files.walk(folder)) {
+        files
+            .filter(file -> tests.contains(file.getFileName().toString().replace(".java", "")))
+            .map(file -> folder.relativize(file).toString().replace(".java", "").replace('/', '.'))
+            .forEach(names::add);
+      }
     }
+    return names;
+  }
+
+  private static String code(SeededFault fault) throws IOException {
+    for (Path module : MODULES) {
+      Path file = module.resolve("src/main/java/pivm/engine/" + fault.source() + ".java");
+      if (Files.exists(file)) {
+        return Files.readString(file);
+      }
+    }
+    throw new NoSuchFileException(fault.source());
   }
 }

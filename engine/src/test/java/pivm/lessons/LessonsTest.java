@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.pipeline.Manager;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;

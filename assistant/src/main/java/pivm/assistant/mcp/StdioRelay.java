@@ -16,8 +16,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.http.OutgoingHttp;
 import pivm.engine.manager.assistant.ClientTokens;
-import pivm.engine.workspace.http.OutgoingHttp;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.TlsConnector;
 

@@ -18,7 +18,7 @@ import pivm.engine.install.UnitFiles;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.workspace.secret.ThisUser;
+import pivm.engine.secret.ThisUser;
 
 /** Manages the git agent's systemd service. */
 final class AgentService {

@@ -11,7 +11,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;

@@ -14,7 +14,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
 

@@ -2,7 +2,7 @@ package pivm.cli.gitops;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.connection.ClusterName;
-import pivm.engine.report.notice.Notice;
+import pivm.engine.notice.Notice;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedClusters;

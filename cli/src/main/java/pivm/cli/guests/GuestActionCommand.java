@@ -11,7 +11,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 
 /**

@@ -19,7 +19,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;

@@ -12,8 +12,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.Operation;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
 public final class GuestRestoreCommand implements Command {
@@ -63,11 +63,11 @@ public final class GuestRestoreCommand implements Command {
       ExitCode exit = flow.apply();
       boolean runs =
           options.isLive()
-              || flow.outcome().proposal().planned().plan().steps().stream()
+              || flow.outcome().prepared().planned().plan().steps().stream()
                   .anyMatch(step -> step.operation() instanceof Operation.Start);
       String state = runs ? "running" : "stopped";
       if (exit == ExitCode.DONE && options.as() != null) {
-        int copy = flow.outcome().proposal().planned().plan().steps().getFirst().vmid();
+        int copy = flow.outcome().prepared().planned().plan().steps().getFirst().vmid();
         call.printProgress(
             "Guest "
                 + copy

@@ -10,7 +10,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredGuest;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */

@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ClusterQueries;
+import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;

@@ -16,7 +16,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -73,7 +73,7 @@ public final class RehearseCommand implements Command {
       Instant began = manager.context().time().now();
       ExitCode exit = flow.silentOnSuccess().apply();
       List<RehearsalResult> results = records(manager).since(began);
-      show(call, manager, results, flow.outcome().proposal().leftOut());
+      show(call, manager, results, flow.outcome().prepared().leftOut());
       return exit;
     }
   }

@@ -13,8 +13,8 @@ import pivm.engine.install.Systemd;
 import pivm.engine.install.TimerPart;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.install.UnitSandbox;
+import pivm.engine.secret.ThisUser;
 import pivm.engine.workspace.Workspace;
-import pivm.engine.workspace.secret.ThisUser;
 import pivm.proxmox.command.CommandRunner;
 
 /**

@@ -9,8 +9,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.install.UnitSandbox;
 import pivm.engine.manager.connection.ClusterName;
-import pivm.engine.report.notice.Notice;
-import pivm.engine.report.notice.NoticeSender;
+import pivm.engine.notice.Notice;
+import pivm.engine.notice.NoticeSender;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandRunner;
 

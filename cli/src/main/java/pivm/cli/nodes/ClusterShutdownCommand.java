@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.procedures.power.ShutdownOptions;
 
 /** {@code pivm cluster shutdown}: shuts down all guests in order, and then the nodes. */

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.image.source.LastSourceCheck;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.store.Store;
+import pivm.engine.workers.image.LastSourceCheck;
 import pivm.engine.workspace.ManifestFile;
 import pivm.proxmox.json.Json;
 

@@ -9,10 +9,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.image.source.ImageCache;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workers.image.ImageCache;
 
 /** {@code pivm images sync}: plans and applies images only. */
 public final class ImagesSyncCommand implements Command {

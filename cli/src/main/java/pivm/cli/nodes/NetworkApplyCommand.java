@@ -13,14 +13,14 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.PendingDiff;
-import pivm.engine.kinds.network.live.NetworkPreview;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.NetworkOperation;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.PrintableText;
+import pivm.engine.workers.network.NetworkPreview;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm network apply}. */
@@ -90,7 +90,7 @@ final class NetworkApplyCommand implements Command {
     if (exit != ExitCode.DONE) {
       return ExitCode.of(List.of(ExitCode.NOT_PERMITTED, exit));
     }
-    for (Step step : flow.outcome().proposal().planned().plan().steps()) {
+    for (Step step : flow.outcome().prepared().planned().plan().steps()) {
       if (step.operation() instanceof NetworkOperation.Stage stage && !stage.calls().isEmpty()) {
         nodes.add(stage.node());
         String pending = NetworkPreview.pending(manager.networkWorker(), stage.node());

@@ -14,7 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.NetworkOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
 
 /**

@@ -10,10 +10,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkRollback;
-import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NetworkParts;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
+import pivm.engine.workers.network.NodeRollback;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm network confirm} and {@code pivm network rollback}. */

@@ -19,8 +19,8 @@ import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.OutputMedium;
-import pivm.engine.report.PlanReport;
 import pivm.engine.report.TextTable;
+import pivm.engine.report.plan.PlanReport;
 
 /** The summary of the cluster: one line with the main result, then a table with details. */
 final class StatusRows {

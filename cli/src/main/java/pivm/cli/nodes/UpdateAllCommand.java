@@ -14,8 +14,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateAllRun;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
@@ -76,7 +76,7 @@ final class UpdateAllCommand implements Command {
       ExitCode exit = flow.apply();
       updateRun.patching().expire(manifest, TimeSource.system().now());
       if (resume || flow.outcome().run() != null) {
-        report(call, updateRun, flow.outcome().proposal().leftOut());
+        report(call, updateRun, flow.outcome().prepared().leftOut());
       }
       return exit;
     }

@@ -17,13 +17,13 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ClusterQueries;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateParts;
+import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
@@ -102,7 +102,7 @@ public final class UpdateGuestsCommand implements Command {
       ExitCode exit = flow.apply();
       manager.containerUpdates().expire(manifest, TimeSource.system().now());
       Json.Arr results = manager.containerUpdates().last(type, began, TimeSource.system().now());
-      report(call, results, flow.outcome().proposal().leftOut());
+      report(call, results, flow.outcome().prepared().leftOut());
       return exit;
     }
   }

@@ -17,20 +17,20 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.progress.RunProgress;
+import pivm.engine.progress.RunSummary;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
-import pivm.engine.report.progress.RunProgress;
-import pivm.engine.report.progress.RunSummary;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -150,7 +150,7 @@ public final class ApplyFlow implements ApplyClient {
 
   /** Returns the manifest changes that accompany the plan. */
   List<EntryEdit> edits() {
-    return ended == null ? List.of() : ended.proposal().edits();
+    return ended == null ? List.of() : ended.prepared().edits();
   }
 
   /** Returns the result, along with the plan that the decision was based on. */
@@ -192,7 +192,7 @@ public final class ApplyFlow implements ApplyClient {
     List<ExitCode> ends = new ArrayList<>(List.of(ApplyExitCodes.ofRun(run)));
     ends.add(someLeftOut ? ExitCode.PARTLY_DONE : ExitCode.DONE);
     ends.add(
-        outcome.proposal().planned().plan().coverage().complete()
+        outcome.prepared().planned().plan().coverage().complete()
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
     PlanningResult now = outcome.left();

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.terminal.CleanStream;
 import pivm.cli.terminal.CommandEnvironment;
+import pivm.engine.progress.RunProgress;
+import pivm.engine.progress.RunProgress.Running;
+import pivm.engine.progress.RunProgress.Status;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.ScreenStyle;
-import pivm.engine.report.progress.RunProgress;
-import pivm.engine.report.progress.RunProgress.Running;
-import pivm.engine.report.progress.RunProgress.Status;
 import pivm.engine.run.progress.RunEvent;
 
 /**

@@ -11,7 +11,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.HeldUntilMerged;
-import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;

@@ -13,11 +13,11 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.report.PlanHtml;
-import pivm.engine.report.PlanJson;
-import pivm.engine.report.PlanReport;
+import pivm.engine.manager.request.Request;
+import pivm.engine.report.plan.PlanHtml;
+import pivm.engine.report.plan.PlanJson;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 

@@ -22,11 +22,11 @@ import pivm.engine.rails.review.PreflightText;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.NodeScript;
 import pivm.engine.report.PendingRestart;
-import pivm.engine.report.PlanDetails;
-import pivm.engine.report.PlanJson;
-import pivm.engine.report.PlanMarkdown;
-import pivm.engine.report.PlanReport;
-import pivm.engine.report.PlanText;
+import pivm.engine.report.plan.PlanDetails;
+import pivm.engine.report.plan.PlanJson;
+import pivm.engine.report.plan.PlanMarkdown;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanText;
 import pivm.proxmox.config.GuestConfig;
 
 /** Shows judged plans. */

@@ -2,8 +2,8 @@ package pivm.cli.plan;
 
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.report.PlanJson;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.plan.PlanJson;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.json.Json;
 

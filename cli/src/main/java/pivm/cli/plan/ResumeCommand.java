@@ -10,9 +10,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.UnfinishedRuns;
+import pivm.engine.manager.request.Request;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 

@@ -13,7 +13,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.settings.SettingKeys;
 
 /** Selects the resources that a call compares or changes. */

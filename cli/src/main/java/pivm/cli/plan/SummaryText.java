@@ -1,10 +1,10 @@
 package pivm.cli.plan;
 
+import pivm.engine.progress.RunSummary;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.TextTable;
-import pivm.engine.report.progress.RunSummary;
 
 /** Formats the result of a run for a terminal: first the summary, then a line for each remark. */
 final class SummaryText {

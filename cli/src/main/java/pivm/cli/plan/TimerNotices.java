@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterName;
+import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.report.notice.Notice;
-import pivm.engine.report.notice.NoticeSender;
-import pivm.engine.report.notice.PlanNotices;
-import pivm.engine.report.progress.RunSummary;
+import pivm.engine.notice.Notice;
+import pivm.engine.notice.NoticeSender;
+import pivm.engine.notice.PlanNotices;
+import pivm.engine.progress.RunSummary;
 import pivm.engine.run.progress.RunResult;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.TimeSource;
@@ -39,7 +39,7 @@ final class TimerNotices {
       notices.sendOnce(PlanNotices.of(summary, failed, run.run()).on(pages), now);
     }
     for (Notice notice :
-        PlanNotices.of(PlanPrinter.report(outcome.proposal().planned()), call.output().dates())) {
+        PlanNotices.of(PlanPrinter.report(outcome.prepared().planned()), call.output().dates())) {
       notices.sendOnce(notice.on(pages), now);
     }
   }

@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Request;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
@@ -60,7 +60,7 @@ public final class UndoCommand implements Command {
       }
       if (git != null && exit == ExitCode.DONE) {
         List<ManifestChange.SetObject> objects =
-            flow.outcome().proposal().objectEdits(flow.outcome().run());
+            flow.outcome().prepared().objectEdits(flow.outcome().run());
         if (!objects.isEmpty()) {
           new ProposalPrinter(call)
               .send(git, git.draft(objects, "Undo run " + request.run(), Actors.of(call.shell())));

@@ -6,9 +6,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.secret.AgeKey;
+import pivm.engine.secret.ClusterKey;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.secret.AgeKey;
-import pivm.engine.workspace.secret.ClusterKey;
 
 /** {@code pivm secret init}: creates the key for a cluster's encrypted secrets. */
 public final class SecretInitCommand implements Command {

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.TemporaryFolders;
+import pivm.engine.secret.ThisUser;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.StateFolder;
-import pivm.engine.workspace.secret.ThisUser;
 
 /**
  * The folder that holds the sockets that connect the manager to the web process. It also holds

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.WakeUpSignal;
@@ -22,8 +22,8 @@ import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;
-import pivm.server.manager.AssistantApi;
 import pivm.server.manager.ClusterApis;
+import pivm.server.manager.assistant.AssistantApi;
 
 /**
  * The clusters that the web page shows: all clusters that this machine's git agent manages, plus

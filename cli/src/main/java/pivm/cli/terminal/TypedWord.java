@@ -6,8 +6,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.rails.Actor;
+import pivm.engine.workers.network.NetworkConfirmation;
 
 /** Lets the user at the terminal confirm or revert a network change by typing a word. */
 final class TypedWord implements NetworkConfirmation {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.Observer;
+import pivm.engine.rails.PivmRole;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
@@ -39,7 +40,7 @@ public final class AccessLimitPart implements InstallPart {
   }
 
   /** Returns the role that neither adds nor takes away the right to read. */
-  static String role(AccessRights rights) {
+  public static String role(AccessRights rights) {
     return rights.has(PrivilegeEscalation.ACCESS, "Sys.Audit") ? AUDITOR : NOTHING;
   }
 
@@ -52,8 +53,8 @@ public final class AccessLimitPart implements InstallPart {
     var access = new ProxmoxAccess(root);
     List<String> present = access.role(role);
     boolean modifies =
-        privileges.contains(PrivilegeEscalation.EDITS_ROLES)
-            || (present != null && present.contains(PrivilegeEscalation.EDITS_ROLES));
+        privileges.contains(PivmRole.EDITS_ROLES)
+            || (present != null && present.contains(PivmRole.EDITS_ROLES));
     boolean userExists = access.user(user) != null;
     Set<String> holders = new LinkedHashSet<>(userExists ? List.of(user) : List.of());
     access.grants().stream()
@@ -130,7 +131,7 @@ public final class AccessLimitPart implements InstallPart {
           grant.path().equals("/") && grant.principal().equals(principal)
               ? access.role(grant.role())
               : null;
-      if (privileges != null && privileges.contains(PrivilegeEscalation.EDITS_ROLES)) {
+      if (privileges != null && privileges.contains(PivmRole.EDITS_ROLES)) {
         return "it still has Sys.Modify through the role " + grant.role();
       }
     }

@@ -1,6 +1,7 @@
 package pivm.engine.install;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.Observer;
+import pivm.engine.rails.PivmRole;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -26,18 +28,7 @@ import pivm.proxmox.Proxmox;
  */
 public record PrivilegeEscalation(String principal, SortedSet<String> privileges, String commands) {
 
-  static final String ACCESS = "/access";
-  static final String EDITS_ROLES = "Sys.Modify";
-  private static final String EDITS_PERMISSIONS = "Permissions.Modify";
-  private static final Set<String> EDIT_USERS =
-      Set.of("User.Modify", "Group.Allocate", "Realm.Allocate");
-
-  /** Returns true if a privilege must not reach {@code /access}. */
-  public static boolean raises(String privilege) {
-    return privilege.equals(EDITS_ROLES)
-        || privilege.equals(EDITS_PERMISSIONS)
-        || EDIT_USERS.contains(privilege);
-  }
+  public static final String ACCESS = "/access";
 
   /**
    * Checks the connected token, and everyone who has one of PIVM's roles on {@code /}, as far as
@@ -48,7 +39,7 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
   public static List<PrivilegeEscalation> find(Proxmox proxmox, String connected) {
     var access = new ProxmoxAccess(proxmox);
     List<ProxmoxAccess.Grant> grants = access.grants();
-    var principals = new java.util.LinkedHashSet<String>();
+    var principals = new LinkedHashSet<String>();
     if (connected.contains("!")) {
       principals.add(connected);
     }
@@ -64,7 +55,7 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
       if (rights == null || raising.isEmpty() || (!own && managesUsers(rights))) {
         continue;
       }
-      if (raising.contains(EDITS_PERMISSIONS)) {
+      if (raising.contains(PivmRole.EDITS_PERMISSIONS)) {
         found.add(new PrivilegeEscalation(principal, raising, ""));
         continue;
       }
@@ -84,7 +75,7 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
             found.add(
                 new PrivilegeEscalation(
                     "the group " + grant.principal(),
-                    new TreeSet<>(Set.of(EDITS_ROLES)),
+                    new TreeSet<>(Set.of(PivmRole.EDITS_ROLES)),
                     "pveum acl modify "
                         + ACCESS
                         + " --groups "
@@ -94,12 +85,12 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
   }
 
   /** Returns true for someone who administers users, whose access PIVM must not take away. */
-  static boolean managesUsers(AccessRights rights) {
-    return raising(rights).stream().anyMatch(one -> !one.equals(EDITS_ROLES));
+  public static boolean managesUsers(AccessRights rights) {
+    return raising(rights).stream().anyMatch(one -> !one.equals(PivmRole.EDITS_ROLES));
   }
 
   /** Proxmox lists {@code /access} unless the user has no privileges there. */
-  static SortedSet<String> raising(AccessRights rights) {
+  public static SortedSet<String> raising(AccessRights rights) {
     var raising = new TreeSet<String>();
     rights
         .byPath()
@@ -110,9 +101,9 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
 
   private static boolean raises(String path, String privilege) {
     return switch (privilege) {
-      case EDITS_ROLES -> path.equals(ACCESS);
-      case EDITS_PERMISSIONS -> path.equals("/") || path.startsWith(ACCESS);
-      default -> EDIT_USERS.contains(privilege) && path.startsWith(ACCESS);
+      case PivmRole.EDITS_ROLES -> path.equals(ACCESS);
+      case PivmRole.EDITS_PERMISSIONS -> path.equals("/") || path.startsWith(ACCESS);
+      default -> PivmRole.EDIT_USERS.contains(privilege) && path.startsWith(ACCESS);
     };
   }
 
@@ -173,6 +164,6 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
             .noneMatch(
                 other -> other.path().equals(ACCESS) && other.principal().equals(grant.principal()))
         && Objects.requireNonNullElse(access.role(grant.role()), List.<String>of())
-            .contains(EDITS_ROLES);
+            .contains(PivmRole.EDITS_ROLES);
   }
 }

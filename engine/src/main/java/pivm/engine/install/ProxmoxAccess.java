@@ -14,19 +14,19 @@ import pivm.proxmox.json.Json;
  * generic error for a missing object, so this class checks whether an object exists by listing all
  * objects of its type.
  */
-final class ProxmoxAccess {
+public final class ProxmoxAccess {
 
   /** An entry of the access control list. */
-  record Grant(String path, String type, String principal, String role) {}
+  public record Grant(String path, String type, String principal, String role) {}
 
   private final Proxmox proxmox;
 
-  ProxmoxAccess(Proxmox proxmox) {
+  public ProxmoxAccess(Proxmox proxmox) {
     this.proxmox = proxmox;
   }
 
   /** Returns the privileges of a role; null if it doesn't exist. */
-  @Nullable List<String> role(String name) {
+  public @Nullable List<String> role(String name) {
     for (Json role : list("/access/roles")) {
       if (name.equals(role.asObject().text("roleid"))) {
         String text = role.asObject().text("privs", "");
@@ -57,7 +57,7 @@ final class ProxmoxAccess {
     return names;
   }
 
-  List<Grant> grants() {
+  public List<Grant> grants() {
     List<Grant> grants = new ArrayList<>();
     for (Json entry : list("/access/acl")) {
       Json.Obj grant = entry.asObject();

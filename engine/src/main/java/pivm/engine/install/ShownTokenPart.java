@@ -3,6 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.PivmRole;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
@@ -88,7 +89,7 @@ public final class ShownTokenPart implements InstallPart {
     String at = "/access/users/" + user + "/token/" + token;
     boolean exists = access.tokens(user).contains(token);
     List<String> privileges = access.role(role);
-    boolean modifies = privileges != null && privileges.contains(PrivilegeEscalation.EDITS_ROLES);
+    boolean modifies = privileges != null && privileges.contains(PivmRole.EDITS_ROLES);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {

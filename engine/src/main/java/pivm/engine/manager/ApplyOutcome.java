@@ -12,12 +12,12 @@ import pivm.engine.run.progress.StepResult;
 /**
  * The result of an apply.
  *
- * @param proposal the approved plan
+ * @param prepared the approved plan
  * @param run null if nothing was run
  * @param left a plan of the remaining differences; null for a one-off action, or if nothing was run
  */
 public record ApplyOutcome(
-    PreparedPlan proposal, @Nullable RunResult run, @Nullable PlanningResult left) {
+    PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
 
   /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {
@@ -27,7 +27,7 @@ public record ApplyOutcome(
       run.steps().stream().filter(StepResult::done).forEach(step -> done.add(step.step()));
       for (int vmid : guests) {
         List<Step> steps =
-            proposal.planned().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+            prepared.planned().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
         if (!steps.isEmpty() && steps.stream().allMatch(step -> done.contains(step.id()))) {
           well.add(vmid);
         }

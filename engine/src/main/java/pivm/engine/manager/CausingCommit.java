@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 
 /** Finds the commit that causes a run. */
 public final class CausingCommit {

@@ -30,7 +30,7 @@ public final class DeclaredResources {
 
   private @Nullable GuestRelations relations;
 
-  DeclaredResources(Workspace workspace) {
+  public DeclaredResources(Workspace workspace) {
     this.workspace = workspace;
   }
 

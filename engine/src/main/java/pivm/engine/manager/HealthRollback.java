@@ -8,12 +8,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import pivm.engine.kinds.health.GuestHealthChecks;
-import pivm.engine.kinds.health.HealthCheck;
-import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.HealthWatch;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -35,6 +34,9 @@ import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workers.health.GuestHealthChecks;
+import pivm.engine.workers.health.HealthCheck;
+import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.engine.workspace.Workspace;
 
 /**

@@ -7,6 +7,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.procedures.hostupdate.HostUpdate;

@@ -1,9 +1,9 @@
 package pivm.engine.manager;
 
 import java.util.List;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.workers.network.NetworkConfirmation;
 
 /**
  * The user or program that calls a manager.

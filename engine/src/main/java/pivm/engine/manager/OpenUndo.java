@@ -10,14 +10,14 @@ import pivm.proxmox.json.Json;
  * journal isn't enough, because it shows the run as successful even if the process was killed
  * before the manifests were written.
  */
-final class OpenUndo {
+public final class OpenUndo {
   private static final String DOCUMENT = "undo";
 
   private record StoredUndo(@Nullable String plan) {}
 
   private final Store store;
 
-  OpenUndo(Store store) {
+  public OpenUndo(Store store) {
     this.store = store;
   }
 
@@ -28,7 +28,7 @@ final class OpenUndo {
     store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new StoredUndo(plan)));
   }
 
-  void end() {
+  public void end() {
     store.change(DOCUMENT, before -> before.isNull() ? before : Json.Null.NULL);
   }
 

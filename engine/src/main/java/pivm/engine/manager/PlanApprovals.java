@@ -19,6 +19,7 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.PermissionCheck;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.UserPermissions;

@@ -2,7 +2,8 @@ package pivm.engine.manager;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.manager.pipeline.KindObserver;
+import pivm.engine.manager.request.Request;
+import pivm.engine.observe.KindObserver;
 import pivm.engine.run.work.OperationWorker;
 
 /**

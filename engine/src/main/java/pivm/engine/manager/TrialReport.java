@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Verdict;
@@ -32,7 +32,7 @@ public record TrialReport(
 
   /** Collects the results of a run that has just ended. */
   public static TrialReport of(ApplyOutcome outcome, Instant began, PipelineContext context) {
-    PreparedPlan prepared = outcome.proposal();
+    PreparedPlan prepared = outcome.prepared();
     List<RehearsalResult> results = new RehearsalRecords(context.store()).trials().since(began);
     var names = new TreeMap<Integer, String>();
     prepared
@@ -59,7 +59,7 @@ public record TrialReport(
   private static String reason(Step step, ApplyOutcome outcome) {
     RunResult run = outcome.run();
     return Stream.concat(
-            outcome.proposal().planned().reviewed().verdicts().stream()
+            outcome.prepared().planned().reviewed().verdicts().stream()
                 .filter(
                     one -> one.isBlocked() && (one.step() == null || step.id().equals(one.step())))
                 .map(Verdict::message),

@@ -8,6 +8,8 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
+import pivm.engine.manager.request.Request;
+import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;

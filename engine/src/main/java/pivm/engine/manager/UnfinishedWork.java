@@ -3,9 +3,9 @@ package pivm.engine.manager;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.network.live.UnfinishedNetworkChange;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.procedures.hostupdate.HostUpdate;
+import pivm.engine.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.command.NodeShell;
 
 /** Lists interrupted work that a person, or the next run, has to finish. */

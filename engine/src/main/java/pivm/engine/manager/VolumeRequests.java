@@ -5,16 +5,17 @@ import java.util.SortedSet;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.kinds.image.ImageVersions;
-import pivm.engine.kinds.image.source.ImageRecords;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.procedures.volume.VolumePlanner;
 import pivm.engine.procedures.volume.VolumeSurvey;
+import pivm.engine.workers.image.ImageRecords;
 
 /** Plans the deletion of volumes, except those that manifests need. */
 record VolumeRequests(PipelineContext context, DeclaredResources declared) {

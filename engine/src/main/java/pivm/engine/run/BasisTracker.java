@@ -11,7 +11,7 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.run.follow.ConfigView;
 import pivm.engine.run.follow.SentValueCheck;

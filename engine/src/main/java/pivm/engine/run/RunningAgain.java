@@ -3,7 +3,7 @@ package pivm.engine.run;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;

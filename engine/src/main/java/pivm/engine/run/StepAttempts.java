@@ -1,9 +1,9 @@
 package pivm.engine.run;
 
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 import pivm.engine.run.work.CallOptions;
 import pivm.proxmox.ProxmoxException;
 

@@ -1,7 +1,7 @@
 package pivm.engine.run;
 
 import java.util.List;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.backup.SnapshotRefusals;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.secret.FileTrust;
+import pivm.engine.secret.FileTrust;
 
 /**
  * Checks the settings and manifests that PIVM finds in the current folder. These files determine

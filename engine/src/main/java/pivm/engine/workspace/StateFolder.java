@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.workspace.secret.FileTrust;
-import pivm.engine.workspace.secret.ThisUser;
+import pivm.engine.secret.FileTrust;
+import pivm.engine.secret.ThisUser;
 
 /** The folder for history, approvals, holds and locks, with a subfolder for each cluster. */
 public final class StateFolder {

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.install.PartInstaller.Action;
 import pivm.engine.install.PartInstaller.Intent;
+import pivm.engine.rails.PivmRole;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 

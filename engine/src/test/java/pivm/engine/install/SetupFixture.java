@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.install.PartInstaller.Action;
 import pivm.engine.install.PartInstaller.Intent;
+import pivm.engine.rails.PivmRole;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.command.CommandRunner;

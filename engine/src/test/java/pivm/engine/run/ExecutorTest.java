@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;

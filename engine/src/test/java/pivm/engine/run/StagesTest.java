@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 

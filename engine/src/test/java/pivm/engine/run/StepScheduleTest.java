@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 

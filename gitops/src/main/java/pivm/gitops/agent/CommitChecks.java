@@ -3,7 +3,7 @@ package pivm.gitops.agent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.ManifestDifference;
+import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RequestedFields.CommitPart;
 import pivm.engine.workspace.Workspace;

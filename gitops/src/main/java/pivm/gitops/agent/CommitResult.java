@@ -60,7 +60,7 @@ record CommitResult(
   static CommitResult of(Commit commit, boolean again, ApplyOutcome outcome, Workspace settings) {
     PlanningResult left = outcome.left();
     return new CommitResult(
-        commit, again, outcome, left == null ? outcome.proposal().planned() : left, settings);
+        commit, again, outcome, left == null ? outcome.prepared().planned() : left, settings);
   }
 
   /**
@@ -271,7 +271,7 @@ record CommitResult(
   private String done() {
     RunResult run = outcome.run();
     List<ChangeSummary> changes =
-        outcome.proposal().planned().plan().changes().stream()
+        outcome.prepared().planned().plan().changes().stream()
             .filter(change ->
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
             .map(Change::summary)

@@ -11,16 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.EntryErrors;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.CausingCommit;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
@@ -41,6 +40,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
@@ -356,7 +356,7 @@ record CommitRun(
   private static String asked(ClusterManager manager, Request request, ApplyOutcome outcome)
       throws InterruptedException {
     if (outcome.run() == null) {
-      return outcome.proposal().planned().plan().id();
+      return outcome.prepared().planned().plan().id();
     }
     var rest = manager.plan(request);
     manager.approvals().keep(rest);

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.workspace.http.OutgoingHttp;
+import pivm.engine.http.OutgoingHttp;
 import pivm.gitops.git.GitException;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;

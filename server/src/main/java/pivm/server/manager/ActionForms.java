@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.report.StorageContent;
+import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.ActionForm;
 import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.ActionForm.Field;

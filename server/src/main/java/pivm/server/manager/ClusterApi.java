@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.notice.NoticeSender;
 import pivm.engine.report.StorageContent;
-import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.gitops.proposal.Proposals;
@@ -16,6 +16,18 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
+import pivm.server.manager.assistant.AssistantPlans;
+import pivm.server.manager.assistant.Assistants;
+import pivm.server.manager.cache.BackgroundReadings;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.PlanApi;
+import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.run.HistoryApi;
+import pivm.server.manager.run.RunApi;
+import pivm.server.manager.run.RunStarter;
+import pivm.server.manager.run.RunTracker;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
 import pivm.server.service.BackupsView;
@@ -59,7 +71,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final OtherClusters neighbours;
   private final UserLookup visitors;
   private final ClusterCache cache;
-  private final RunTracker board;
+  private final RunTracker tracker;
   private final ClusterIndex index;
   private final RunStarter starter;
   private final MaintenanceTimer timer;
@@ -95,15 +107,15 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
       OtherClusters neighbours) {
     this.version = version;
     this.neighbours = neighbours;
-    this.board = new RunTracker(changes, time);
+    this.tracker = new RunTracker(changes, time);
     this.cache = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, cache);
-    this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), board);
+    this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), tracker);
     this.proposals = new ProposalApi(visitors, cache, index);
-    this.starter = new RunStarter(managers, cache, board, proposals);
-    this.timer = new MaintenanceTimer(cache, starter, board, time);
+    this.starter = new RunStarter(managers, cache, tracker, proposals);
+    this.timer = new MaintenanceTimer(cache, starter, tracker, time);
     this.plans = new PlanApi(managers, visitors, cache, index.commits(), starter, time);
-    this.runs = new RunApi(visitors, cache, index, board, starter);
+    this.runs = new RunApi(visitors, cache, index, tracker, starter);
     this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
     this.images = new ImageApi(cache, time);
     this.finder = new ClusterSearch(cache, images, proposals);
@@ -275,17 +287,17 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             "untold",
             ClusterCache.SLOWLY,
             manager -> NoticeSender.undelivered(manager.workspace()));
-    GuestOverview fleet = index.guests();
+    GuestOverview overview = index.guests();
     RunIndex runIndex = index.runs();
     RunLine last = runIndex.last(rights);
     var facts =
         new Overview.Facts(
-            new ClusterRisks(cache, fleet, rights).all(),
+            new ClusterRisks(cache, overview, rights).all(),
             OutageApi.may(rights),
-            OutageApi.facts(fleet.view(), rights, last, index.side()),
+            OutageApi.facts(overview.view(), rights, last, index.side()),
             ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)
-                .facts(fleet.view(), rights, last, index.side()));
-    return new OverviewBuilder(fleet, runIndex, rights, cache.asOf(), neighbours.name())
+                .facts(overview.view(), rights, last, index.side()));
+    return new OverviewBuilder(overview, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(
             unsentNotices == null ? List.of() : unsentNotices,
             proposals.open(rights),
@@ -312,9 +324,9 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   /** Receives the events of runs started elsewhere in this process, so that pages show them too. */
   public RunEventListener events() {
     return event -> {
-      board.on(event);
+      tracker.on(event);
       if (event instanceof RunEvent.RunEnded) {
-        cache.forget(board.guests());
+        cache.forget(tracker.guests());
       }
     };
   }

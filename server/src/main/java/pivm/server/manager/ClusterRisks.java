@@ -3,7 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.observe.ConditionReader;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
 
@@ -18,12 +19,12 @@ import pivm.server.service.Overview.NodeView;
  * Lists the risks from {@code pivm status} that a user may see, except those that the page's
  * headline already mentions.
  */
-record ClusterRisks(ClusterCache cache, GuestOverview fleet, AccessRights rights) {
+record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rights) {
   List<Fact> all() {
-    ClusterCache.View view = fleet.view();
+    ClusterCache.View view = overview.view();
     List<Fact> risks = new ArrayList<>();
     List<String> full = new ArrayList<>();
-    for (NodeView node : fleet.nodes(rights, List.of())) {
+    for (NodeView node : overview.nodes(rights, List.of())) {
       if (node.online() && node.isFull()) {
         full.add(node.name());
         risks.add(
@@ -55,7 +56,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview fleet, AccessRights rights
     return switch (risk.cause()) {
       case OFFLINE, NO_QUORUM -> null;
       case DISK_FULL, REPLICATION_FAILED ->
-          fleet.view().planned().inventory().guests().values().stream()
+          overview.view().planned().inventory().guests().values().stream()
               .filter(guest -> guest.subject().equals(risk.subject()))
               .map(ObservedGuest::vmid)
               .filter(vmid -> new Visibility(rights).seesGuest(vmid))

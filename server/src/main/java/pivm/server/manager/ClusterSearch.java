@@ -17,6 +17,8 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.report.GuestState;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.RunIndex;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
 import pivm.server.service.Overview.GuestGroup;
@@ -65,11 +67,11 @@ final class ClusterSearch {
   }
 
   SearchResult find(
-      GuestOverview fleet, RunIndex runIndex, AccessRights rights, SearchQuery search) {
+      GuestOverview overview, RunIndex runIndex, AccessRights rights, SearchQuery search) {
     List<String> words = words(search);
-    List<GuestLine> fitting = fleet.listed(rights);
+    List<GuestLine> fitting = overview.listed(rights);
     for (String word : words) {
-      fitting = fitting.stream().filter(test(fleet, word)).toList();
+      fitting = fitting.stream().filter(test(overview, word)).toList();
     }
     List<GuestLine> found =
         fitting.stream()
@@ -86,9 +88,9 @@ final class ClusterSearch {
         page,
         pages,
         shown,
-        declared(fleet, shown),
-        words.isEmpty() ? List.of() : nodes(fleet, rights, words),
-        page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(fleet, rights, found),
+        declared(overview, shown),
+        words.isEmpty() ? List.of() : nodes(overview, rights, words),
+        page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(overview, rights, found),
         words.isEmpty() || search.state() != null ? List.of() : runs(runIndex, rights, words),
         words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
   }
@@ -98,13 +100,15 @@ final class ClusterSearch {
    * node.
    */
   private static List<NodeView> map(
-      GuestOverview fleet, AccessRights rights, List<GuestLine> found) {
+      GuestOverview overview, AccessRights rights, List<GuestLine> found) {
     if (found.stream().map(GuestLine::node).distinct().count() < 2) {
       return List.of();
     }
     Set<Integer> hits = new HashSet<>();
     found.forEach(guest -> hits.add(guest.vmid()));
-    return fleet.found(rights, hits).stream().map(node -> node.with(stopped(node, found))).toList();
+    return overview.found(rights, hits).stream()
+        .map(node -> node.with(stopped(node, found)))
+        .toList();
   }
 
   /** Stopped guests are included in the count, although they use no memory. */
@@ -141,7 +145,7 @@ final class ClusterSearch {
         .toList();
   }
 
-  private Predicate<GuestLine> test(GuestOverview fleet, String word) {
+  private Predicate<GuestLine> test(GuestOverview overview, String word) {
     if (word.startsWith("node:")) {
       return guest -> guest.node().equalsIgnoreCase(word.substring(5));
     }
@@ -149,7 +153,7 @@ final class ClusterSearch {
       return guest -> guest.tags().contains(word.substring(4));
     }
     if (ADDRESS.matcher(word).matches()) {
-      SortedMap<Integer, List<String>> known = addresses(fleet);
+      SortedMap<Integer, List<String>> known = addresses(overview);
       return guest ->
           guest.name().toLowerCase(Locale.ROOT).contains(word)
               || known.getOrDefault(guest.vmid(), List.of()).stream()
@@ -166,8 +170,8 @@ final class ClusterSearch {
    * Returns the addresses in the guests' configurations and, in small clusters, also the addresses
    * that the guests report.
    */
-  private SortedMap<Integer, List<String>> addresses(GuestOverview fleet) {
-    Collection<ObservedGuest> guests = fleet.view().planned().inventory().guests().values();
+  private SortedMap<Integer, List<String>> addresses(GuestOverview overview) {
+    Collection<ObservedGuest> guests = overview.view().planned().inventory().guests().values();
     return cache.get(
         "addresses",
         ClusterCache.SLOWLY,
@@ -188,10 +192,11 @@ final class ClusterSearch {
     return both;
   }
 
-  private static List<SearchResult.Address> declared(GuestOverview fleet, List<GuestLine> lines) {
+  private static List<SearchResult.Address> declared(
+      GuestOverview overview, List<GuestLine> lines) {
     List<SearchResult.Address> addresses = new ArrayList<>();
     for (GuestLine line : lines) {
-      ObservedGuest guest = fleet.view().planned().inventory().guest(line.vmid());
+      ObservedGuest guest = overview.view().planned().inventory().guest(line.vmid());
       if (guest != null) {
         declared(guest).forEach(one -> addresses.add(new SearchResult.Address(line.vmid(), one)));
       }
@@ -222,8 +227,9 @@ final class ClusterSearch {
     return others;
   }
 
-  private static List<String> nodes(GuestOverview fleet, AccessRights rights, List<String> words) {
-    return fleet.view().planned().inventory().nodes().keySet().stream()
+  private static List<String> nodes(
+      GuestOverview overview, AccessRights rights, List<String> words) {
+    return overview.view().planned().inventory().nodes().keySet().stream()
         .filter(node -> rights.has("/nodes/" + node, "Sys.Audit"))
         .filter(
             node -> words.stream().allMatch(word -> node.toLowerCase(Locale.ROOT).contains(word)))

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -38,14 +38,21 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.OutputMedium;
-import pivm.engine.report.PlanDetails;
-import pivm.engine.report.PlanGroup;
-import pivm.engine.report.PlanReport;
 import pivm.engine.report.ScreenStyle;
+import pivm.engine.report.plan.PlanDetails;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.PageRequests;
+import pivm.server.manager.plan.PendingRestarts;
+import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestService;
@@ -104,9 +111,9 @@ final class GuestApi implements GuestService {
   @Override
   public GuestView guest(LoggedInUser visitor, int vmid) {
     AccessRights rights = visitors.rights(visitor);
-    GuestOverview fleet = index.guests();
-    GuestLine line = line(fleet, rights, vmid);
-    ClusterCache.View view = fleet.last().getOrDefault(vmid, fleet.view());
+    GuestOverview overview = index.guests();
+    GuestLine line = line(overview, rights, vmid);
+    ClusterCache.View view = overview.last().getOrDefault(vmid, overview.view());
     Details details = details(view, line);
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
@@ -120,8 +127,8 @@ final class GuestApi implements GuestService {
         FieldReasons.of(cache, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
-        fleet.since().get(vmid),
-        fleet.by().getOrDefault(vmid, ""),
+        overview.since().get(vmid),
+        overview.by().getOrDefault(vmid, ""),
         requested(view, details.guest(), entry),
         line.state() == GuestState.PENDING ? PendingRestarts.of(view, vmid, rights) : null,
         notes(
@@ -153,8 +160,8 @@ final class GuestApi implements GuestService {
                     .map(RestorePoint::name)
                     .toList()),
         rights.has("/vms/" + vmid, "VM.Console") ? console(details.guest()) : "",
-        fleet.node(line.node(), rights),
-        fleet.seenBy(rights).stream().filter(one -> one.node().equals(line.node())).toList(),
+        overview.node(line.node(), rights),
+        overview.seenBy(rights).stream().filter(one -> one.node().equals(line.node())).toList(),
         ProposalApi.may(rights, vmid),
         proposals.followed(),
         load(details, entry, rights, view));
@@ -195,8 +202,8 @@ final class GuestApi implements GuestService {
         view.dates());
   }
 
-  static GuestLine line(GuestOverview fleet, AccessRights rights, int vmid) {
-    return fleet.all().stream()
+  static GuestLine line(GuestOverview overview, AccessRights rights, int vmid) {
+    return overview.all().stream()
         .filter(guest -> guest.vmid() == vmid && new Visibility(rights).seesGuest(vmid))
         .findFirst()
         .orElseThrow(() ->
@@ -340,10 +347,10 @@ final class GuestApi implements GuestService {
   @Override
   public RequestResult hold(LoggedInUser visitor, int vmid, String until) {
     AccessRights rights = visitors.rightsNow(visitor);
-    GuestOverview fleet = index.guests();
-    GuestLine line = line(fleet, rights, vmid);
+    GuestOverview overview = index.guests();
+    GuestLine line = line(overview, rights, vmid);
     may(rights, line);
-    DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
+    DesiredGuest entry = overview.view().planned().desired().guest(vmid);
     if (entry == null) {
       return new RequestResult(
           false, line.name() + " is not in any manifest, so PIVM doesn't change it anyway.");

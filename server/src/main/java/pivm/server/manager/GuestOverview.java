@@ -17,16 +17,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
-import pivm.engine.report.PlanGroup;
+import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.NodeOutages;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.PlannedGuests;
+import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestLine.StateReason;
 import pivm.server.service.Overview.GuestGroup;
@@ -43,7 +46,7 @@ import pivm.server.service.Overview.NodeView;
  * @param last the last reading of each guest that is now unreachable, by VMID
  * @param memory the memory of each node
  */
-record GuestOverview(
+public record GuestOverview(
     ClusterCache.View view,
     List<GuestLine> all,
     List<GuestLine> planned,
@@ -57,14 +60,14 @@ record GuestOverview(
       Comparator.comparingInt((GuestLine guest) -> ClusterSearch.ORDER.indexOf(guest.state()))
           .thenComparingInt(GuestLine::vmid);
 
-  static GuestOverview of(ClusterCache.View view) {
+  public static GuestOverview of(ClusterCache.View view) {
     return of(view, null);
   }
 
   /**
    * @param before the previous overview, for guests that are unreachable now; null if there is none
    */
-  static GuestOverview of(ClusterCache.View view, @Nullable GuestOverview before) {
+  public static GuestOverview of(ClusterCache.View view, @Nullable GuestOverview before) {
     Map<String, Instant> outages =
         NodeOutages.seen(view.store(), view.planned().inventory(), view.dates().now());
     var last = new HashMap<Integer, ClusterCache.View>();
@@ -142,7 +145,7 @@ record GuestOverview(
   }
 
   /** Returns the overview for an unreachable cluster. */
-  GuestOverview unseen(Instant away) {
+  public GuestOverview unseen(Instant away) {
     return new GuestOverview(
         view,
         all.stream().map(one -> one.unseen(away)).toList(),
@@ -159,7 +162,7 @@ record GuestOverview(
    *
    * @param running false once the run has ended, so that guests that are in sync stay so
    */
-  GuestOverview changing(Set<Integer> vmids, boolean running) {
+  public GuestOverview changing(Set<Integer> vmids, boolean running) {
     Set<GuestState> replaced = EnumSet.of(GuestState.DIFFERS, GuestState.BLOCKED);
     if (running) {
       replaced.add(GuestState.SYNC);

@@ -16,6 +16,10 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.NextChanges;
+import pivm.server.manager.run.RunStarter;
+import pivm.server.manager.run.RunTracker;
 import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled plans once they are due. */
@@ -28,7 +32,7 @@ final class MaintenanceTimer implements AutoCloseable {
 
   private final ClusterCache cache;
   private final RunStarter starter;
-  private final RunTracker board;
+  private final RunTracker tracker;
   private final TimeSource time;
 
   /** Also reaches a run that is still being planned, which the board can't stop. */
@@ -37,11 +41,11 @@ final class MaintenanceTimer implements AutoCloseable {
   private volatile @Nullable MaintenanceSchedule schedule;
   private volatile @Nullable Thread thread;
 
-  MaintenanceTimer(ClusterCache cache, RunStarter starter, RunTracker board, TimeSource time) {
+  MaintenanceTimer(ClusterCache cache, RunStarter starter, RunTracker tracker, TimeSource time) {
 
     this.cache = cache;
     this.starter = starter;
-    this.board = board;
+    this.tracker = tracker;
     this.time = time;
   }
 
@@ -99,13 +103,13 @@ final class MaintenanceTimer implements AutoCloseable {
       throws InterruptedException {
     var stop = new StopSignal();
     closing.forwardTo(stop);
-    board.begin(stop);
-    plans.run(manager, due, new RunObserver(stop, board::on, this::announce));
+    tracker.begin(stop);
+    plans.run(manager, due, new RunObserver(stop, tracker::on, this::announce));
   }
 
   private void announce(PreparedPlan prepared) {
     PlanningResult planned = prepared.planned();
-    board.announce(
+    tracker.announce(
         NextChanges.report(planned),
         new DateText(ZoneId.systemDefault(), planned.request().now(), false));
   }

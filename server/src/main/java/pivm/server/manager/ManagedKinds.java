@@ -12,6 +12,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.cache.BackgroundReadings;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.RunLine;

@@ -2,14 +2,15 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.time.Instant;
-import pivm.engine.manager.ClusterMetrics;
 import pivm.engine.manager.connection.CountedProxmox;
+import pivm.engine.manager.query.ClusterMetrics;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.report.MetricsText;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
 
 /**

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -19,6 +19,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.NodeMemory;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
 
@@ -39,8 +40,8 @@ final class NewGuests {
     this.cache = cache;
   }
 
-  NewGuestView form(GuestOverview fleet, AccessRights rights, boolean followed) {
-    Inventory known = fleet.view().planned().inventory();
+  NewGuestView form(GuestOverview overview, AccessRights rights, boolean followed) {
+    Inventory known = overview.view().planned().inventory();
     CachedInventory cachedInventory =
         cache.get("new guests", FRESH, manager -> seen(manager, known));
     var templates = new TreeSet<String>();
@@ -68,7 +69,7 @@ final class NewGuests {
                 new NewGuestView.Source(guest.type().manifestName(), guest.vmid(), guest.name()))
             .toList(),
         storages(cachedInventory.inventory(), rights),
-        nodes(known, rights, fleet.view().planned().request().policy().ramBasis()),
+        nodes(known, rights, overview.view().planned().request().policy().ramBasis()),
         bridges(cachedInventory.inventory()));
   }
 

@@ -2,7 +2,7 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
@@ -11,6 +11,9 @@ import pivm.engine.model.load.NodeLoad;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.DateText;
 import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ActionForm;
 import pivm.server.service.GuestLine;

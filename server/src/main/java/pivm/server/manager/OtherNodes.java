@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.OtherNode;
-import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
@@ -21,30 +21,31 @@ import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.rails.move.NodePlacement;
-import pivm.engine.report.BlockCause;
-import pivm.engine.report.PlanReport;
+import pivm.engine.report.plan.BlockCause;
+import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.GuestType;
+import pivm.server.manager.plan.UserPlan;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.GuestLine;
 import pivm.server.service.PlanView.Move;
 
 /** Finds other nodes for the guests of a plan that are blocked for lack of memory. */
-record OtherNodes(UserPlan sheet, AccessRights rights) {
+public record OtherNodes(UserPlan userPlan, AccessRights rights) {
   private static final int MOST = 20;
 
   /**
    * @param follows true if the cluster follows git
    */
-  List<Move> moves(boolean follows) {
+  public List<Move> moves(boolean follows) {
     List<Integer> blocked =
-        sheet.parts().stream()
+        userPlan.parts().stream()
             .flatMap(part -> part.rows().stream())
             .filter(row -> row.line().cause() == BlockCause.NO_MEMORY)
             .flatMap(row -> row.line().vmids().stream())
             .toList();
     Map<String, Long> promised = new HashMap<>();
-    for (PlanReport.StepLine line : sheet.report().steps()) {
+    for (PlanReport.StepLine line : userPlan.report().steps()) {
       if (line.state() != PlanReport.StepState.BLOCKED && line.step().memory() > 0) {
         promised.merge(line.step().node(), line.step().memory(), Long::sum);
       }
@@ -64,7 +65,7 @@ record OtherNodes(UserPlan sheet, AccessRights rights) {
    * the same time.
    */
   private @Nullable Move move(int vmid, Map<String, Long> promised, boolean follows) {
-    PlanningResult planned = sheet.planned();
+    PlanningResult planned = userPlan.planned();
     Inventory seen = planned.inventory();
     RailPolicy policy = planned.request().policy();
     DesiredGuest entry = planned.desired().guest(vmid);
@@ -130,7 +131,7 @@ record OtherNodes(UserPlan sheet, AccessRights rights) {
    * node has room.
    */
   private @Nullable String target(ObservedGuest guest, long growth, Map<String, Long> promised) {
-    PlanningResult planned = sheet.planned();
+    PlanningResult planned = userPlan.planned();
     Inventory seen = planned.inventory();
     var grown = new HashMap<>(promised);
     seen.nodes().keySet().forEach(node -> grown.merge(node, growth, Long::sum));
@@ -143,8 +144,8 @@ record OtherNodes(UserPlan sheet, AccessRights rights) {
   }
 
   /** Finds the guest for which a user proposes a node. */
-  static GuestLine toPlace(GuestOverview fleet, AccessRights rights, int vmid) {
-    return fleet.listed(rights).stream()
+  static GuestLine toPlace(GuestOverview overview, AccessRights rights, int vmid) {
+    return overview.listed(rights).stream()
         .filter(one -> one.vmid() == vmid && mayPlace(rights, vmid, !one.planned()))
         .findFirst()
         .orElseThrow(() ->
@@ -156,13 +157,13 @@ record OtherNodes(UserPlan sheet, AccessRights rights) {
   }
 
   /** Returns the fields that put a guest on the requested node. */
-  static List<String> placed(GuestOverview fleet, EntryEditRequest request) {
+  static List<String> placed(GuestOverview overview, EntryEditRequest request) {
     List<String> fields = request.fields();
-    if (fleet.memory().keySet().stream()
+    if (overview.memory().keySet().stream()
         .noneMatch(node -> fields.equals(List.of("node=" + node)))) {
       throw new AccessRefused(false, "There is no such node. Nothing was proposed.");
     }
-    boolean exists = fleet.view().planned().inventory().guest(request.vmid()) != null;
+    boolean exists = overview.view().planned().inventory().guest(request.vmid()) != null;
     return exists ? List.of(fields.getFirst(), "node_policy=pin") : fields;
   }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource;
-import pivm.engine.manager.Visibility;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -27,6 +27,16 @@ import pivm.engine.report.GuestState;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.proposal.Proposals;
+import pivm.server.manager.assistant.Assistants;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.CommitIndex;
+import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.PlanApi;
+import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.plan.PlanViews;
+import pivm.server.manager.plan.ScheduledChanges;
+import pivm.server.manager.plan.UserPlan;
+import pivm.server.manager.plan.WaitingChanges;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
@@ -44,7 +54,7 @@ import pivm.server.service.RunView;
  * @param name the cluster's name in the settings; empty to use its name in Proxmox
  */
 record OverviewBuilder(
-    GuestOverview fleet,
+    GuestOverview guestOverview,
     RunIndex runIndex,
     AccessRights rights,
     @Nullable PastMoment asOf,
@@ -83,10 +93,10 @@ record OverviewBuilder(
       CommitIndex commits,
       Overview.Facts facts,
       @Nullable RunView recent) {
-    ClusterCache.View view = fleet.view();
+    ClusterCache.View view = guestOverview.view();
     Inventory seen = view.planned().inventory();
-    List<GuestLine> here = fleet.listed(rights);
-    var waiting = new WaitingChanges(fleet, rights);
+    List<GuestLine> here = guestOverview.listed(rights);
+    var waiting = new WaitingChanges(guestOverview, rights);
     ClusterHeadline headline = headline(() -> waiting);
     SyncStatus git =
         GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).status();
@@ -111,7 +121,7 @@ record OverviewBuilder(
         commit,
         PlanApi.changes(PlanApi.answerable(view, rights)),
         ClusterSearch.states(here),
-        fleet.nodes(rights, many ? here : List.of()),
+        guestOverview.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
         waiting.all(proposals),
         drifts(here),
@@ -148,15 +158,15 @@ record OverviewBuilder(
    * that everything is in sync.
    */
   ClusterHeadline headline() {
-    return headline(() -> new WaitingChanges(fleet, rights));
+    return headline(() -> new WaitingChanges(guestOverview, rights));
   }
 
   /**
    * @param waiting only needed if a change waits for approval
    */
   private ClusterHeadline headline(Supplier<WaitingChanges> waiting) {
-    ClusterCache.View view = fleet.view();
-    List<GuestLine> guests = fleet.listed(rights);
+    ClusterCache.View view = guestOverview.view();
+    List<GuestLine> guests = guestOverview.listed(rights);
     var headline = new ClusterHeadline();
     if (asOf != null && asOf.away() != null) {
       headline.add(
@@ -171,7 +181,7 @@ record OverviewBuilder(
     }
     headline.add(
         view.planned().inventory(),
-        fleet.outages(),
+        guestOverview.outages(),
         view.dates(),
         vmid -> new Visibility(rights).seesGuest(vmid));
     SyncStatus git = AgentState.of(view.store()).status();
@@ -225,7 +235,7 @@ record OverviewBuilder(
     return headline.isEmpty()
         ? headline.add(
             ClusterConcern.WELL,
-            fleet.seenBy(rights).size() < fleet.all().size()
+            guestOverview.seenBy(rights).size() < guestOverview.all().size()
                 ? statusText(guests)
                 : view.report().status())
         : headline;
@@ -313,11 +323,11 @@ record OverviewBuilder(
   }
 
   private List<Drift> drifts(List<GuestLine> guests) {
-    ClusterCache.View view = fleet.view();
+    ClusterCache.View view = guestOverview.view();
     List<Drift> drifts = new ArrayList<>();
 
     for (GuestLine guest : guests) {
-      Instant since = fleet.since().get(guest.vmid());
+      Instant since = guestOverview.since().get(guest.vmid());
       if (guest.state() == GuestState.DIFFERS
           && !guest.planned()
           && since != null
@@ -326,7 +336,12 @@ record OverviewBuilder(
             ProposalApi.may(rights, guest.vmid())
                 || rights.has("/vms/" + guest.vmid(), GuestApi.POWER);
         drifts.add(
-            new Drift(guest, List.of(), since, fleet.by().getOrDefault(guest.vmid(), ""), answers));
+            new Drift(
+                guest,
+                List.of(),
+                since,
+                guestOverview.by().getOrDefault(guest.vmid(), ""),
+                answers));
       }
     }
     drifts.sort(Comparator.comparing(Drift::since).reversed());

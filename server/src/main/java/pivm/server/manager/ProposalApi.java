@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.Visibility;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -21,11 +21,14 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
-import pivm.engine.report.PlanComment;
-import pivm.engine.report.PlanGroup;
-import pivm.engine.report.PlanReport;
+import pivm.engine.report.plan.PlanComment;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.plan.PlanFilter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DraftView;
 import pivm.server.service.EditView;
@@ -42,7 +45,7 @@ import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
 /** Proposes changes to the manifests in git. A person then has to merge each proposal. */
-final class ProposalApi implements ProposalService {
+public final class ProposalApi implements ProposalService {
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int LONGEST_TITLE = 100;
   private static final int MOST_PLANS = 200;
@@ -76,12 +79,12 @@ final class ProposalApi implements ProposalService {
     proposals = found;
   }
 
-  boolean followed() {
+  public boolean followed() {
     return proposals != null;
   }
 
   /** Everyone who could change a guest in Proxmox may propose a change to its declaration. */
-  static boolean may(AccessRights rights, int vmid) {
+  public static boolean may(AccessRights rights, int vmid) {
     return rights.everything()
         || (new Visibility(rights).seesGuest(vmid)
             && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
@@ -100,9 +103,9 @@ final class ProposalApi implements ProposalService {
   @Override
   public EditView edit(LoggedInUser visitor, int vmid) {
     AccessRights rights = visitors.rights(visitor);
-    GuestOverview fleet = index.guests();
-    GuestLine guest = guest(fleet, rights, vmid);
-    DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
+    GuestOverview overview = index.guests();
+    GuestLine guest = guest(overview, rights, vmid);
+    DesiredGuest entry = overview.view().planned().desired().guest(vmid);
     if (entry == null) {
       throw new AccessRefused(
           false, guest.name() + " is not in any manifest. Add it to git first.");
@@ -110,8 +113,8 @@ final class ProposalApi implements ProposalService {
     return new EditView(guest, followed(), DeclaredFields.of(entry));
   }
 
-  private static GuestLine guest(GuestOverview fleet, AccessRights rights, int vmid) {
-    GuestLine guest = GuestApi.line(fleet, rights, vmid);
+  private static GuestLine guest(GuestOverview overview, AccessRights rights, int vmid) {
+    GuestLine guest = GuestApi.line(overview, rights, vmid);
     if (!may(rights, vmid)) {
       throw new AccessRefused(
           false,
@@ -125,9 +128,9 @@ final class ProposalApi implements ProposalService {
   @Override
   public DraftView draft(LoggedInUser visitor, EntryEditRequest request) {
     AccessRights rights = visitors.rights(visitor);
-    GuestOverview fleet = index.guests();
+    GuestOverview overview = index.guests();
     try {
-      Proposals.Draft draft = drafted(fleet, visitor, rights, request);
+      Proposals.Draft draft = drafted(overview, visitor, rights, request);
       PlanningResult planned = draft.planned();
       // The lines around a change in the manifest belong to other objects.
       var lines = new Visibility(rights).seesEverything() ? draft.lines() : List.<String>of();
@@ -139,11 +142,11 @@ final class ProposalApi implements ProposalService {
       return new DraftView(
           "",
           lines,
-          filter.masked(PlanGroup.of(report(visible), fleet.view().dates())),
+          filter.masked(PlanGroup.of(report(visible), overview.view().dates())),
           filter.consequences(visible));
     } catch (PivmException failure) {
       return new DraftView(
-          PlanFilter.error(failure, fleet.view().planned(), rights),
+          PlanFilter.error(failure, overview.view().planned(), rights),
           List.of(),
           List.of(),
           List.of());
@@ -163,9 +166,9 @@ final class ProposalApi implements ProposalService {
   @Override
   public RequestResult propose(LoggedInUser visitor, EntryEditRequest request) {
     AccessRights rights = visitors.rightsNow(visitor);
-    GuestOverview fleet = index.guests();
+    GuestOverview overview = index.guests();
     try {
-      Proposals.Draft draft = drafted(fleet, visitor, rights, request);
+      Proposals.Draft draft = drafted(overview, visitor, rights, request);
       Proposals.SentProposal proposal = service().send(draft);
       if (plans.size() >= MOST_PLANS) {
         plans.clear();
@@ -175,10 +178,10 @@ final class ProposalApi implements ProposalService {
           proposal.branch(),
           planned == null
               ? "Merging this proposal won't change any guests."
-              : PlanComment.answer(report(planned), fleet.view().dates()));
+              : PlanComment.answer(report(planned), overview.view().dates()));
       return new RequestResult(true, proposal.page() == null ? proposal.branch() : proposal.page());
     } catch (PivmException failure) {
-      return new RequestResult(false, PlanFilter.error(failure, fleet.view().planned(), rights));
+      return new RequestResult(false, PlanFilter.error(failure, overview.view().planned(), rights));
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     } finally {
@@ -187,7 +190,7 @@ final class ProposalApi implements ProposalService {
   }
 
   /** Opens a proposal for a change that was already made on the cluster. */
-  void propose(List<? extends ManifestChange> changes, String title, Actor by)
+  public void propose(List<? extends ManifestChange> changes, String title, Actor by)
       throws InterruptedException {
     Proposals service = service();
     service.send(service.draft(changes, title, by));
@@ -203,17 +206,17 @@ final class ProposalApi implements ProposalService {
   }
 
   private Proposals.Draft drafted(
-      GuestOverview fleet, LoggedInUser visitor, AccessRights rights, EntryEditRequest request) {
+      GuestOverview overview, LoggedInUser visitor, AccessRights rights, EntryEditRequest request) {
     Proposals service = service();
     String name =
         switch (request.kind()) {
           case ADD -> "guest " + request.vmid();
-          case PLACE -> OtherNodes.toPlace(fleet, rights, request.vmid()).name();
+          case PLACE -> OtherNodes.toPlace(overview, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case OBJECT -> "";
-          case SET, AS_IT_RUNS, IGNORE -> name(fleet, rights, request);
+          case SET, AS_IT_RUNS, IGNORE -> name(overview, rights, request);
         };
-    ManifestChange change = change(fleet, rights, request);
+    ManifestChange change = change(overview, rights, request);
     String title =
         request.title().isBlank() ? title(name, request, change) : request.title().strip();
     try {
@@ -233,16 +236,17 @@ final class ProposalApi implements ProposalService {
     return new IllegalStateException("interrupted", interrupted);
   }
 
-  private static String name(GuestOverview fleet, AccessRights rights, EntryEditRequest request) {
-    return guest(fleet, rights, request.vmid()).name();
+  private static String name(
+      GuestOverview overview, AccessRights rights, EntryEditRequest request) {
+    return guest(overview, rights, request.vmid()).name();
   }
 
   private static ManifestChange change(
-      GuestOverview fleet, AccessRights rights, EntryEditRequest request) {
+      GuestOverview overview, AccessRights rights, EntryEditRequest request) {
     var one = new TreeSet<>(List.of(request.vmid()));
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
-      case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(fleet, request));
+      case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(overview, request));
       case ADD -> {
         if (!mayCreate(rights, request.vmid())) {
           throw new AccessRefused(
@@ -251,7 +255,7 @@ final class ProposalApi implements ProposalService {
                   + request.vmid()
                   + ": this requires VM.Allocate.");
         }
-        if (fleet.view().planned().inventory().guest(request.vmid()) != null) {
+        if (overview.view().planned().inventory().guest(request.vmid()) != null) {
           throw new AccessRefused(
               false, "VMID " + request.vmid() + " is taken. Nothing was proposed.");
         }
@@ -259,14 +263,14 @@ final class ProposalApi implements ProposalService {
       }
       case OBJECT -> DatacenterApi.change(rights, request);
       case AS_IT_RUNS -> new ManifestChange.AsItRuns(one);
-      case IGNORE -> new ManifestChange.Ignore(one, differing(fleet, request.vmid()));
-      case IMPORT -> new ManifestChange.AsItRuns(undeclared(fleet, rights));
+      case IGNORE -> new ManifestChange.Ignore(one, differing(overview, request.vmid()));
+      case IMPORT -> new ManifestChange.AsItRuns(undeclared(overview, rights));
     };
   }
 
   /** Returns the undeclared guests that the user may add to git. Incomplete guests are omitted. */
-  private static SortedSet<Integer> undeclared(GuestOverview fleet, AccessRights rights) {
-    PlanningResult planned = fleet.view().planned();
+  private static SortedSet<Integer> undeclared(GuestOverview overview, AccessRights rights) {
+    PlanningResult planned = overview.view().planned();
     var guests = new TreeSet<Integer>();
     for (ObservedGuest guest : planned.inventory().guests().values()) {
       if (planned.desired().guest(guest.vmid()) == null
@@ -297,9 +301,9 @@ final class ProposalApi implements ProposalService {
     return List.copyOf(fields);
   }
 
-  private static List<String> differing(GuestOverview fleet, int vmid) {
+  private static List<String> differing(GuestOverview overview, int vmid) {
     List<String> fields =
-        OverviewBuilder.fields(fleet.view(), vmid).stream().map(Field::name).distinct().toList();
+        OverviewBuilder.fields(overview.view(), vmid).stream().map(Field::name).distinct().toList();
     if (fields.isEmpty()) {
       throw new AccessRefused(false, "Guest " + vmid + " no longer differs from git.");
     }

@@ -25,6 +25,8 @@ import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 import pivm.proxmox.json.Json;
+import pivm.server.manager.cache.CachedReading;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginOptions.Realm;
@@ -33,7 +35,7 @@ import pivm.server.service.RequestResult;
 import pivm.server.service.ServiceUnavailable;
 
 /** Asks Proxmox for the identity and the rights of users. PIVM has no users of its own. */
-final class UserLookup {
+public final class UserLookup {
   /** The maximum delay before PIVM notices that a permission has been revoked in Proxmox. */
   private static final Duration FRESH = Duration.ofSeconds(30);
 
@@ -156,12 +158,12 @@ final class UserLookup {
    *
    * @throws AccessRefused if the user no longer exists in Proxmox
    */
-  AccessRights rights(LoggedInUser visitor) {
+  public AccessRights rights(LoggedInUser visitor) {
     return rights(visitor, false);
   }
 
   /** Returns the user's current permissions; call this before making a change. */
-  AccessRights rightsNow(LoggedInUser visitor) {
+  public AccessRights rightsNow(LoggedInUser visitor) {
     return rights(visitor, true);
   }
 

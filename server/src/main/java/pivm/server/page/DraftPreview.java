@@ -3,8 +3,8 @@ package pivm.server.page;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
-import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
-import pivm.engine.report.ConsequenceLine;
-import pivm.engine.report.PlanGroup;
+import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanGroup;
 
 /**
  * A plan of an AI assistant that needs a person's approval.

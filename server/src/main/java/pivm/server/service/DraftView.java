@@ -1,8 +1,8 @@
 package pivm.server.service;
 
 import java.util.List;
-import pivm.engine.report.ConsequenceLine;
-import pivm.engine.report.PlanGroup;
+import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanGroup;
 
 /**
  * The preview of a proposal.

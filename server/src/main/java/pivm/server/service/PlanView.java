@@ -6,9 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.review.RailCheck;
-import pivm.engine.report.ConsequenceLine;
-import pivm.engine.report.PlanGroup;
-import pivm.engine.report.PlanGroup.Category;
+import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanGroup.Category;
 
 /**
  * A plan and its questions. Each question is attached to the change that it refers to.

@@ -17,13 +17,13 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.ImageOperation;
-import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.VolumeDeletion;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.VolumeDeletion;
-import pivm.engine.model.plan.Work;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.report.notice.NoticeSender;
+import pivm.engine.notice.NoticeSender;
 import pivm.engine.store.FileStore;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.settle.GuestUnlocker;
-import pivm.engine.workspace.secret.ThisUser;
+import pivm.engine.secret.ThisUser;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.CommandProxmox;
 import pivm.proxmox.command.CommandRunner;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.model.plan.HostOperation;
-import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -37,7 +37,7 @@ record InterruptedPlans(ClusterManager manager) {
     var own = manager.connection().node();
     return result != null
         && own != null
-        && outcome.proposal().planned().plan().steps().stream()
+        && outcome.prepared().planned().plan().steps().stream()
             .filter(step ->
                 (step.operation() instanceof HostOperation.Reboot update
                         && update.node().equals(own.node()))

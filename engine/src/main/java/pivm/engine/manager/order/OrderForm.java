@@ -3,7 +3,7 @@ package pivm.engine.manager.order;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
-import pivm.engine.manager.RequestForm;
+import pivm.engine.manager.request.RequestForm;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.plan.RunOptions;

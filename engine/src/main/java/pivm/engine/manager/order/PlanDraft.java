@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
@@ -26,6 +25,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 
 /** Shows what the remaining orders of a plan would do right now. Nothing is changed yet. */

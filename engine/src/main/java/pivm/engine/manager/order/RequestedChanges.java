@@ -9,9 +9,9 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.RequestedFields;
 
 /** Relates edits to the fields in their plan. */

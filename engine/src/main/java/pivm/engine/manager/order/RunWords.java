@@ -9,21 +9,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.Request;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.FileSystemGrowth;
-import pivm.engine.model.plan.HealthOperation;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.NameList;
-import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 import pivm.engine.store.Store;
@@ -46,7 +46,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
       return new RunWords(State.DONE, "", "Already in the desired state.", false);
     }
     Set<String> onNodes =
-        outcome.proposal().planned().plan().steps().stream()
+        outcome.prepared().planned().plan().steps().stream()
             .filter(step -> !step.onGuest())
             .map(Step::id)
             .collect(Collectors.toSet());
@@ -133,7 +133,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
   private static List<String> working(
       ApplyOutcome outcome, RunResult result, WatchedRun watchedRun) {
     List<String> working = new ArrayList<>();
-    for (Step step : outcome.proposal().planned().plan().steps()) {
+    for (Step step : outcome.prepared().planned().plan().steps()) {
       boolean done =
           result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
       if (done

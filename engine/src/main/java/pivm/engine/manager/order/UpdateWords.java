@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.TreeSet;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.HostOperation;
-import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
@@ -28,7 +28,7 @@ final class UpdateWords {
    */
   static List<String> of(ApplyOutcome outcome, ClusterManager manager, Instant since) {
     var planned = new TreeSet<String>();
-    for (Step step : outcome.proposal().planned().plan().steps()) {
+    for (Step step : outcome.prepared().planned().plan().steps()) {
       if (step.operation() instanceof PatchOperation) {
         planned.add(String.valueOf(step.vmid()));
       } else if (step.operation() instanceof HostOperation.Upgrade) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.guest.adopt.AppliedEntries;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
@@ -24,6 +23,7 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
+import pivm.engine.workers.firstboot.DueSetups;
 
 /**
  * Applies reviewed plans. Until it is closed, the applier keeps the cluster's state folder locked,

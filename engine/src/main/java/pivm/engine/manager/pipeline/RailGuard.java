@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.MoveReading;

@@ -15,7 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.VolumeUses;
-import pivm.engine.model.plan.GuestAttachment;
+import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.SavedConfig;

@@ -20,7 +20,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;

@@ -5,14 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.script.GuestSession;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.engine.workers.script.GuestSession;
 
 /** Restarts one guest. */
 final class PatchRestart {

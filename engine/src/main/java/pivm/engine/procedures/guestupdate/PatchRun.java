@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.script.GuestScript;
-import pivm.engine.kinds.script.GuestSession;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.procedures.guestupdate.PatchRecords.Entry;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.engine.workers.script.GuestScript;
+import pivm.engine.workers.script.GuestSession;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 

@@ -2,12 +2,12 @@ package pivm.engine.procedures.guestupdate;
 
 import java.time.Duration;
 import java.time.Instant;
-import pivm.engine.kinds.script.GuestSession;
-import pivm.engine.kinds.script.ScriptAnswer;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.script.GuestSession;
+import pivm.engine.workers.script.ScriptAnswer;
 import pivm.proxmox.Upid;
 
 /** Determines the result of an upgrade whose run was interrupted. */

@@ -3,15 +3,15 @@ package pivm.engine.procedures.guestupdate;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.script.GuestSession;
-import pivm.engine.kinds.script.ScriptAnswer;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.engine.workers.script.GuestSession;
+import pivm.engine.workers.script.ScriptAnswer;
 
 /** Upgrades one guest. */
 final class PatchUpgrade {

@@ -1,9 +1,9 @@
 package pivm.engine.procedures.guestupdate;
 
 import java.time.Instant;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Work;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;

@@ -3,11 +3,11 @@ package pivm.engine.procedures.guestupdate;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.script.GuestSession;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.SnapshotList;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.script.GuestSession;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 

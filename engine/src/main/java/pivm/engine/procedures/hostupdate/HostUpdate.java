@@ -18,7 +18,7 @@ import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.HostUpdates;
-import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.LostSnapshot;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;

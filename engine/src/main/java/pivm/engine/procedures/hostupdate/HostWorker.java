@@ -10,13 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.script.GuestScript;
-import pivm.engine.kinds.script.ScriptAnswer;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.DrainOperation;
-import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.guestupdate.PatchResult;
@@ -33,6 +31,8 @@ import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.engine.workers.script.GuestScript;
+import pivm.engine.workers.script.ScriptAnswer;
 
 /** Executes the steps of a host update. */
 final class HostWorker implements OperationWorker, NodeDrains.Ends {

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.health.HealthCheck;
-import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -16,6 +14,8 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.health.HealthCheck;
+import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 

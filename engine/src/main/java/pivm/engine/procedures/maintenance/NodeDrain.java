@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
-import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;

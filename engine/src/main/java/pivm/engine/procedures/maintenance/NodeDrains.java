@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.WorkContext;

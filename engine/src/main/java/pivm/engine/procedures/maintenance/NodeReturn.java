@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
-import pivm.engine.model.plan.DrainOperation;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;

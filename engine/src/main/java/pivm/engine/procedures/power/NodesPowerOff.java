@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.PowerOperation;
+import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;

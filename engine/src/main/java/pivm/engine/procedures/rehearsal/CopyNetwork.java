@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.operation.RehearsalOperation;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.PropertyString;
 

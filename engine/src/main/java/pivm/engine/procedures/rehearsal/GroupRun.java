@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.run.work.WorkContext;

@@ -15,7 +15,7 @@ import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
-import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.operation.RehearsalOperation;
 
 /**
  * Guests that are rehearsed on one node. The copies of their dependencies keep running while the

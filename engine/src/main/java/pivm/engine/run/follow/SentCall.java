@@ -2,7 +2,7 @@ package pivm.engine.run.follow;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.Upid;
 
 /**

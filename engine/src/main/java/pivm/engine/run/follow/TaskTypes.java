@@ -1,7 +1,7 @@
 package pivm.engine.run.follow;
 
 import java.util.List;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
 
 /**

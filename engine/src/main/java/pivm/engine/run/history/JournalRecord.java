@@ -3,10 +3,10 @@ package pivm.engine.run.history;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Verdict;
 
@@ -21,8 +21,8 @@ public sealed interface JournalRecord {
    * @param actor the actor as written by {@link pivm.engine.rails.Actor#label}
    * @param user the Proxmox user or token; null if unknown
    * @param version PIVM's version
-   * @param cluster the cluster as identified by {@link
-   *     pivm.engine.manager.pipeline.ClusterIdentity}; null if unknown
+   * @param cluster the cluster as identified by {@link pivm.engine.observe.ClusterIdentity}; null
+   *     if unknown
    * @param changes the changes in the plan, one sentence each
    * @param commit the commit of the followed repository, if the run applies its manifests;
    *     otherwise null
@@ -92,7 +92,7 @@ public sealed interface JournalRecord {
    * The fields that the next call will change, recorded so that the change can be undone. This
    * record is written just before the call's intent record, and both are flushed to disk together.
    *
-   * @param fields the field changes from {@link pivm.engine.model.plan.CallFields}
+   * @param fields the field changes from {@link pivm.engine.model.operation.CallFields}
    */
   record Changing(Instant at, String step, List<FieldChange> fields) implements JournalRecord {
     public Changing {

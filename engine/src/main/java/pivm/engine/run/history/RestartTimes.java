@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Downtime;
-import pivm.engine.model.plan.Operation;
 
 /** Determines how long each guest was down during its last restart. */
 public final class RestartTimes {

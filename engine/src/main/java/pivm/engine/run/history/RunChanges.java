@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
-import pivm.engine.model.plan.HealthOperation;
-import pivm.engine.model.plan.ObjectOperation;
-import pivm.engine.model.plan.Operation;
-import pivm.engine.model.plan.RehearsalOperation;
-import pivm.engine.model.plan.SetupOperation;
-import pivm.engine.model.plan.Work;
 import pivm.proxmox.GuestType;
 
 /**

@@ -3,7 +3,7 @@ package pivm.engine.run.progress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.rails.backup.BackupPurpose;
 
 /** Reads the log of a step's task to find the backup that the step created. */

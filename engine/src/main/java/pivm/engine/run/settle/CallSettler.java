@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.RunWaits;

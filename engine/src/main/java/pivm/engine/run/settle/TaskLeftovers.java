@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.SentCall;

@@ -3,7 +3,7 @@ package pivm.engine.run.work;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.plan.Work;
+import pivm.engine.model.operation.Work;
 import pivm.proxmox.Upid;
 
 /**

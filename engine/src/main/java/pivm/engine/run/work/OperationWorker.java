@@ -4,7 +4,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.run.progress.CallSettlement;
 
 /**
- * Executes one kind of {@link pivm.engine.model.plan.Work}. The work may be interrupted at any
+ * Executes one kind of {@link pivm.engine.model.operation.Work}. The work may be interrupted at any
  * point: it records checkpoints, from which {@link #settle} determines the result. Thread-safe.
  */
 public interface OperationWorker {

@@ -2,8 +2,8 @@ package pivm.engine.run.work;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.model.plan.Work;
 
 /**
  * The registered workers.

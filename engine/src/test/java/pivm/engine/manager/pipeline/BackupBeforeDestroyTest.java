@@ -16,9 +16,9 @@ import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.SavedConfig;
+import pivm.engine.progress.CompletedWork;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
-import pivm.engine.report.progress.CompletedWork;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
@@ -79,8 +79,8 @@ class BackupBeforeDestroyTest {
                 Answer.typed(question, Answer.When.NOW, question.word()).withBackup(true))
             .toList();
     assertThat(given).isNotEmpty();
-    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
-      return application.run(manager.pipeline.again(planned, given), new StopSignal(), listener);
+    try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {
+      return applier.run(manager.pipeline.again(planned, given), new StopSignal(), listener);
     }
   }
 
@@ -290,8 +290,8 @@ class BackupBeforeDestroyTest {
     } catch (Killed killed) {
       assertThat(remarks()).isEmpty();
     }
-    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
-      assertThat(application.settle(new StopSignal()))
+    try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {
+      assertThat(applier.settle(new StopSignal()))
           .singleElement()
           .satisfies(report -> {
             assertThat(report.settled()).isTrue();

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.report.DateText;
-import pivm.engine.report.PlanGroup;
-import pivm.engine.report.PlanReport;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
 import pivm.simulator.config.Kind;
 
 /** The question about a backup shows its maximum size and expected duration. */

@@ -141,8 +141,8 @@ public final class Manager {
         .openConfirmations()
         .forEach(question -> given.add(Answer.typed(question, Answer.When.NOW, question.word())));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
-    try (PlanApplier application = PlanApplier.begin(context, "test")) {
-      return application.run(confirmed, new StopSignal(), RunEventListener.none());
+    try (PlanApplier applier = PlanApplier.begin(context, "test")) {
+      return applier.run(confirmed, new StopSignal(), RunEventListener.none());
     }
   }
 

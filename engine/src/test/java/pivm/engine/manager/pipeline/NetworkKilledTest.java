@@ -90,8 +90,8 @@ class NetworkKilledTest extends NetworkScene {
         var options = new NetworkOptions(90, true, false);
         done |= runsToItsEnd(new Person("[" + interfaces + "]", options, dying, dying));
         Person next = keeping(interfaces);
-        try (PlanApplier application = PlanApplier.begin(next.context, "test")) {
-          assertThat(application.settle(new StopSignal()))
+        try (PlanApplier applier = PlanApplier.begin(next.context, "test")) {
+          assertThat(applier.settle(new StopSignal()))
               .as("killed at %d, heard %s", last, heard)
               .allSatisfy(report -> assertThat(report.settled()).isTrue());
         }

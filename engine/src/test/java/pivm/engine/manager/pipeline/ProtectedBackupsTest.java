@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.ApiCall;
 
 /** A storage that allows two protected backups per guest. */

@@ -122,8 +122,8 @@ class RestartCutOffTest {
         planned.reviewed().openConfirmations().stream()
             .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
             .toList();
-    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
-      return application.run(manager.pipeline.again(planned, given), stop, RunEventListener.none());
+    try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {
+      return applier.run(manager.pipeline.again(planned, given), stop, RunEventListener.none());
     }
   }
 
@@ -140,8 +140,8 @@ class RestartCutOffTest {
   }
 
   private static List<RunResumer.Report> settle(Manager manager) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
-      return application.settle(new StopSignal());
+    try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {
+      return applier.settle(new StopSignal());
     }
   }
 

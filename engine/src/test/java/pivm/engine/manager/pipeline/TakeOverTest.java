@@ -119,8 +119,8 @@ class TakeOverTest {
   }
 
   private static List<RunResumer.Report> settle(Manager manager) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(manager.context, "test")) {
-      return application.settle(new StopSignal());
+    try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {
+      return applier.settle(new StopSignal());
     }
   }
 }

@@ -23,7 +23,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
@@ -254,8 +254,8 @@ final class PatchingWorld {
 
   RunResult patch(String manifest, Integer... named) throws InterruptedException {
     PipelineContext context = context();
-    try (PlanApplier application = PlanApplier.begin(context, "test")) {
-      return run(application, plan(context, manifest, named));
+    try (PlanApplier applier = PlanApplier.begin(context, "test")) {
+      return run(applier, plan(context, manifest, named));
     }
   }
 
@@ -278,9 +278,9 @@ final class PatchingWorld {
               return planned(context, anew);
             },
             told::addAll);
-    try (PlanApplier application = PlanApplier.begin(context, "test")) {
+    try (PlanApplier applier = PlanApplier.begin(context, "test")) {
       RunResult result =
-          application.run(planned, new StopSignal(), RunEventListener.none(), renewal, null);
+          applier.run(planned, new StopSignal(), RunEventListener.none(), renewal, null);
       return new Overtaken(result, told, prepared[0].left());
     }
   }
@@ -292,17 +292,17 @@ final class PatchingWorld {
 
   /** Applies an earlier plan. */
   RunResult patch(PlanningResult planned) throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(context(), "test")) {
-      return run(application, planned);
+    try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
+      return run(applier, planned);
     }
   }
 
-  private static RunResult run(PlanApplier application, PlanningResult planned)
+  private static RunResult run(PlanApplier applier, PlanningResult planned)
       throws InterruptedException {
     if (planned.reviewed().blocked()) {
       throw new AssertionError(planned.reviewed().verdicts().toString());
     }
-    return application.run(planned, new StopSignal(), RunEventListener.none());
+    return applier.run(planned, new StopSignal(), RunEventListener.none());
   }
 
   boolean running(int vmid) {
@@ -325,8 +325,8 @@ final class PatchingWorld {
   }
 
   List<RunResumer.Report> settle() throws InterruptedException {
-    try (PlanApplier application = PlanApplier.begin(context(), "test")) {
-      return application.settle(new StopSignal());
+    try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
+      return applier.settle(new StopSignal());
     }
   }
 

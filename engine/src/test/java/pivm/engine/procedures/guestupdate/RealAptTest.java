@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import pivm.engine.kinds.script.GuestScript;
-import pivm.engine.kinds.script.ScriptAnswer;
+import pivm.engine.workers.script.GuestScript;
+import pivm.engine.workers.script.ScriptAnswer;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 
 /** Tests the script with a real dpkg and apt. Requires root on Debian; skipped elsewhere. */

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutputMedium;
-import pivm.engine.report.PlanReport;
-import pivm.engine.report.PlanText;
 import pivm.engine.report.ScreenStyle;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanText;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.ContainerSystem;
 

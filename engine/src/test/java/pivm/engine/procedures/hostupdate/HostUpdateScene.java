@@ -20,7 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -172,8 +172,8 @@ abstract class HostUpdateScene {
 
   RunResult run(PlanningResult planned, @Nullable String local) throws InterruptedException {
     assertThat(planned.reviewed().blocked()).as(planned.reviewed().verdicts().toString()).isFalse();
-    try (PlanApplier application = PlanApplier.begin(context(update(local)), "test")) {
-      return application.run(planned, new StopSignal(), RunEventListener.none());
+    try (PlanApplier applier = PlanApplier.begin(context(update(local)), "test")) {
+      return applier.run(planned, new StopSignal(), RunEventListener.none());
     }
   }
 

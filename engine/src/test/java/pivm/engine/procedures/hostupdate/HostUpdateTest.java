@@ -145,8 +145,8 @@ class HostUpdateTest extends HostUpdateScene {
     assertThatThrownBy(() -> run(AGREED, "pve-01")).hasMessageContaining("the node is gone");
     assertThat(update("pve-01").open()).containsExactly("pve-01");
     nodes.fault((_, _) -> null);
-    try (PlanApplier application = PlanApplier.begin(context(update("pve-01")), "test")) {
-      assertThat(application.settle(new StopSignal()).getFirst().findings())
+    try (PlanApplier applier = PlanApplier.begin(context(update("pve-01")), "test")) {
+      assertThat(applier.settle(new StopSignal()).getFirst().findings())
           .singleElement()
           .satisfies(finding -> {
             assertThat(finding.decision()).isEqualTo("done");

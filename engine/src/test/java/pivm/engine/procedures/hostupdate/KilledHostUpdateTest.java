@@ -25,7 +25,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -197,14 +197,14 @@ class KilledHostUpdateTest {
           .as(planned.reviewed().verdicts().toString())
           .isFalse();
       assertThat(planned.reviewed().openConfirmations()).isEmpty();
-      try (PlanApplier application = PlanApplier.begin(context, "test")) {
-        return application.run(planned, new StopSignal(), RunEventListener.none());
+      try (PlanApplier applier = PlanApplier.begin(context, "test")) {
+        return applier.run(planned, new StopSignal(), RunEventListener.none());
       }
     }
 
     void settle() throws InterruptedException {
-      try (PlanApplier application = PlanApplier.begin(context, "test")) {
-        application
+      try (PlanApplier applier = PlanApplier.begin(context, "test")) {
+        applier
             .settle(new StopSignal())
             .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());
       }

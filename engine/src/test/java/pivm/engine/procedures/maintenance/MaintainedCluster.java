@@ -24,7 +24,7 @@ import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
-import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
@@ -268,11 +268,11 @@ public final class MaintainedCluster {
             .map(question -> Answer.approval(question, context.actor(), proxmox.now()))
             .toList();
     PlanningResult approved = new Pipeline(context).again(asked, List.of(), answers);
-    try (PlanApplier application = PlanApplier.begin(context, "test")) {
-      application
+    try (PlanApplier applier = PlanApplier.begin(context, "test")) {
+      applier
           .settle(new StopSignal())
           .forEach(report -> assertThat(report.settled()).as(report.toString()).isTrue());
-      List<StepResult> results = application.run(approved, stop, this::note).steps();
+      List<StepResult> results = applier.run(approved, stop, this::note).steps();
       return results.reversed().stream()
           .filter(one -> !one.done() && one.status() != StepStatus.SKIPPED)
           .findFirst()

@@ -8,10 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.install.PivmRole;
 import pivm.engine.manager.TrialReport;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.rails.PivmRole;
 import pivm.proxmox.GuestType;
 import pivm.simulator.state.ContainerSystem;
 

@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.Operation;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

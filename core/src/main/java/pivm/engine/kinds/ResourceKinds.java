@@ -1,0 +1,269 @@
+package pivm.engine.kinds;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionReader;
+import pivm.engine.kinds.collection.CollectionSchema;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.manifest.read.ImageReader;
+import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.manifest.read.NeedsCheck;
+import pivm.engine.model.manifest.read.NetworkReader;
+import pivm.engine.model.manifest.read.ScriptDigests;
+import pivm.engine.model.manifest.read.UpdateReader;
+import pivm.engine.model.manifest.schema.GuestSchema;
+import pivm.engine.model.manifest.schema.ImageFields;
+import pivm.engine.model.manifest.schema.ImageSchema;
+import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.manifest.schema.NetworkFields;
+import pivm.engine.model.manifest.schema.NetworkSchema;
+import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.model.manifest.schema.UpdateFields;
+import pivm.engine.model.manifest.schema.UpdateSchema;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.text.JsonTree;
+import pivm.engine.text.JsonTreeReader;
+
+/** All kinds of resources that manifests declare. */
+public final class ResourceKinds {
+  public static final ResourceKind<DesiredState> GUESTS =
+      new ResourceKind<>(
+          ObjectKind.GUESTS,
+          new ManifestLocation(
+              "compute/guest/proxmox_dsc_state.json", true, SettingKeys.MANIFEST, null),
+          new ManifestFormat<>(
+              (files, context) ->
+                  ScriptDigests.add(
+                      NeedsCheck.add(ManifestReader.read(files, context.keys())), context.files()),
+              () -> new DesiredState(List.of()),
+              () -> SchemaFields.ENTRY,
+              "guest",
+              () -> GuestSchema.text(KnownKeys.builtIn()),
+              "guests",
+              "vmid",
+              declared -> declared.guests().size()),
+          "docs/guests.md",
+          RequiredPrivileges.on("/vms", "see guests", "VM.Audit"),
+          ResourceKind.Apply.ALWAYS);
+
+  public static final ResourceKind<DesiredImages> IMAGES =
+      new ResourceKind<>(
+          ImageOperation.KIND,
+          ManifestLocation.file("storage/host/proxmox_iso_sync.json", SettingKeys.IMAGE_MANIFEST),
+          new ManifestFormat<>(
+              ManifestFormat.single(ImageReader::read),
+              () -> DesiredImages.NONE,
+              () -> ImageFields.ENTRY,
+              "images",
+              ImageSchema::text,
+              "images",
+              "os",
+              declared -> declared.images().size()),
+          "docs/images.md",
+          RequiredPrivileges.on("/storage", "see images", "Datastore.Audit"),
+          ResourceKind.Apply.ALWAYS);
+
+  public static final ResourceKind<DesiredNetwork> NETWORK =
+      new ResourceKind<>(
+          NetworkOperation.KIND,
+          ManifestLocation.file(
+              "network/host/proxmox_network_state.json", SettingKeys.NETWORK_MANIFEST),
+          new ManifestFormat<>(
+              ManifestFormat.single(NetworkReader::read),
+              () -> DesiredNetwork.NONE,
+              () -> NetworkFields.INTERFACE_FIELDS,
+              "network",
+              NetworkSchema::text,
+              "nodes",
+              "iface",
+              null),
+          "docs/network.md",
+          RequiredPrivileges.on("/nodes", "see networks", "Sys.Audit"),
+          ResourceKind.Apply.IF_NAMED);
+
+  public static final ResourceKind<ContainerUpdates> CONTAINER_UPDATES =
+      new ResourceKind<>(
+          PatchOperation.KIND,
+          new ManifestLocation(
+              "compute/guest/proxmox_lxc_autoupdate.json",
+              false,
+              SettingKeys.LXC_MANIFEST,
+              "--updates"),
+          new ManifestFormat<>(
+              ManifestFormat.single(UpdateReader::containers),
+              () -> UpdateReader.containers("defaults", "{}").value(),
+              () -> UpdateFields.CONTAINERS,
+              "containers",
+              UpdateSchema::containers,
+              "",
+              "",
+              null),
+          "docs/update-containers.md",
+          RequiredPrivileges.on("/vms", "see guests", "VM.Audit"),
+          ResourceKind.Apply.NEVER);
+
+  public static final ResourceKind<HostUpdates> HOST_UPDATES =
+      new ResourceKind<>(
+          HostOperation.KIND,
+          new ManifestLocation(
+              "compute/host/proxmox_autoupdate.json",
+              false,
+              SettingKeys.HOST_MANIFEST,
+              "--updates"),
+          new ManifestFormat<>(
+              ManifestFormat.single(UpdateReader::hosts),
+              () -> UpdateReader.hosts("defaults", "{}").value(),
+              () -> UpdateFields.HOSTS,
+              "hosts",
+              UpdateSchema::hosts,
+              "",
+              "",
+              null),
+          "docs/update-hosts.md",
+          RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
+          ResourceKind.Apply.NEVER);
+
+  /** The kinds that are defined by the rows of {@link ClusterCollections}. */
+  public static final List<ResourceKind<DesiredObjects>> COLLECTIONS =
+      ClusterCollections.ALL.stream().map(ResourceKinds::of).toList();
+
+  public static final ResourceKind<DesiredObjects> BACKUP_JOBS = of(ClusterCollections.BACKUP_JOBS);
+
+  public static final List<ResourceKind<?>> ALL =
+      Stream.<ResourceKind<?>>concat(
+              Stream.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES),
+              COLLECTIONS.stream())
+          .toList();
+
+  /** Returns the resource kind that corresponds to a collection. */
+  public static ResourceKind<DesiredObjects> of(ClusterCollection row) {
+    return new ResourceKind<>(
+        row.kind(),
+        ManifestLocation.file(row.manifest(), null),
+        new ManifestFormat<>(
+            ManifestFormat.single((file, text) -> CollectionReader.read(row, file, text)),
+            () -> DesiredObjects.NONE,
+            () -> CollectionSchema.fields(row),
+            row.word(),
+            () -> CollectionSchema.text(row),
+            row.list(),
+            "",
+            declared -> declared.objects().size()),
+        "docs/datacenter.md",
+        row.toSee(),
+        ResourceKind.Apply.ALWAYS);
+  }
+
+  /** The kinds that {@code pivm plan} compares. */
+  public static List<ResourceKind<?>> planned() {
+    return ALL.stream().filter(ResourceKind::planned).toList();
+  }
+
+  /** The kinds that {@code pivm apply} applies if the user doesn't name a kind. */
+  public static List<ResourceKind<?>> applied() {
+    return ALL.stream().filter(kind -> kind.apply() == ResourceKind.Apply.ALWAYS).toList();
+  }
+
+  /**
+   * Finds a kind that {@code pivm plan} compares, given its command-line name; null if not found.
+   */
+  public static @Nullable ResourceKind<?> planned(String word) {
+    for (ResourceKind<?> kind : planned()) {
+      if (kind.word().equals(word)) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Finds kinds that {@code pivm plan} compares, given their command-line names.
+   *
+   * @throws IllegalArgumentException if there is no such kind
+   */
+  public static SortedSet<ResourceKind<?>> planned(Collection<String> words) {
+    var found = new TreeSet<ResourceKind<?>>();
+    for (String word : words) {
+      ResourceKind<?> kind = planned(word);
+      if (kind == null) {
+        throw new IllegalArgumentException("there is no resource " + word);
+      }
+      found.add(kind);
+    }
+    return found;
+  }
+
+  /** Finds a kind by its name in the assistant tools; null if not found. */
+  public static @Nullable ResourceKind<?> ofEntry(String name) {
+    for (ResourceKind<?> kind : ALL) {
+      if (kind.entry().equals(name)) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  /** The top-level folders of a manifest folder: {@code compute}, {@code storage}. */
+  public static List<String> folders() {
+    return ALL.stream().map(kind -> kind.path().replaceFirst("/.*", "")).distinct().toList();
+  }
+
+  /**
+   * Recognizes the kind of a single manifest by its content or, failing that, by its file name.
+   *
+   * @param stem the file name without its extension
+   * @return null if neither identifies a kind
+   */
+  public static @Nullable ResourceKind<?> recognize(String stem, String text) {
+    try {
+      JsonTree tree = JsonTreeReader.read(text);
+      for (ResourceKind<?> kind : ALL) {
+        if (isOf(kind.format(), tree)) {
+          return kind;
+        }
+      }
+    } catch (JsonTreeReader.Malformed unreadable) {
+      // The name can still tell.
+    }
+    for (ResourceKind<?> kind : ALL) {
+      if (kind.location().stem().equals(stem)) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isOf(ManifestFormat<?> format, JsonTree tree) {
+    return switch (tree) {
+      case JsonTree.Obj object -> {
+        JsonTree.Member list = object.find(format.list());
+        yield list != null
+            && (list.value() instanceof JsonTree.Arr || list.value() instanceof JsonTree.Obj);
+      }
+      case JsonTree.Arr list ->
+          !list.elements().isEmpty()
+              && list.elements().getFirst() instanceof JsonTree.Obj first
+              && first.find(format.identity()) != null;
+      default -> false;
+    };
+  }
+
+  private ResourceKinds() {}
+}

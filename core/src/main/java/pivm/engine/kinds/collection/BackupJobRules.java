@@ -1,0 +1,252 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.engine.model.backup.Retention;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ChangeAction;
+
+/**
+ * Validates values that Proxmox would accept without checking. What a job's change means for the
+ * guests is among the plan's consequences.
+ */
+final class BackupJobRules implements CollectionRules {
+  private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");
+
+  @Override
+  public boolean isNamed(String id, DesiredState guests) {
+    return BackupJobMembers.named(guests).containsKey(id);
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    boolean all = "1".equals(entry.value("all")) || entry.value("exclude") != null;
+    long selectionCount =
+        Stream.of(all, entry.value("pool") != null, entry.value("vmid") != null)
+            .filter(isSet -> isSet)
+            .count();
+    if (selectionCount > 1) {
+      return List.of(
+          "it selects guests in more than one way; use only one of these fields: all (with exclude), pool or vmid");
+    }
+    // Proxmox takes a lone 0 for no value, and then refuses it because it isn't a list.
+    if ("0".equals(entry.value("exclude-path"))) {
+      return List.of(
+          "Proxmox doesn't accept 0 as the only exclude-path; write it as a path, such as /0");
+    }
+    return "0".equals(entry.value("all")) && all
+        ? List.of("exclude needs \"all\": true")
+        : List.of();
+  }
+
+  /**
+   * The id of a job in vzdump.cron is that file's digest and a number (pve-guest-common, {@code
+   * parse_vzdump_cron_config}).
+   */
+  @Override
+  public List<String> renamed(ObjectDifference change, ObjectFacts facts) {
+    String digest = change.id().replaceFirst("\\d+$", "");
+    return facts.objects().keySet().stream()
+        .filter(id ->
+            id.matches("\\p{XDigit}{40}:\\d+")
+                && !id.equals(change.id())
+                && id.replaceFirst("\\d+$", "").equals(digest))
+        .toList();
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    for (DesiredGuest guest : BackupJobMembers.named(guests).getOrDefault(id, List.of())) {
+      for (String field : List.of("vmid", "exclude")) {
+        values.computeIfPresent(
+            field,
+            (_, listed) -> {
+              SortedSet<String> others = CollectionField.words(listed);
+              others.remove(Integer.toString(guest.vmid()));
+              return CollectionField.set(others);
+            });
+      }
+    }
+    // In Proxmox, the pool takes precedence over the other selection methods (pve-manager,
+    // get_included_guests in PVE/VZDump.pm).
+    if (values.containsKey("pool")) {
+      values.keySet().removeAll(FOR_ALL_GUESTS);
+    }
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return BackupJobMembers.complete(declared, guests, facts);
+  }
+
+  @Override
+  public List<String> unmet(DesiredState guests, ObjectFacts then) {
+    List<String> unmet = new ArrayList<>();
+    BackupJobMembers.named(guests)
+        .forEach((id, members) -> {
+          String pool = then.objects().getOrDefault(id, new TreeMap<>()).get("pool");
+          for (DesiredGuest guest : members) {
+            ObservedGuest seen = then.inventory().guest(guest.vmid());
+            if (pool != null
+                && !pool.equals(
+                    guest.pool() != null || seen == null ? guest.pool() : seen.pool())) {
+              unmet.add(
+                  guest.subject()
+                      + " is assigned to the backup job "
+                      + id
+                      + ", which only backs up the pool "
+                      + pool
+                      + "; add the guest to this pool, or choose another job");
+            }
+          }
+        });
+    return unmet;
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    SortedMap<String, String> after = change.after();
+    if (!change.removes()) {
+      targets(change, facts, review);
+      Stream.of("vmid", "exclude")
+          .flatMap(field -> CollectionField.words(after.get(field)).stream())
+          .forEach(vmid ->
+              review.after().addAll(BackupJobMembers.creating(Integer.parseInt(vmid), facts)));
+    }
+    if (!seesAllGuests(change, facts.inventory().rights())) {
+      unseenGuests(change, review);
+    }
+  }
+
+  /** Without Pool.Audit, Proxmox doesn't say which pool a guest is in. */
+  private static boolean seesAllGuests(ObjectDifference change, AccessRights rights) {
+    return rights.hasBelow("/vms", "VM.Audit")
+        && Stream.of(change.before().get("pool"), change.after().get("pool"))
+            .allMatch(pool -> pool == null || rights.has("/pool/" + pool, "Pool.Audit"));
+  }
+
+  /** The consequences for guests that PIVM can't see can only be guessed from the job itself. */
+  private static void unseenGuests(ObjectDifference change, ObjectReview review) {
+    BackupJob before = BackupJob.of(change.id(), change.before());
+    BackupJob after = BackupJob.of(change.id(), change.after());
+    String guests = "guests that PIVM can't see";
+    if (change.action() != ChangeAction.CREATE && !after.selection().includes(before.selection())) {
+      review.risk("perhaps leave {} without a backup job", guests);
+    }
+    boolean spreads =
+        change.action() == ChangeAction.CREATE
+            || change.changes("storage")
+            || change.changes("remove")
+            || !before.selection().includes(after.selection());
+    if (spreads
+        && !change.removes()
+        && after.enabled()
+        && after.prunes()
+        && !Retention.KEEP_ALL.equals(Retention.read(after.fields().get(Retention.FIELD)))) {
+      review.risk("perhaps let the next backups delete older ones of {}", guests);
+    } else {
+      BackupRetention.review(change, review);
+    }
+  }
+
+  private static void targets(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    SortedMap<String, String> after = change.after();
+    Inventory inventory = facts.inventory();
+    if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
+      review.block(
+          "it would not back up any existing guest, and Proxmox rejects such jobs; set all,"
+              + " pool or vmid, or set a guest's backup_job to this job");
+    }
+    if (change.written().get("storage") instanceof Setting.Value(String id)
+        && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {
+      Storage storage = inventory.storage(id);
+      if (storage == null || !storage.content().contains("backup")) {
+        review.block(
+            storage == null
+                ? "there is no storage " + id
+                : "storage " + id + " doesn't allow the content type backup");
+      }
+    }
+    if (change.written().get("pool") instanceof Setting.Value(String id)
+        && ClusterCollections.POOLS.toSee(id).holds(inventory.rights())
+        && !inventory.cluster().pools().contains(id)) {
+      review.block("there is no pool " + id);
+    }
+    if (change.before().containsKey("dumpdir")) {
+      review.block(
+          "only root@pam may change a job that has a dumpdir; change it as root on a node");
+    }
+    if (change.written().get("node") instanceof Setting.Value(String node)
+        && inventory.node(node) == null) {
+      review.block("there is no node " + node);
+    }
+  }
+
+  /**
+   * From {@code assert_param_permission_update} and its callers in pve-manager, PVE/API2/Backup.pm.
+   */
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    if (change.removes()) {
+      return List.of();
+    }
+    List<RequiredPrivileges> needs = new ArrayList<>();
+    (change.action() == ChangeAction.CREATE
+            ? Stream.of(change.after())
+            : Stream.of(change.before(), change.after()))
+        .map(job -> job.getOrDefault("storage", "local"))
+        .distinct()
+        .forEach(id ->
+            needs.add(
+                RequiredPrivileges.on(
+                    "/storage/" + id, "let a backup job use it", "Datastore.Allocate")));
+    if (change.written().get("pool") instanceof Setting.Value(String pool)) {
+      needs.add(RequiredPrivileges.on("/pool/" + pool, "back up its guests", "VM.Backup"));
+    }
+    String fleecing =
+        CollectionField.parts(Setting.values(change.written()).getOrDefault("fleecing", ""))
+            .get("storage");
+    if (fleecing != null) {
+      needs.add(
+          RequiredPrivileges.on(
+              "/storage/" + fleecing, "use it for fleecing", "Datastore.AllocateSpace"));
+    }
+    return needs;
+  }
+
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    var skipped = new TreeSet<String>();
+    for (String field : List.of("vmid", "exclude")) {
+      SortedSet<String> listed = CollectionField.words(declared.value(field));
+      listed.removeAll(CollectionField.words(change.after().get(field)));
+      skipped.addAll(listed);
+    }
+    return skipped.isEmpty() || change.removes()
+        ? List.of()
+        : List.of(
+            "there is no guest "
+                + String.join(", ", skipped)
+                + "; the job only names a VMID once its guest exists");
+  }
+
+  @Override
+  public Set<String> alternatives() {
+    return Set.of("all", "exclude", "pool", "vmid");
+  }
+}

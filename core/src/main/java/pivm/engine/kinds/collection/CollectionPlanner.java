@@ -1,0 +1,360 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ManualChanges;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Step;
+
+/**
+ * Compares the declared objects of a collection with the objects in the cluster.
+ *
+ * @param guests the guests whose entries may name objects
+ * @param seen the state of the collection
+ * @param fields the fields that may be changed
+ */
+public record CollectionPlanner(
+    ClusterCollection row,
+    DesiredObjects declared,
+    DesiredState guests,
+    ObjectFacts seen,
+    RequestedFields fields)
+    implements KindPlanner {
+
+  @Override
+  public ObjectKind kind() {
+    return row.kind();
+  }
+
+  @Override
+  public int declares(DesiredState desired, Inventory inventory) {
+    return declared.objects().size();
+  }
+
+  @Override
+  public SortedSet<Integer> managed(DesiredState desired) {
+    return new TreeSet<>();
+  }
+
+  @Override
+  public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {
+    return PlanningNeeds.nothing();
+  }
+
+  /** Returns the differences that don't depend on other steps. */
+  public List<ObjectDifference> differences() {
+    return differences(seen);
+  }
+
+  private SortedMap<String, DesiredObject> wanted(ObjectFacts facts) {
+    return row.rules().complete(declared.objects(), guests, facts);
+  }
+
+  /** Returns the differences in the order of their steps: additions come before removals. */
+  private List<ObjectDifference> differences(ObjectFacts facts) {
+    List<ObjectDifference> found = new ArrayList<>();
+    for (DesiredObject object : wanted(facts).values()) {
+      ObjectDifference difference = difference(object, facts);
+      if (difference != null) {
+        found.add(difference);
+      }
+    }
+    if (declared.others() == DesiredGuest.Others.REMOVE) {
+      SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
+      others.keySet().removeIf(id -> !requested().mayRemove(id));
+      others.forEach((id, values) ->
+          found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
+    }
+    // A nested object has a longer id than its parent.
+    found.sort(
+        Comparator.comparing(ObjectDifference::action)
+            .thenComparingInt(row.rules()::rank)
+            .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
+            .thenComparing(one ->
+                one.action() == ChangeAction.CHANGE
+                    && !ObjectReview.of(row, one, facts).risks().isEmpty()));
+    return found;
+  }
+
+  private RequestedObjects requested() {
+    return new RequestedObjects(row, fields);
+  }
+
+  private @Nullable ObjectDifference difference(DesiredObject object, ObjectFacts facts) {
+    SortedMap<String, String> present = facts.objects().get(object.id());
+    DesiredObject entry = isHidden(object.id()) ? null : requested().entry(object, present);
+    return entry == null ? null : ObjectDifference.of(row, entry, present);
+  }
+
+  /** Notes the manual changes that a request for some fields keeps or overwrites. */
+  private void addManualChanges(List<Change> changes, ObjectFacts facts) {
+    for (DesiredObject object : wanted(facts).values()) {
+      if (fields.of(kind(), object.id()).isEmpty() || isHidden(object.id())) {
+        continue;
+      }
+      Subject subject = row.asSubject(object.id());
+      ObjectDifference planned = difference(object, facts);
+      ManualChanges manual =
+          requested().manualChanges(object, facts.objects().get(object.id()), planned);
+      changes.replaceAll(one -> one.about().equals(subject) ? manual.noteIn(one) : one);
+      Change report = planned == null ? manual.report(kind(), subject, null) : null;
+      if (report != null) {
+        changes.add(report);
+      }
+    }
+  }
+
+  /** Proxmox's list omits objects that the user isn't allowed to see. */
+  private boolean isHidden(String id) {
+    return !seen.objects().containsKey(id) && !row.toSee(id).holds(seen.inventory().rights());
+  }
+
+  private SortedMap<String, SortedMap<String, String>> undeclared(ObjectFacts facts) {
+    var others = new TreeMap<>(facts.objects());
+    others.keySet().removeAll(wanted(facts).keySet());
+    others.keySet().removeIf(row.rules()::isOwn);
+    return others;
+  }
+
+  @Override
+  public Inventory provide(Inventory inventory) {
+    Inventory then = inventory;
+    for (Step step : among(inventory, List.of()).steps()) {
+      if (step.operation() instanceof ObjectOperation write
+          && write.action() != ChangeAction.DESTROY) {
+        SortedMap<String, String> before = seen.objects().getOrDefault(write.id(), new TreeMap<>());
+        then =
+            row.rules()
+                .provide(
+                    new ObjectDifference(write.id(), write.action(), before, write.values()), then);
+      }
+    }
+    return then;
+  }
+
+  @Override
+  public boolean buildsOnOthers() {
+    return true;
+  }
+
+  @Override
+  public Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options) {
+    return among(inventory, List.of());
+  }
+
+  @Override
+  public Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
+    return among(inventory, others);
+  }
+
+  @Override
+  public boolean precedes(Step own, Step other) {
+    if (!(own.operation() instanceof ObjectOperation write)
+        || write.action() == ChangeAction.DESTROY) {
+      return false;
+    }
+    if (other.operation() instanceof ObjectOperation user) {
+      return ClusterCollections.get(user.kind().word()).references.entrySet().stream()
+          .anyMatch(one ->
+              one.getValue().equals(row)
+                  && Setting.of(write.id()).equals(user.values().get(one.getKey())));
+    }
+    return row.rules().isNeededBy(write.id(), other.operation());
+  }
+
+  /** Plans the collection, taking the steps of other kinds into account. */
+  public Fragment among(Inventory inventory, List<Step> others) {
+    var now = new ObjectFacts(inventory, seen.objects(), seen.answers(), seen.refusals(), others);
+    List<Change> changes = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
+    List<Obstacle> obstacles = new ArrayList<>();
+    ObjectFacts then = now;
+    for (ObjectDifference difference : differences(now)) {
+      ObjectReview review = ObjectReview.of(row, difference, then);
+      keepIds(difference, then, review);
+      if (!review.obstacles().isEmpty()) {
+        obstacles.add(
+            new Obstacle(row.asSubject(difference.id()), describeObstacle(difference, review)));
+        continue;
+      }
+      if (!review.equals(ObjectReview.of(row, difference, now))) {
+        // The review assumes that the earlier changes to this collection have been made.
+        steps.forEach(earlier -> review.after().add(earlier.id()));
+      }
+      steps.add(step(difference, review, inventory));
+      changes.add(change(difference));
+      then = then.after(difference);
+    }
+    if (!fields.hasAll(kind())) {
+      addManualChanges(changes, now);
+    }
+    row.rules()
+        .unmet(requestedGuests(), then)
+        .forEach(message -> obstacles.add(new Obstacle(row.asSubject(), message)));
+    if (declared.others() == DesiredGuest.Others.REPORT) {
+      undeclared(now)
+          .keySet()
+          .forEach(id ->
+              changes.add(
+                  new Change(
+                      kind(),
+                      row.asSubject(id),
+                      null,
+                      ChangeAction.REPORT,
+                      "undeclared",
+                      List.of(),
+                      List.of(
+                          "it is not in "
+                              + row.manifest()
+                              + "; to add it, run pivm import --all"))));
+    }
+    return new Fragment(
+        changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
+  }
+
+  /** Returns the guests whose requirements this plan has to meet. */
+  private DesiredState requestedGuests() {
+    return new DesiredState(
+        guests.guests().stream()
+            .filter(one -> {
+              FieldSelection job = fields.of(kind(), one.backupJob().id());
+              return job.has("vmid." + one.vmid())
+                  || row.rules().alternatives().stream().anyMatch(job::has);
+            })
+            .toList());
+  }
+
+  /** An entry would lose its object if Proxmox gave the object another id. */
+  private void keepIds(ObjectDifference difference, ObjectFacts facts, ObjectReview review) {
+    List<String> renamed =
+        row.rules().renamed(difference, facts).stream()
+            .filter(id ->
+                declared.others() == DesiredGuest.Others.REMOVE || wanted(facts).containsKey(id))
+            .toList();
+    if (!renamed.isEmpty()) {
+      review.block(
+          "Proxmox would give "
+              + row.subject(renamed.getFirst())
+              + " another id, because both are in the old file vzdump.cron; edit and save each of"
+              + " these jobs once in Proxmox, delete their entries, and run: pivm import "
+              + row.word());
+    }
+  }
+
+  private static String describeObstacle(ObjectDifference difference, ObjectReview review) {
+    return (difference.removes() ? "it is not removed: " : "")
+        + String.join("; ", review.obstacles());
+  }
+
+  private List<UnreadPart> unknown(ObjectFacts facts) {
+    List<UnreadPart> unknown = new ArrayList<>();
+    wanted(facts).keySet().stream()
+        .filter(this::isHidden)
+        .forEach(id -> unknown.add(unseen(row.asSubject(id), row.toSee(id))));
+    if (declared.others() != DesiredGuest.Others.IGNORE
+        && !row.toSee().holds(seen.inventory().rights())) {
+      unknown.add(unseen(Subject.plain("undeclared " + kind().noun() + "s"), row.toSee()));
+    }
+    return unknown;
+  }
+
+  private static UnreadPart unseen(Subject subject, RequiredPrivileges missing) {
+    return new UnreadPart(
+        subject,
+        "can't be read without "
+            + missing.privileges().getFirst()
+            + " on "
+            + missing.paths().getFirst());
+  }
+
+  private Step step(ObjectDifference difference, ObjectReview review, Inventory inventory) {
+    List<RequiredPrivileges> needs = new ArrayList<>(List.of(row.toChange(difference.id())));
+    needs.addAll(row.rules().privileges(difference));
+    var operation =
+        new ObjectOperation(
+            kind(),
+            difference.id(),
+            difference.action(),
+            difference.call(row),
+            difference.written(),
+            difference.basis(),
+            needs,
+            review.risks());
+    String node =
+        inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+    // Proxmox stores all objects of a collection in one file, so they share that file's digest.
+    return new Step(
+        row.word() + "/" + difference.id() + "/" + difference.action().word(),
+        review.after(),
+        operation,
+        node,
+        ChangeEffect.NONE,
+        0,
+        new TreeSet<>(List.of(row.word())));
+  }
+
+  private Change change(ObjectDifference difference) {
+    List<FieldChange> fields = new ArrayList<>();
+    for (CollectionField field : row.fields().values()) {
+      Setting setting = difference.written().get(field.name());
+      if (setting != null) {
+        String to =
+            switch (setting) {
+              case Setting.Value(String text) -> field.shown(text);
+              case Setting.Secret(SecretReference reference) -> "(" + reference.shown() + ")";
+              case Setting.Unset _ -> null;
+            };
+        fields.add(
+            new FieldChange(
+                field.name(),
+                field.shown(
+                    difference
+                        .before()
+                        .getOrDefault(
+                            field.name(),
+                            difference.action() == ChangeAction.CREATE ? "" : field.unset())),
+                to,
+                ChangeEffect.NONE,
+                ""));
+      }
+    }
+    DesiredObject entry = declared.objects().get(difference.id());
+    String reason =
+        !difference.removes()
+            ? (difference.action() == ChangeAction.CREATE ? "declared" : "drift")
+            : entry != null ? "absent" : "undeclared";
+    return new Change(
+        kind(),
+        row.asSubject(difference.id()),
+        null,
+        difference.action(),
+        reason,
+        fields,
+        entry == null ? List.of() : row.rules().omissions(entry, difference));
+  }
+}

@@ -1,0 +1,114 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.proxmox.ApiCall;
+
+/**
+ * Custom logic for a collection, covering anything that can't be expressed as data in the
+ * collection's table row. Free of side effects.
+ */
+public interface CollectionRules {
+
+  /**
+   * True for an object that PIVM uses itself. It is never declared, reported, imported or removed.
+   */
+  default boolean isOwn(String id) {
+    return false;
+  }
+
+  /** Returns the errors in an entry that validating each field on its own doesn't catch. */
+  default List<String> faults(DesiredObject entry) {
+    return List.of();
+  }
+
+  /**
+   * Returns the values that Proxmox would refuse or drop, given the other fields. Each problem is
+   * worded to follow its field's name.
+   */
+  default Map<String, String> problems(String id, Map<String, String> values) {
+    return Map.of();
+  }
+
+  /** Returns the values that an object has without being given them, and that can't be changed. */
+  default Map<String, String> implied(String id, Map<String, String> values) {
+    return Map.of();
+  }
+
+  /** Returns the other objects whose ids Proxmox changes when it makes this change. */
+  default List<String> renamed(ObjectDifference change, ObjectFacts facts) {
+    return List.of();
+  }
+
+  /** Orders the changes that have the same action: those with a lower rank come first. */
+  default int rank(ObjectDifference change) {
+    return 0;
+  }
+
+  /**
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values
+   * that are already declared in guest entries.
+   */
+  default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
+
+  /**
+   * Checks that the objects will meet the requirements of a guest's entry once the plan is applied,
+   * and returns a message for each unmet requirement.
+   */
+  default List<String> unmet(DesiredState guests, ObjectFacts then) {
+    return List.of();
+  }
+
+  /** Returns the entries, combined with settings declared elsewhere, such as in guest entries. */
+  default SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return declared;
+  }
+
+  /** Returns the fields that exclude each other, so that setting one of them changes the others. */
+  default Set<String> alternatives() {
+    return Set.of();
+  }
+
+  /** Returns the API calls whose responses are needed by {@link #review}. */
+  default List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
+    return List.of();
+  }
+
+  /** Checks a change, once during planning and again right before the change is made. */
+  default void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {}
+
+  /** Returns the privileges that a change needs in addition to those in the collection's row. */
+  default List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return List.of();
+  }
+
+  /**
+   * Returns the inventory as it will be after a change, so that PIVM can plan the guests that rely
+   * on the change.
+   */
+  default Inventory provide(ObjectDifference change, Inventory inventory) {
+    return inventory;
+  }
+
+  /** True if a step for a guest or an image needs the object. */
+  default boolean isNeededBy(String id, Operation operation) {
+    return false;
+  }
+
+  /** True if any guest's entry refers to the object. */
+  default boolean isNamed(String id, DesiredState guests) {
+    return false;
+  }
+
+  /** Returns the notes on a change that doesn't write everything that its entry declares. */
+  default List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    return List.of();
+  }
+}

@@ -1,0 +1,83 @@
+package pivm.engine.kinds.collection;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/** Protects pools that are in use, and lets guests join a pool created by the same plan. */
+final class PoolRules implements CollectionRules {
+
+  @Override
+  public boolean isOwn(String id) {
+    return id.startsWith(Cluster.LOCK_POOLS) || id.startsWith(Cluster.MAINTENANCE_POOL);
+  }
+
+  @Override
+  public List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
+    return change.removes() ? List.of(members(change)) : List.of();
+  }
+
+  /** This call lists all members, including those that the user isn't allowed to see. */
+  private static ApiCall members(ObjectDifference change) {
+    return ApiCall.get("/pools").with("poolid", change.id());
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    String id = change.id();
+    int slash = id.lastIndexOf('/');
+    if (change.action() == ChangeAction.CREATE
+        && slash > 0
+        && !facts.objects().containsKey(id.substring(0, slash))) {
+      review.block("the parent pool " + id.substring(0, slash) + " doesn't exist; declare it too");
+    }
+    if (!change.removes()) {
+      return;
+    }
+    var inside = new LinkedHashSet<String>();
+    facts.objects().keySet().stream()
+        .filter(other -> other.startsWith(id + "/"))
+        .forEach(other -> inside.add("pool " + other));
+    for (Json.Obj pool : facts.answer(members(change), "its members", review).objects()) {
+      for (Json.Obj member : pool.get("members").objects()) {
+        long vmid = member.integer("vmid", 0);
+        List<String> leaving =
+            facts.steps(one ->
+                one.vmid() == vmid
+                    && (one instanceof Operation.SetPool || one instanceof Operation.Destroy));
+        review.after().addAll(leaving);
+        if (leaving.isEmpty()) {
+          inside.add(vmid == 0 ? "storage " + member.text("storage", "") : "guest " + vmid);
+        }
+      }
+    }
+    if (!inside.isEmpty()) {
+      review.block(
+          "it contains "
+              + inside.getFirst()
+              + (inside.size() == 1 ? "" : " and " + (inside.size() - 1) + " more"));
+    }
+    review.risk("delete the {} on it", "permissions");
+  }
+
+  @Override
+  public Inventory provide(ObjectDifference change, Inventory inventory) {
+    return inventory.withCluster(inventory.cluster().withPool(change.id()));
+  }
+
+  @Override
+  public boolean isNeededBy(String id, Operation operation) {
+    return switch (operation) {
+      case Operation.Create create -> Setting.of(id).equals(create.parameters().get("pool"));
+      case Operation.Clone clone -> id.equals(clone.pool());
+      case Operation.SetPool move -> id.equals(move.pool());
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,240 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ManualChanges;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.json.Json;
+
+/** Cuts the entries of a collection down to the {@link RequestedFields}. */
+public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
+
+  private static final String ABSENT = "absent";
+
+  /** Stands for the objects that the manifest doesn't declare. */
+  private static final String UNDECLARED = " undeclared";
+
+  /** Returns the fields in which two manifests of a collection differ. */
+  public static RequestedFields between(
+      ClusterCollection row, DesiredObjects before, DesiredObjects after) {
+    var objects = new RequestedObjects(row, RequestedFields.ALL);
+    boolean removes = after.others() == DesiredGuest.Others.REMOVE;
+    return RequestedFields.between(
+        row.kind(),
+        objects.values(before),
+        objects.values(after),
+        (id, added) ->
+            added || (removes && !id.equals(UNDECLARED))
+                ? FieldSelection.ALL
+                : FieldSelection.NONE);
+  }
+
+  private Map<String, Map<String, String>> values(DesiredObjects manifest) {
+    var all = new HashMap<String, Map<String, String>>();
+    manifest.objects().forEach((id, entry) -> all.put(id, declared(entry)));
+    if (manifest.others() == DesiredGuest.Others.REMOVE) {
+      all.put(UNDECLARED, Map.of());
+    }
+    return all;
+  }
+
+  private Map<String, String> declared(DesiredObject entry) {
+    var values = new HashMap<String, String>();
+    values.put(ABSENT, Boolean.toString(entry.absent()));
+    entry
+        .settings()
+        .forEach((name, setting) -> {
+          switch (setting) {
+            case Setting.Value(String text) -> put(values, name, text);
+            case Setting.Unset _ -> put(values, name, row.field(name).unset());
+            case Setting.Secret(var reference) -> values.put(name, reference.toString());
+          }
+        });
+    return values;
+  }
+
+  private Map<String, String> actual(DesiredObject entry, Map<String, String> seen) {
+    var values = new HashMap<String, String>();
+    entry.settings().keySet().stream()
+        .filter(name -> !(entry.settings().get(name) instanceof Setting.Secret))
+        .forEach(name -> put(values, name, seen.getOrDefault(name, row.field(name).unset())));
+    return values;
+  }
+
+  private void put(Map<String, String> values, String name, String text) {
+    SortedMap<String, String> parts = parts(name, text);
+    values.put(name, parts.isEmpty() ? text : FieldSelection.SET);
+    parts.forEach((part, piece) -> values.put(name + "." + part, piece));
+  }
+
+  /** Returns the pieces of a set or a property string by their names; empty for other values. */
+  private SortedMap<String, String> parts(String name, String text) {
+    var parts = new TreeMap<String, String>();
+    CollectionField.Form form = row.field(name).form();
+    if (form == CollectionField.Form.SET) {
+      CollectionField.words(text).forEach(word -> parts.put(word, word));
+    } else if (form == CollectionField.Form.PARTS) {
+      CollectionField.parts(text).forEach((part, value) -> parts.put(part, part + "=" + value));
+    }
+    return parts;
+  }
+
+  /** True if an object that the manifest doesn't declare may be removed. */
+  boolean mayRemove(String id) {
+    return fields.of(row.kind(), id).isAll() || fields.of(row.kind(), UNDECLARED).isAll();
+  }
+
+  private FieldSelection requested(DesiredObject entry, Map<String, String> seen) {
+    FieldSelection requested =
+        fields.of(row.kind(), entry.id()).withoutWithdrawn(declared(entry), actual(entry, seen));
+    Set<String> together = row.rules().alternatives();
+    return together.stream().anyMatch(requested::has)
+        ? requested.and(FieldSelection.of(together))
+        : requested;
+  }
+
+  /**
+   * Returns the entry to compare.
+   *
+   * @param seen null if the object doesn't exist
+   * @return null if the object is left alone
+   */
+  @Nullable DesiredObject entry(DesiredObject full, @Nullable SortedMap<String, String> seen) {
+    FieldSelection asked = fields.of(row.kind(), full.id());
+    if (asked.isAll() || (asked.has(ABSENT) && (full.absent() || asked.was(ABSENT, "true")))) {
+      return full;
+    }
+    if (seen == null || full.absent()) {
+      return asked.has(ABSENT) ? full : null;
+    }
+    FieldSelection requested = requested(full, seen);
+    var settings = new TreeMap<String, Setting>();
+    full.settings()
+        .forEach((name, setting) ->
+            settings.compute(
+                name,
+                (_, _) ->
+                    requested.has(name) || isSentAlong(name, setting)
+                        ? setting
+                        : partly(name, setting, requested.parts(name), seen)));
+    return new DesiredObject(full.place(), full.id(), false, settings);
+  }
+
+  /** True for a secret that is only sent together with other fields. */
+  private static boolean isSentAlong(String name, Setting setting) {
+    return setting instanceof Setting.Secret && ShownSecret.of(name) == null;
+  }
+
+  private @Nullable Setting partly(
+      String name, Setting setting, Set<String> requested, Map<String, String> seen) {
+    SortedMap<String, String> declared =
+        parts(name, setting instanceof Setting.Value(String text) ? text : "");
+    SortedMap<String, String> mixed = parts(name, seen.getOrDefault(name, ""));
+    // An empty list means "all" for nodes, and another way of selecting for a job's guests.
+    boolean cleared = mixed.isEmpty() && !requested.containsAll(declared.keySet());
+    if (requested.isEmpty() || cleared) {
+      return null;
+    }
+    mixed.keySet().removeAll(requested);
+    declared.keySet().retainAll(requested);
+    mixed.putAll(declared);
+    CollectionField field = row.field(name);
+    String text = field.normal(Json.of(String.join(",", mixed.values())));
+    return text.isEmpty() || field.problem(text) != null ? setting : Setting.of(text);
+  }
+
+  /**
+   * Returns the manual changes that the plan keeps or overwrites.
+   *
+   * @param planned the difference from the {@link #entry}; null if there is none
+   */
+  ManualChanges manualChanges(
+      DesiredObject full,
+      @Nullable SortedMap<String, String> seen,
+      @Nullable ObjectDifference planned) {
+    List<FieldChange> kept = new ArrayList<>();
+    if (fields.of(row.kind(), full.id()).isAll()) {
+      return new ManualChanges(kept, List.of());
+    }
+    if (seen == null || full.absent()) {
+      if (planned == null && (seen == null) != full.absent()) {
+        kept.add(
+            ManualChanges.kept(
+                "state", seen == null ? ABSENT : "present", seen == null ? "present" : ABSENT));
+      }
+      return new ManualChanges(kept, List.of());
+    }
+    Map<String, String> after = planned == null ? seen : planned.after();
+    full.settings()
+        .forEach((name, setting) -> {
+          CollectionField field = row.field(name);
+          boolean unset = planned != null && planned.written().get(name) instanceof Setting.Unset;
+          if (!unset && !ObjectDifference.isMet(field, setting, after)) {
+            kept.add(
+                ManualChanges.kept(
+                    name,
+                    field.shown(after.getOrDefault(name, field.unset())),
+                    field.shown(Objects.requireNonNullElse(full.value(name), ""))));
+          }
+        });
+    return new ManualChanges(
+        kept,
+        requested(full, seen).manual(declared(full), actual(full, seen)).stream()
+            .filter(path -> planned != null && planned.changes(FieldSelection.key(path)))
+            .toList());
+  }
+
+  /** Returns the requested fields that the changes of a plan have yet to set. */
+  public RequestedFields open(Plan plan) {
+    List<Subject> stuck =
+        plan.obstacles().stream().map(Obstacle::about).filter(this::isOurs).toList();
+    if (!stuck.isEmpty() && fields.hasAll(row.kind())) {
+      return fields.ofKind(row.kind());
+    }
+    var open = new TreeMap<>(fields.objects(row.kind()));
+    // An obstacle that doesn't name one object may concern any of them.
+    open.keySet()
+        .removeIf(id ->
+            stuck.stream()
+                .noneMatch(subject ->
+                    id.equals(UNDECLARED)
+                        || subject.address().id().isEmpty()
+                        || subject.address().id().equals(id)));
+    for (Step step : plan.steps()) {
+      if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
+        SortedSet<String> keys = new TreeSet<>(write.values().keySet());
+        open.put(
+            write.id(),
+            write.action() == ChangeAction.CHANGE
+                ? fields.of(row.kind(), write.id()).within(keys)
+                : fields.of(row.kind(), write.id()).isEmpty()
+                    ? FieldSelection.ALL
+                    : fields.of(row.kind(), write.id()));
+      }
+    }
+    return RequestedFields.of(row.kind(), open);
+  }
+
+  private boolean isOurs(Subject subject) {
+    return row.contains(subject.address());
+  }
+}

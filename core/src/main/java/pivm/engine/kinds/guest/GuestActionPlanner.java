@@ -1,0 +1,336 @@
+package pivm.engine.kinds.guest;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.change.FirstSetup;
+import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.EffectRules;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.proxmox.GuestType;
+
+/**
+ * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}).
+ * These plans go through the same safety rails and executor as any other plan.
+ */
+public sealed interface GuestActionPlanner {
+  /** The default time that a guest is given to shut down. */
+  int SHUTDOWN_SECONDS = 180;
+
+  record Start() implements GuestActionPlanner {}
+
+  /**
+   * @param timeoutSeconds the step fails after this time
+   */
+  record Shutdown(int timeoutSeconds) implements GuestActionPlanner {}
+
+  /** Stops the guest immediately, like pulling the power plug. */
+  record Stop() implements GuestActionPlanner {}
+
+  record Reboot(int timeoutSeconds) implements GuestActionPlanner {}
+
+  record Snapshot(String name, String description) implements GuestActionPlanner {}
+
+  record DeleteSnapshot(String name) implements GuestActionPlanner {}
+
+  /** Rolls back to a snapshot. A guest that was running is started again. */
+  record Rollback(String name) implements GuestActionPlanner {
+
+    /**
+     * @param unlisted later ZFS snapshots that Proxmox doesn't list
+     */
+    public Plan plan(ObservedGuest guest, Inventory inventory, List<String> unlisted) {
+      return unlisted.isEmpty()
+          ? plan(guest, inventory)
+          : withoutSteps(
+              List.of(new RollbackSteps(guest, name, inventory).refusal(unlisted)), inventory);
+    }
+  }
+
+  /**
+   * Sends a secret again. PIVM can't detect a changed secret, because Proxmox never returns its
+   * value.
+   *
+   * @param key the VM's config key
+   */
+  record SendSecret(String key, Setting.Secret secret) implements GuestActionPlanner {}
+
+  record Destroy() implements GuestActionPlanner {}
+
+  record Migrate(String target) implements GuestActionPlanner {}
+
+  /** Moves a disk to another storage. */
+  record MoveDisk(String disk, String storage) implements GuestActionPlanner {
+    DiskMove of(ObservedGuest guest) {
+      return new DiskMove(guest, disk, storage);
+    }
+  }
+
+  /** Runs a guest's setup, even if it has run before. */
+  record SetUp(GuestSetup setup) implements GuestActionPlanner {}
+
+  /**
+   * Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40 characters).
+   */
+  static boolean isSnapshotName(String name) {
+    return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
+  }
+
+  /** Returns the power state that the guest is switched to; null if it keeps its state. */
+  default DesiredGuest.@Nullable Power power() {
+    return switch (this) {
+      case Start _ -> DesiredGuest.Power.RUNNING;
+      case Shutdown _, Stop _ -> DesiredGuest.Power.STOPPED;
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns a message if the guest is already in the requested state, or null if there is something
+   * to do.
+   */
+  default @Nullable String settled(ObservedGuest guest) {
+    boolean still = guest.power() == PowerState.STOPPED;
+    return switch (this) {
+      case Start() when guest.running() -> guest.subject() + " is already running";
+      case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
+      case Migrate(String target) when guest.node().equals(target) ->
+          guest.subject() + " is already on " + target;
+      case MoveDisk move when move.of(guest).isDone() ->
+          move.disk() + " of " + guest.subject() + " is already on " + move.storage();
+      default -> null;
+    };
+  }
+
+  /** Plans the action for this guest; the plan is empty if there is nothing to do. */
+  default Plan plan(ObservedGuest guest, Inventory inventory) {
+    Obstacle problem = GuestActionProblems.of(this, guest, inventory);
+    if (problem != null || settled(guest) != null) {
+      List<Obstacle> obstacles = problem == null ? List.of() : List.of(problem);
+      return withoutSteps(obstacles, inventory);
+    }
+    return doing(guest, inventory);
+  }
+
+  private static Plan withoutSteps(List<Obstacle> obstacles, Inventory inventory) {
+    return Planner.assemble(
+        List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+  }
+
+  private Plan doing(ObservedGuest guest, Inventory inventory) {
+    var chain = new StepChain(guest.vmid(), guest.node());
+    List<FieldChange> fields = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
+    ChangeAction action = steps(guest, inventory, chain, fields, notes);
+    List<PendingChange> pending = pending(guest);
+    if (this instanceof Rollback && !pending.isEmpty()) {
+      notes.add(
+          "pending changes in Proxmox are dropped: "
+              + String.join(", ", pending.stream().map(PendingChange::key).toList()));
+    } else {
+      ChangeEffect effect = pendingEffect(guest);
+      pending.forEach(one -> fields.addAll(effect == null ? List.of() : one.fields(effect)));
+    }
+    var change =
+        new Change(
+                ObjectKind.GUESTS,
+                guest.asSubject(),
+                guest.node(),
+                action,
+                "asked",
+                fields,
+                notes,
+                this instanceof MoveDisk ? prominent(notes) : List.of())
+            .withMomentary(
+                this instanceof Destroy ? GuestRemoval.replicas(guest, inventory) : null);
+    var basis = new TreeMap<Integer, PlanBasis>();
+    basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
+    return Planner.assemble(
+        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
+  }
+
+  private static List<MarkedNote> prominent(List<String> notes) {
+    return notes.stream()
+        .map(note -> new MarkedNote(note, note, Set.of(MarkedNote.Mark.PROMINENT)))
+        .toList();
+  }
+
+  private static List<PendingChange> pending(ObservedGuest guest) {
+    return guest.config() == null ? List.of() : PendingChange.of(guest.config());
+  }
+
+  /**
+   * Returns the effect of the guest's pending changes if this action applies them; null if it
+   * doesn't.
+   */
+  private @Nullable ChangeEffect pendingEffect(ObservedGuest guest) {
+    boolean vm = guest.type() == GuestType.QEMU;
+    return switch (this) {
+      case Reboot _ -> ChangeEffect.RESTART;
+      case Start _ -> ChangeEffect.NONE;
+      case Shutdown _, Stop _ -> vm ? ChangeEffect.LIVE : ChangeEffect.PENDING;
+      case MoveDisk move -> move.of(guest).restarts() ? ChangeEffect.RESTART : null;
+      case Migrate _ -> vm || !guest.running() ? null : ChangeEffect.RESTART;
+      default -> null;
+    };
+  }
+
+  private ChangeAction steps(
+      ObservedGuest guest,
+      Inventory inventory,
+      StepChain chain,
+      List<FieldChange> fields,
+      List<String> notes) {
+    GuestType type = guest.type();
+    int vmid = guest.vmid();
+    long memory = guest.maxMemory();
+    return switch (this) {
+      case Start() -> {
+        start(guest, chain);
+        fields.add(power("stopped", "running"));
+        yield ChangeAction.START;
+      }
+      case Shutdown(int timeout) -> {
+        var operation = new Operation.Shutdown(type, vmid, timeout);
+        chain.add("shutdown", operation, ChangeEffect.LIVE, -memory, Set.of());
+        fields.add(power("running", "stopped"));
+        yield ChangeAction.STOP;
+      }
+      case Stop() -> {
+        chain.add("stop", new Operation.Stop(type, vmid), ChangeEffect.LIVE, -memory, Set.of());
+        fields.add(power("running", "stopped"));
+        yield ChangeAction.STOP;
+      }
+      case Reboot(int timeout) -> {
+        chain.add("reboot", new Operation.Reboot(type, vmid, timeout), ChangeEffect.RESTART);
+        fields.add(
+            new FieldChange("power", "running", "running", ChangeEffect.RESTART, "rebooted"));
+        yield ChangeAction.RESTART;
+      }
+      case Snapshot(String name, String description) -> {
+        chain.add(
+            "snapshot",
+            new Operation.TakeSnapshot(type, vmid, name, description),
+            SnapshotAbility.effect(guest, guest.running(), inventory));
+        fields.add(new FieldChange("snapshot", null, name, ChangeEffect.NONE, ""));
+        yield ChangeAction.CHANGE;
+      }
+      case DeleteSnapshot(String name) -> {
+        chain.add(
+            "delete-snapshot",
+            new Operation.DeleteSnapshot(type, vmid, name, false),
+            SnapshotAbility.effect(guest, guest.running(), inventory));
+        fields.add(new FieldChange("snapshot", name, null, ChangeEffect.NONE, "cannot be undone"));
+        yield ChangeAction.CHANGE;
+      }
+      case Rollback(String name) -> {
+        new RollbackSteps(guest, name, inventory).add(chain, fields, notes);
+        yield ChangeAction.CHANGE;
+      }
+      case SendSecret(String key, Setting.Secret secret) -> {
+        sendSecret(guest, chain, key, secret, fields);
+        yield ChangeAction.CHANGE;
+      }
+      case Destroy() -> {
+        if (guest.running()) {
+          var operation = new Operation.Shutdown(type, vmid, SHUTDOWN_SECONDS);
+          chain.add("shutdown", operation, ChangeEffect.LIVE, -memory, Set.of());
+        }
+        chain.add("destroy", new Operation.Destroy(type, vmid), ChangeEffect.NONE);
+        fields.addAll(GuestRemoval.disks(guest));
+
+        yield ChangeAction.DESTROY;
+      }
+      case SetUp(GuestSetup setup) -> {
+        chain.add("setup", SetupOperation.of(type, vmid, setup, true), ChangeEffect.LIVE);
+        fields.addAll(FirstSetup.shown(setup));
+        yield ChangeAction.CHANGE;
+      }
+      case MoveDisk move -> {
+        move.of(guest).add(inventory, chain, fields, notes);
+        yield ChangeAction.CHANGE;
+      }
+      case Migrate(String target) -> {
+        boolean restarts = guest.running() && !EffectRules.movesLive(type);
+        ChangeEffect effect =
+            !guest.running()
+                ? ChangeEffect.NONE
+                : restarts ? ChangeEffect.RESTART : ChangeEffect.LIVE;
+        chain.add(
+            "migrate",
+            new Operation.Migrate(type, vmid, target, guest.running()),
+            effect,
+            guest.running() ? memory : 0,
+            Set.of());
+        fields.add(new FieldChange("node", guest.node(), target, effect, ""));
+        yield ChangeAction.MIGRATE;
+      }
+    };
+  }
+
+  /**
+   * A running VM reads the secret from its cloud-init drive at the next boot, so the drive is
+   * regenerated. For a stopped VM, Proxmox regenerates it when the VM starts.
+   */
+  private static void sendSecret(
+      ObservedGuest guest,
+      StepChain chain,
+      String key,
+      Setting.Secret secret,
+      List<FieldChange> fields) {
+    GuestType type = guest.type();
+    ChangeEffect effect = guest.running() ? ChangeEffect.LIVE : ChangeEffect.NONE;
+    var set = new TreeMap<String, Setting>(Map.of(key, secret));
+    chain.add(
+        "configure", new Operation.Configure(type, guest.vmid(), set, new TreeSet<>()), effect);
+    if (guest.running() && guest.config() != null && CloudInitDrive.present(guest.config())) {
+      chain.add(
+          "cloud-init", new Operation.RegenerateCloudInit(type, guest.vmid()), ChangeEffect.NONE);
+    }
+    fields.add(
+        new FieldChange(
+            key,
+            null,
+            "(secret " + secret.reference().shown() + ")",
+            effect,
+            "the guest reads it from its cloud-init drive at its next boot"));
+  }
+
+  private static void start(ObservedGuest guest, StepChain chain) {
+    chain.add(
+        "start",
+        new Operation.Start(guest.type(), guest.vmid()),
+        ChangeEffect.NONE,
+        guest.maxMemory(),
+        Set.of());
+  }
+
+  private static FieldChange power(String from, String to) {
+    return new FieldChange("power", from, to, ChangeEffect.LIVE, "");
+  }
+}

@@ -1,0 +1,224 @@
+package pivm.engine.kinds.guest;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReplicationRun;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.WayBack;
+
+/**
+ * Plans a rollback to a snapshot.
+ *
+ * <p>ZFS only rolls back to its latest snapshot, and may hold snapshots that Proxmox doesn't list.
+ * So if later safety snapshots are in the way, the guest is rolled back to each of them before that
+ * snapshot is deleted: if ZFS refuses, the snapshot is still there.
+ */
+final class RollbackSteps {
+
+  /** The guest's data is about to be discarded, so a long wait for its shutdown gains nothing. */
+  private static final int SHUTDOWN_SECONDS = 60;
+
+  private final ObservedGuest guest;
+  private final Inventory inventory;
+  private final String name;
+
+  /** Null if the guest's snapshots weren't read, or don't include this one. */
+  private final @Nullable WayBack way;
+
+  RollbackSteps(ObservedGuest guest, String name, Inventory inventory) {
+    this.guest = guest;
+    this.inventory = inventory;
+    this.name = name;
+    Snapshot target =
+        SnapshotTree.named(name, Objects.requireNonNullElse(guest.snapshots(), List.of()));
+    this.way = target == null ? null : WayBack.to(target, guest, inventory);
+  }
+
+  /** Returns why the rollback would be refused; null if no reason is known. */
+  @Nullable Obstacle obstacle() {
+    if (way == null) {
+      return null;
+    }
+    if (!way.works()) {
+      return refusal(
+          String.join("; ", way.obstacles()),
+          way.inTheWay().stream().filter(one -> !OwnSnapshot.is(one)).findFirst().orElse(null));
+    }
+    for (Snapshot later : way.inTheWay()) {
+      if (way.onZfs() && later.complete() && !passesThrough(later)) {
+        return refusal(
+            "the later snapshot "
+                + later.name()
+                + " is in the way, and has other disks, so PIVM can't test"
+                + " whether deleting it is enough (zfs list -t snapshot shows all that is in the way)",
+            later);
+      }
+    }
+    return null;
+  }
+
+  /** The refusal because of later ZFS snapshots that Proxmox doesn't list. */
+  Obstacle refusal(List<String> unlisted) {
+    Obstacle listed = obstacle();
+    int more = unlisted.size() - 1;
+    return listed != null
+        ? listed
+        : new Obstacle(
+            guest.asSubject(),
+            "it can't be rolled back to "
+                + name
+                + ": ZFS can only roll back to the latest snapshot, and another tool took "
+                + unlisted.getLast()
+                + (more == 0 ? "" : " and " + more + " more")
+                + " later",
+            Advice.of(
+                "on "
+                    + guest.node()
+                    + ", see zfs list -t snapshot, and remove what you no longer need with zfs destroy"));
+  }
+
+  private Obstacle refusal(String reason, @Nullable Snapshot inTheWay) {
+    Advice advice =
+        inTheWay == null
+            ? Advice.NONE
+            : Advice.command(
+                "if you no longer need " + inTheWay.name() + ", delete it first",
+                "pivm snapshot " + guest.vmid() + " " + inTheWay.name() + " --delete");
+    String others = RollbackNotes.otherWays(guest, name, inventory);
+    return new Obstacle(
+        guest.asSubject(),
+        "it can't be rolled back to "
+            + name
+            + ": "
+            + reason
+            + (others == null ? "" : "; " + others),
+        advice);
+  }
+
+  /**
+   * True if a rollback to this later snapshot only discards data that is to be discarded anyway.
+   */
+  private boolean passesThrough(Snapshot later) {
+    return way != null
+        && way.onZfs()
+        && later.complete()
+        && WayBack.volumes(way.snapshot(), guest).containsAll(WayBack.volumes(later, guest));
+  }
+
+  /** Adds the steps, and the fields and notes that describe them. */
+  void add(StepChain chain, List<FieldChange> fields, List<String> notes) {
+    List<Snapshot> inTheWay = way == null ? List.of() : way.inTheWay();
+    boolean inStages = inTheWay.stream().anyMatch(this::passesThrough);
+    boolean running = guest.running();
+    // Proxmox stops and locks the guest without telling HA, which would try to start it until it
+    // gives up (pve-ha-manager, src/PVE/HA/LRM.pm).
+    boolean byHa = running && guest.byHa();
+    if (byHa) {
+      var shutdown = new Operation.Shutdown(guest.type(), guest.vmid(), SHUTDOWN_SECONDS);
+      chain.add("shutdown", shutdown, ChangeEffect.RESTART, -guest.maxMemory(), Set.of());
+      running = false;
+    }
+    List<ReplicationJob> jobs = inventory.cluster().replicationOf(guest.vmid());
+    for (Snapshot later : inTheWay) {
+      if (passesThrough(later)) {
+        rollBack("step-back", later.name(), running, chain);
+        running = false;
+      }
+      // Replication needs a snapshot in common with the replica; the older one takes that role.
+      boolean force = !later.complete() || !jobs.isEmpty();
+      chain.add(
+          "snapshot-remove",
+          new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force),
+          ChangeEffect.NONE);
+      fields.add(
+          new FieldChange(
+              "snapshot",
+              later.name(),
+              null,
+              ChangeEffect.NONE,
+              "this newer snapshot, which PIVM took, would prevent the rollback"));
+    }
+    String rollback = rollBack("rollback", name, running, chain);
+    ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
+    fields.add(
+        new FieldChange(
+            "state", "now", "snapshot " + name, effect, "all changes since then are lost"));
+    if (way != null) {
+      notes.addAll(RollbackNotes.of(way, guest, inventory));
+    }
+    if (inStages) {
+      notes.add(
+          "the rollback goes one snapshot at a time, and deletes each only after ZFS has rolled back to it;"
+              + " if a snapshot of another tool is in the way, the guest stays at the last state reached");
+    }
+    // A guest that was stopped along the way is also started if the rollback is then refused.
+    int stage = byHa || inStages ? 1 : 0;
+    StartCheck startable =
+        way == null
+            ? null
+            : StartCheck.arriving(
+                inventory, guest, WayBack.needs(way.snapshot(), guest), guest.node());
+    if (guest.running() && startable != null && startable.answer() == StartCheck.Answer.NO) {
+      startable
+          .with(StartCheck.Answer.NO)
+          .forEach(one ->
+              notes.add(
+                  "it stays stopped, because " + one.reason() + "; to start it, " + one.remedy()));
+    } else if (guest.running()) {
+      var start = new Operation.Start(guest.type(), guest.vmid());
+      chain.add("start", start, ChangeEffect.NONE, guest.maxMemory(), Set.of());
+      notes.add("it is stopped for the rollback, and started again");
+      if (stage > 0) {
+        chain.changeLast(step -> step.withAfter(new TreeSet<>()).inStage(stage));
+      }
+    }
+    replicate(jobs, rollback, stage, chain, notes);
+  }
+
+  private String rollBack(String step, String snapshot, boolean running, StepChain chain) {
+    chain.add(
+        step,
+        new Operation.Rollback(guest.type(), guest.vmid(), snapshot),
+        running ? ChangeEffect.RESTART : ChangeEffect.NONE,
+        running ? -guest.maxMemory() : 0,
+        Set.of());
+    return chain.steps().getLast().id();
+  }
+
+  private void replicate(
+      List<ReplicationJob> jobs, String rollback, int stage, StepChain chain, List<String> notes) {
+    List<String> ids =
+        jobs.stream().filter(ReplicationJob::enabled).map(ReplicationJob::id).toList();
+    if (ids.isEmpty()) {
+      return;
+    }
+    var run = new ReplicationRun(guest.type(), guest.vmid(), ids);
+    if (!inventory.rights().has("/vms/" + guest.vmid(), ReplicationRun.PRIVILEGE)) {
+      notes.add(
+          "its replica keeps the discarded data until the next replication, which PIVM can't start without "
+              + ReplicationRun.PRIVILEGE
+              + "; to start it, run on "
+              + guest.node()
+              + ": "
+              + String.join("; ", run.commands(guest.node())));
+      return;
+    }
+    chain.add("replicate", run, ChangeEffect.NONE);
+    chain.changeLast(step -> step.withAfter(new TreeSet<>(Set.of(rollback))).inStage(stage));
+  }
+}

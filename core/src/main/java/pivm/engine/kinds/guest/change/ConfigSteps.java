@@ -1,0 +1,235 @@
+package pivm.engine.kinds.guest.change;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.BootOrder;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.schema.ApplyRule;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/** Plans the steps that bring an existing guest's config in line with its entry. */
+final class ConfigSteps {
+  private final DesiredGuest desired;
+  private final GuestConfig config;
+  private final Inventory inventory;
+  private final StepChain chain;
+  private final List<String> notes;
+
+  /** True if the guest is running when the steps are applied. */
+  private boolean running;
+
+  ConfigSteps(
+      DesiredGuest desired,
+      GuestConfig config,
+      Inventory inventory,
+      StepChain chain,
+      List<String> notes) {
+    this.desired = desired;
+    this.config = config;
+    this.inventory = inventory;
+    this.chain = chain;
+    this.notes = notes;
+  }
+
+  /**
+   * Cancels pending removals before the guest stops, since Proxmox would carry them out when it
+   * stops.
+   */
+  void keep(List<KeyDifference> differences) {
+    var retained = new TreeMap<String, Setting>();
+    for (KeyDifference difference : differences) {
+      if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
+        retained.put(key, Setting.of(text));
+      }
+    }
+    if (!retained.isEmpty()) {
+      send(retained, new TreeSet<>(), ChangeEffect.NONE, 0);
+    }
+  }
+
+  /**
+   * Adds the steps for all differences except {@link KeyDifference.Keep}.
+   *
+   * @param runs true if the guest will be running by then
+   * @param stopped true if the guest was stopped for changes that require it
+   */
+  void change(List<KeyDifference> differences, boolean runs, boolean stopped) {
+    running = runs;
+    grow(differences, true);
+    setAndDelete(differences);
+    grow(differences, false);
+    var storageLanes = new StorageLanes(inventory, chain.node());
+    for (KeyDifference difference : differences) {
+      switch (difference) {
+        case KeyDifference.Move move ->
+            move(move.key(), move.storage(), move.format(), move.effect(), storageLanes);
+        case KeyDifference.NeedsStop stop -> {
+          String target = stop.fields().getFirst().to();
+          if (stopped && target != null) {
+            move(stop.key(), target, null, ChangeEffect.NONE, storageLanes);
+          }
+        }
+        case KeyDifference.Purge purge ->
+            chain.add(
+                "delete-" + purge.key(),
+                new Operation.DeleteVolume(desired.type(), desired.vmid(), purge.key()),
+                ChangeEffect.NONE);
+        case KeyDifference.Grow _,
+            KeyDifference.Set _,
+            KeyDifference.Keep _,
+            KeyDifference.Options _,
+            KeyDifference.Delete _,
+            KeyDifference.Waiting _,
+            KeyDifference.Reported _,
+            KeyDifference.Impossible _ -> {}
+      }
+    }
+    optionsOfMoved(differences);
+    regenerateCloudInit(differences);
+  }
+
+  /**
+   * If a disk's options change as well, the disk is grown first, because the config value that sets
+   * the options also includes the disk's size.
+   */
+  private void grow(List<KeyDifference> differences, boolean withOptions) {
+    for (KeyDifference difference : differences) {
+      if (difference instanceof KeyDifference.Grow grow
+          && withOptions
+              == differences.stream()
+                  .anyMatch(other ->
+                      other instanceof KeyDifference.Set set && set.key().equals(grow.key()))) {
+        chain.add(
+            "grow-" + grow.key(),
+            new Operation.Resize(desired.type(), desired.vmid(), grow.key(), grow.bytes()),
+            running ? grow.effect() : ChangeEffect.NONE);
+      }
+    }
+  }
+
+  private void optionsOfMoved(List<KeyDifference> differences) {
+    for (KeyDifference difference : differences) {
+      if (difference
+          instanceof
+          KeyDifference.Options(String key, var options, var without, ChangeEffect effect, _)) {
+        chain.add(
+            "options-" + key,
+            new Operation.SetDiskOptions(desired.type(), desired.vmid(), key, options, without),
+            effect);
+      }
+    }
+  }
+
+  private void move(
+      String key,
+      String storage,
+      @Nullable String format,
+      ChangeEffect effect,
+      StorageLanes lanes) {
+    chain.add(
+        "move-" + key,
+        new Operation.MoveDisk(desired.type(), desired.vmid(), key, storage, format),
+        effect,
+        0,
+        lanes.of(storage));
+  }
+
+  private void setAndDelete(List<KeyDifference> differences) {
+    var set = new TreeMap<String, Setting>();
+    var delete = new TreeSet<String>();
+    List<FieldChange> touched = new ArrayList<>();
+    for (KeyDifference difference : differences) {
+      if (difference instanceof KeyDifference.Set change) {
+        set.put(change.key(), change.setting());
+        touched.addAll(change.fields());
+      } else if (difference instanceof KeyDifference.Delete change) {
+        delete.add(change.key());
+        touched.addAll(change.fields());
+      }
+    }
+    new DiskProtection(desired, config).withoutGivenUp(differences, set, delete);
+    revert(delete);
+    if (set.isEmpty() && delete.isEmpty()) {
+      return;
+    }
+    send(
+        set,
+        delete,
+        running ? KeyDifference.strongest(touched) : ChangeEffect.NONE,
+        running ? new MemoryForecast(config).grantedLive(differences) : 0);
+  }
+
+  /**
+   * Cancels any pending new value of a container key that is about to be deleted. Deleting a key
+   * doesn't remove its pending value (pve-container, src/PVE/LXC/Config.pm, update_pct_config and
+   * vmconfig_apply_pending).
+   */
+  private void revert(SortedSet<String> delete) {
+    if (desired.type() != GuestType.LXC) {
+      return;
+    }
+    var waiting = new TreeSet<>(delete);
+    waiting.retainAll(config.pending().keySet());
+    if (!waiting.isEmpty()) {
+      chain.add(
+          "revert",
+          Operation.Configure.reverting(desired.type(), desired.vmid(), waiting),
+          ChangeEffect.NONE);
+      delete.removeIf(key -> config.value(key) == null);
+    }
+  }
+
+  private void send(
+      SortedMap<String, Setting> set, SortedSet<String> delete, ChangeEffect effect, long memory) {
+    var boot = new BootOrder(desired, config);
+    String note = boot.note(set, delete);
+    if (note != null) {
+      notes.add(note);
+    }
+    boot.configure(
+        set,
+        delete,
+        effect,
+        memory,
+        new StorageLanes(inventory, chain.node()).allocated(desired.type(), set),
+        chain);
+  }
+
+  private void regenerateCloudInit(List<KeyDifference> differences) {
+    boolean changed =
+        differences.stream()
+            .anyMatch(difference ->
+                switch (difference) {
+                  case KeyDifference.Set set -> isCloudInitKey(set.key());
+                  case KeyDifference.Delete delete -> isCloudInitKey(delete.key());
+                  default -> false;
+                });
+    if (changed && running && CloudInitDrive.present(config)) {
+      chain.add(
+          "cloud-init",
+          new Operation.RegenerateCloudInit(desired.type(), desired.vmid()),
+          ChangeEffect.NONE);
+    }
+  }
+
+  private boolean isCloudInitKey(String name) {
+    GuestKey key = GuestKeys.of(desired.type()).find(name);
+    return key != null && key.apply() == ApplyRule.CLOUD_INIT;
+  }
+}

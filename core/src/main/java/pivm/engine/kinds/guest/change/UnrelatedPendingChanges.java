@@ -1,0 +1,99 @@
+package pivm.engine.kinds.guest.change;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.PendingChange;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Reports pending changes in Proxmox that are unrelated to the guest's entry. They matter because
+ * the next restart applies them too.
+ */
+final class UnrelatedPendingChanges {
+  private final DesiredGuest desired;
+  private final ObservedGuest observed;
+  private final GuestConfig config;
+
+  UnrelatedPendingChanges(DesiredGuest desired, ObservedGuest observed, GuestConfig config) {
+    this.desired = desired;
+    this.observed = observed;
+    this.config = config;
+  }
+
+  /**
+   * Adds the pending changes to the plan.
+   *
+   * @param steps the planned steps of the guest
+   * @param fields the changes reported so far; new ones are added
+   */
+  void addToPlan(List<Step> steps, List<FieldChange> fields, Consumer<MarkedNote> notes) {
+    ChangeEffect active = appliedEffect(steps);
+    boolean restarts =
+        active != null || fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
+    List<PendingChange> reported =
+        PendingChange.of(config).stream()
+            .filter(change -> restarts || change.losing() != null || isCompared(change.key()))
+            .filter(change -> observed.power() != PowerState.STOPPED || active != null)
+            .toList();
+    List<FieldChange> known = List.copyOf(fields);
+    for (PendingChange change : reported) {
+      change.fields(active == null ? ChangeEffect.PENDING : active).stream()
+          .filter(field -> isNew(field, change.key(), known))
+          .forEach(fields::add);
+    }
+    String warning = PendingChange.warning(desired.vmid(), reported);
+    if (active == null && !warning.isEmpty()) {
+      notes.accept(MarkedNote.of(warning, MarkedNote.Mark.DEVICE_LOSS));
+    }
+  }
+
+  private boolean isCompared(String key) {
+    return desired.others() != DesiredGuest.Others.IGNORE && !desired.ignored().contains(key);
+  }
+
+  private static boolean isNew(FieldChange field, String key, List<FieldChange> known) {
+    return known.stream()
+        .filter(one -> one.effect() != ChangeEffect.REPORTED)
+        .noneMatch(one -> one.path().equals(field.path()) || one.path().equals(key));
+  }
+
+  /**
+   * Returns the effect of the pending changes if the plan's own steps apply them; null if they
+   * don't.
+   */
+  private @Nullable ChangeEffect appliedEffect(List<Step> steps) {
+    boolean stops = steps.stream().anyMatch(step -> stops(step.operation()));
+    boolean starts = steps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);
+    if (steps.stream().anyMatch(step -> restarts(step.operation())) || (stops && starts)) {
+      return ChangeEffect.RESTART;
+    }
+    if (starts) {
+      return ChangeEffect.NONE;
+    }
+    return !stops
+        ? null
+        : desired.type() == GuestType.QEMU ? ChangeEffect.LIVE : ChangeEffect.PENDING;
+  }
+
+  private static boolean stops(Operation operation) {
+    return operation instanceof Operation.Shutdown
+        || (operation instanceof Operation.SetHa ha && ha.stops());
+  }
+
+  private static boolean restarts(Operation operation) {
+    return operation instanceof Operation.Reboot
+        || (operation instanceof Operation.Migrate move
+            && move.running()
+            && move.type() == GuestType.LXC);
+  }
+}

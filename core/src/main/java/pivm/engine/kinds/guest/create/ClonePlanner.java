@@ -1,0 +1,433 @@
+package pivm.engine.kinds.guest.create;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.change.StorageLanes;
+import pivm.engine.kinds.guest.compare.BootOrder;
+import pivm.engine.kinds.guest.compare.DiskFormats;
+import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.rails.GuestMemory;
+import pivm.engine.rails.prediction.CloneConfigForecast;
+import pivm.engine.rails.prediction.PredictedGuest;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.Subnet;
+
+/** Plans a guest that is cloned from another one. */
+final class ClonePlanner {
+  private final DesiredGuest guest;
+  private final Origin.Clone origin;
+  private final Inventory inventory;
+  private final @Nullable ObservedGuest source;
+
+  /**
+   * @param source the source's state at the time of cloning; null if it doesn't exist
+   */
+  ClonePlanner(
+      DesiredGuest guest,
+      Origin.Clone origin,
+      Inventory inventory,
+      @Nullable ObservedGuest source) {
+    this.guest = guest;
+    this.origin = origin;
+    this.inventory = inventory;
+    this.source = source;
+  }
+
+  List<Obstacle> problems() {
+    String problem = problem();
+    return problem == null ? List.of() : List.of(new Obstacle(guest.asSubject(), problem));
+  }
+
+  private @Nullable String problem() {
+    if (source == null) {
+      return "its template "
+          + origin.source()
+          + " does not exist; create it first, or use another VMID as template";
+    }
+    if (source.type() != guest.type()) {
+      return "its template "
+          + source.subject()
+          + " is a different type of guest and can't be cloned to a "
+          + guest.type().manifestName();
+    }
+    if (origin.linked() && !source.template()) {
+      return "a linked clone needs a template, and "
+          + source.subject()
+          + " is not a template; convert it ('state': 'template'), or leave out \"clone\": \"linked\"";
+    }
+    String unlinkable = origin.linked() ? linkedCloneProblem(source) : null;
+    if (unlinkable != null) {
+      return "its template "
+          + source.subject()
+          + " has "
+          + unlinkable
+          + " on file-based storage, where Proxmox can't create linked clones of containers;"
+          + " leave out \"clone\": \"linked\"";
+    }
+    if (guest.type() == GuestType.LXC && source.running()) {
+      return "its template "
+          + source.subject()
+          + " is running, and Proxmox can only clone a stopped container; stop it, or convert it"
+          + " to a template";
+    }
+    GuestConfig config = source.config();
+    return config == null ? null : uncopyable(source, config);
+  }
+
+  /** From {@code clone_vm} in src/PVE/API2 of qemu-server and pve-container. */
+  private @Nullable String uncopyable(ObservedGuest template, GuestConfig config) {
+    if (template.running() && config.value("tpmstate0") != null) {
+      return "its template "
+          + template.subject()
+          + " is running, and Proxmox can't clone the TPM state of a running VM; stop it, or"
+          + " convert it to a template";
+    }
+
+    for (var entry : config.values().entrySet()) {
+      if (DiskSetting.isDisk(guest.type(), entry.getKey())
+          && entry.getValue().matches("(?:/|(?:.*,)?(?:volume|file)=/).*")) {
+        return "its template "
+            + template.subject()
+            + " has a path of its node as "
+            + entry.getKey()
+            + ", which Proxmox can't clone; remove it from the template, and declare it for each"
+            + " clone";
+      }
+    }
+    return null;
+  }
+
+  /** Container volumes that are stored as raw files don't support linked clones. */
+  private @Nullable String linkedCloneProblem(ObservedGuest source) {
+    GuestConfig config = source.config();
+    if (guest.type() != GuestType.LXC || config == null) {
+      return null;
+    }
+    for (var entry : config.values().entrySet()) {
+      String id =
+          DiskSetting.isDisk(guest.type(), entry.getKey()) && !entry.getKey().startsWith("unused")
+              ? storageOf(entry.getKey(), entry.getValue())
+              : null;
+      Storage storage = id == null ? null : inventory.storage(id);
+      if (storage != null && DiskFormats.FILE_STORAGES.contains(storage.type())) {
+        return entry.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** Returns null if the source's node is offline. */
+  @Nullable String sourceNode() {
+    return source != null && inventory.online(source.node()) ? source.node() : null;
+  }
+
+  long sourceMemory() {
+    Long memory = source == null ? null : GuestMemory.next(source);
+    return memory == null ? 0 : memory;
+  }
+
+  /**
+   * Returns why the clone can't be created on another node; null if it can. Proxmox only allows
+   * that from and to shared storage.
+   */
+  @Nullable String whyOnlyHere() {
+    String local =
+        " and has volumes that are not on shared storage; leave node out, or put the template's volumes on shared storage";
+    if (source == null || source.config() == null) {
+      return local;
+    }
+    for (var entry : source.config().values().entrySet()) {
+      if (DiskSetting.isDisk(guest.type(), entry.getKey())) {
+        String id = storageOf(entry.getKey(), entry.getValue());
+        Storage storage = id == null ? null : inventory.storage(id);
+        if (id != null && (storage == null || !storage.shared())) {
+          return local;
+        }
+      }
+    }
+    String target = fullCopyStorage();
+    Storage storage = target == null ? null : inventory.storage(target);
+    return storage == null || storage.shared()
+        ? null
+        : ", and Proxmox can't clone to another node's local storage ("
+            + target
+            + "); choose a shared storage, or "
+            + (storage.onNode(source.node())
+                ? "leave node out and then run: pivm guest migrate " + guest.vmid()
+                : "move the template: pivm guest migrate " + source.vmid())
+            + " "
+            + guest.node();
+  }
+
+  private @Nullable String storageOf(String name, String text) {
+    try {
+      return DiskSetting.parse(guest.type(), name, text).storage();
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+
+  private String rootKey() {
+    return guest.type() == GuestType.LXC ? "rootfs" : "scsi0";
+  }
+
+  /** The target storage of a full clone; null to keep the source's storages. */
+  private @Nullable String fullCopyStorage() {
+    return !origin.linked() && guest.settings().get(rootKey()) instanceof Setting.Value(String text)
+        ? storageOf(rootKey(), text)
+        : null;
+  }
+
+  void steps(StepChain chain, String node, List<FieldChange> fields, List<Obstacle> obstacles) {
+    String sourceNode = chain.node();
+    String storage = fullCopyStorage();
+    chain.add(
+        "clone",
+        new Operation.Clone(
+            guest.type(),
+            guest.vmid(),
+            origin.source(),
+            !origin.linked(),
+            guest.hostname() == null ? "" : guest.hostname(),
+            node.equals(sourceNode) ? null : node,
+            storage,
+            format(storage),
+            guest.pool() == null || guest.pool().isEmpty() ? null : guest.pool()),
+        ChangeEffect.NONE,
+        0,
+        lanes(node, storage));
+    chain.moveTo(node);
+    String description = (origin.linked() ? "linked clone of " : "clone of ") + origin.source();
+    fields.add(new FieldChange("template", null, description, ChangeEffect.NONE, ""));
+    applyDeclaration(chain, storage, fields, obstacles);
+  }
+
+  /** The file format of a full clone; null for Proxmox's default. */
+  private @Nullable String format(@Nullable String storage) {
+    if (origin.linked()) {
+      return null;
+    }
+    if (guest.settings().get(rootKey()) instanceof Setting.Value(String text)) {
+      String declared = DiskSetting.parse(guest.type(), rootKey(), text).options().get("format");
+      if (declared != null) {
+        return declared;
+      }
+    }
+    var formats = new DiskFormats(inventory);
+    if (storage != null) {
+      return formats.forCopy(guest.type(), storage);
+    }
+    return allOnFileStorage(formats) ? "qcow2" : null;
+  }
+
+  /** True if all disks of the source are on file-based storage. */
+  private boolean allOnFileStorage(DiskFormats formats) {
+    GuestConfig config = source == null ? null : source.config();
+    List<String> storages =
+        config == null
+            ? List.of()
+            : config.values().entrySet().stream()
+                .filter(entry -> DiskSetting.isDisk(guest.type(), entry.getKey()))
+                .map(entry -> storageOf(entry.getKey(), entry.getValue()))
+                .filter(Objects::nonNull)
+                .toList();
+    return !storages.isEmpty()
+        && storages.stream().allMatch(id -> formats.forCopy(guest.type(), id) != null);
+  }
+
+  private Set<String> lanes(String node, @Nullable String storage) {
+    Set<String> lanes = new HashSet<>(new StorageLanes(inventory, node).of(storage));
+    lanes.add("clone:" + origin.source());
+    return lanes;
+  }
+
+  /** Replaces the settings inherited from the source with the declared values. */
+  private void applyDeclaration(
+      StepChain chain,
+      @Nullable String storage,
+      List<FieldChange> fields,
+      List<Obstacle> obstacles) {
+    GuestConfig inherited = inherited(storage);
+    var set = new TreeMap<String, Setting>();
+    var delete = new TreeSet<String>();
+    List<KeyDifference> rest = new ArrayList<>();
+    var fullyDeclared = DeclaredBefore.complete(guest.vmid());
+    for (KeyDifference difference :
+        new GuestDiff(guest, inherited, inventory, fullyDeclared, false).differences()) {
+      switch (difference) {
+        case KeyDifference.Set change -> {
+          if (ofUnnamedVolume(change, inherited)) {
+            rest.add(optionsOf(change));
+          } else if (!change.key().equals(GuestDiff.nameKey(guest.type()))) {
+            set.put(change.key(), change.setting());
+          }
+        }
+        case KeyDifference.Delete change -> delete.add(change.key());
+        case KeyDifference.Impossible(String _, String message) ->
+            obstacles.add(new Obstacle(guest.asSubject(), message));
+        // The clone inherits its undeclared settings from the template. Since nobody added them
+        // later, they are not reported.
+        case KeyDifference.Reported _ -> {
+          continue;
+        }
+        case KeyDifference.Grow _,
+            KeyDifference.Keep _,
+            KeyDifference.Options _,
+            KeyDifference.Move _,
+            KeyDifference.Purge _,
+            KeyDifference.Waiting _,
+            KeyDifference.NeedsStop _ ->
+            rest.add(difference);
+      }
+      fields.addAll(difference.fields());
+    }
+    if (guest.settings().get("smbios1") instanceof Setting.Unset) {
+      // Proxmox generates a new UUID for every cloned VM.
+      delete.add("smbios1");
+    }
+    addSecrets(set, fields);
+    if (!set.isEmpty() || !delete.isEmpty()) {
+      new BootOrder(guest, inherited)
+          .configure(
+              set,
+              delete,
+              ChangeEffect.NONE,
+              0,
+              new StorageLanes(inventory, chain.node()).allocated(guest.type(), set),
+              chain);
+    }
+    disks(chain, rest);
+  }
+
+  /**
+   * Proxmox chooses new names for the clone's volumes; the source's volumes must never be attached
+   * to the clone.
+   */
+  private boolean ofUnnamedVolume(KeyDifference.Set change, GuestConfig inherited) {
+    String present = inherited.value(change.key());
+    return present != null
+        && change.setting() instanceof Setting.Value(String text)
+        && DiskSetting.isDisk(guest.type(), change.key())
+        && DiskSetting.parse(guest.type(), change.key(), present)
+            instanceof DiskSetting.Attach(String volume, Long _, var _)
+        && DiskSetting.parse(guest.type(), change.key(), text)
+            instanceof DiskSetting.Attach(String sent, Long _, var _)
+        && sent.equals(volume);
+  }
+
+  private KeyDifference optionsOf(KeyDifference.Set change) {
+    String declared =
+        guest.settings().get(change.key()) instanceof Setting.Value(String text) ? text : "";
+    return KeyDifference.Options.of(
+        change, DiskSetting.parse(guest.type(), change.key(), declared));
+  }
+
+  private GuestConfig inherited(@Nullable String storage) {
+    return new CloneConfigForecast(guest.type(), storage).of(source);
+  }
+
+  /**
+   * Predicts the finished clone, so that the same plan can use it as the source of further clones.
+   */
+  ObservedGuest predictClone(String node) {
+    return PredictedGuest.created(
+        guest, node, inherited(fullCopyStorage()).values(), guest.settings());
+  }
+
+  /** Secrets can't be compared, so they are always sent to a new guest. */
+  private void addSecrets(Map<String, Setting> set, List<FieldChange> fields) {
+    guest
+        .settings()
+        .forEach((name, setting) -> {
+          if (setting instanceof Setting.Secret && set.put(name, setting) == null) {
+            CreationFields.add(fields, name, setting);
+          }
+        });
+  }
+
+  private void disks(StepChain chain, List<KeyDifference> differences) {
+    for (KeyDifference difference : differences) {
+      if (difference
+          instanceof
+          KeyDifference.Move(String key, String storage, String format, ChangeEffect _, var _)) {
+        chain.add(
+            "move-" + key,
+            new Operation.MoveDisk(guest.type(), guest.vmid(), key, storage, format),
+            ChangeEffect.NONE,
+            0,
+            new StorageLanes(inventory, chain.node()).of(storage));
+      }
+      if (difference instanceof KeyDifference.Grow(String key, long bytes, ChangeEffect _, var _)) {
+        chain.add(
+            "grow-" + key,
+            new Operation.Resize(guest.type(), guest.vmid(), key, bytes),
+            ChangeEffect.NONE);
+      }
+    }
+    for (KeyDifference difference : differences) {
+      if (difference instanceof KeyDifference.Options(String key, var options, var without, _, _)) {
+        chain.add(
+            "options-" + key,
+            new Operation.SetDiskOptions(guest.type(), guest.vmid(), key, options, without),
+            ChangeEffect.NONE);
+      }
+    }
+  }
+
+  /** Warns about each static address that the clone inherits from its source. */
+  List<MarkedNote> addressNotes(ObservedGuest clone) {
+    if (source == null || guest.power() == DesiredGuest.Power.TEMPLATE) {
+      return List.of();
+    }
+    List<String> inherited =
+        NetworkCard.of(source.config()).stream()
+            .flatMap(card -> card.networks().stream())
+            .map(Subnet::address)
+            .toList();
+    List<MarkedNote> notes = new ArrayList<>();
+    for (NetworkCard card : NetworkCard.of(clone.config())) {
+      String field =
+          guest.type() == GuestType.LXC
+              ? card.key()
+              : card.key().replace("net", "cloud_init.ipconfig");
+      for (Subnet network : card.networks()) {
+        if (inherited.contains(network.address())) {
+          notes.add(
+              MarkedNote.of(
+                  "warning: it starts with the static address "
+                      + network.address()
+                      + " of its source "
+                      + source.subject()
+                      + "; for another one, set "
+                      + field,
+                  MarkedNote.Mark.PROMINENT));
+        }
+      }
+    }
+    return notes;
+  }
+}

@@ -1,0 +1,406 @@
+package pivm.engine.kinds.guest.create;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.change.CloudInitSetup;
+import pivm.engine.kinds.guest.change.FirstSetup;
+import pivm.engine.kinds.guest.change.GuestPlan;
+import pivm.engine.kinds.guest.change.PlacementPlanner;
+import pivm.engine.kinds.guest.change.StorageLanes;
+import pivm.engine.kinds.guest.compare.BootOrder;
+import pivm.engine.kinds.guest.compare.NewGuestSettings;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredGuest.Power;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.NewGuestNotes;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.Size;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.MarkedNote.Mark;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.rails.GuestMemory;
+import pivm.engine.rails.move.NodePlacement;
+import pivm.engine.rails.prediction.PredictedGuest;
+import pivm.proxmox.GuestType;
+
+/**
+ * Plans the creation of declared guests that don't exist. A single instance plans all guests of a
+ * run, one after the other.
+ */
+public final class CreationPlanner {
+  /**
+   * Keys that Proxmox automatically sets on new guests (qemu-server, src/PVE/API2/Qemu.pm;
+   * pve-container, src/PVE/API2/LXC.pm).
+   */
+  private static final List<String> GENERATED_KEYS =
+      List.of("boot", "machine", "smbios1", "vmgenid", "swap");
+
+  private final Inventory inventory;
+  private final PlanOptions options;
+
+  /** Memory allocated to the guests planned so far, in bytes by node. */
+  private final Map<String, Long> promised = new HashMap<>();
+
+  /** Number of guests that PIVM has chosen to place on each node. */
+  private final Map<String, Integer> spread = new HashMap<>();
+
+  /** The predicted state of the guests after this plan is applied, by VMID. */
+  private final Map<Integer, Supplier<ObservedGuest>> predictions = new HashMap<>();
+
+  /** Declared guests that this plan can't create. */
+  private final Set<Integer> missing = new HashSet<>();
+
+  public CreationPlanner(Inventory inventory, PlanOptions options) {
+    this.inventory = inventory;
+    this.options = options;
+  }
+
+  /** Records the planned state of an existing guest. */
+  public void altered(DesiredGuest guest, ObservedGuest observed) {
+    // This is computed lazily, because most guests have no steps and are not clone sources.
+    predictions.put(guest.vmid(), () -> PredictedGuest.changed(guest, observed));
+  }
+
+  /** Returns the plan, or only its obstacles if the resulting guest would be inconsistent. */
+  public GuestPlan checked(GuestPlan plan, DesiredGuest guest) {
+    return plan.steps().isEmpty()
+        ? plan
+        : GuestConsistencyCheck.checked(
+            MemoryHotplug.checked(plan, guest, predicted(guest.vmid())),
+            guest,
+            predicted(guest.vmid()),
+            inventory);
+  }
+
+  /** Predicts a guest's state after this plan; null if the plan doesn't include the guest. */
+  private @Nullable ObservedGuest predicted(int vmid) {
+    Supplier<ObservedGuest> outcome = predictions.get(vmid);
+    return outcome == null ? null : outcome.get();
+  }
+
+  public GuestPlan plan(DesiredGuest guest) {
+    GuestPlan plan = checked(planned(guest), guest);
+    if (plan.steps().isEmpty()) {
+      missing.add(guest.vmid());
+    }
+    return plan;
+  }
+
+  private GuestPlan planned(DesiredGuest guest) {
+    return switch (guest.origin()) {
+      case Origin.Existing _ -> lostAdoptedGuest(guest);
+      case Origin.Clone clone -> clone(guest, clone);
+      case Origin.ContainerTemplate(String volume) -> make(guest, volume);
+      case Origin.Iso(String volume) -> make(guest, volume);
+      case Origin.DiskImage(String volume) -> make(guest, volume);
+      case Origin.Blank _ -> make(guest, null);
+    };
+  }
+
+  /**
+   * Handles an adopted guest that no longer exists. Its entry doesn't contain an image or template
+   * to create it from.
+   */
+  private static GuestPlan lostAdoptedGuest(DesiredGuest guest) {
+    String choice =
+        "restore it from a backup, if there is one (pivm guest restore "
+            + guest.vmid()
+            + "), add a template to its entry, or remove the entry from the manifest (pivm guest"
+            + " remove "
+            + guest.vmid()
+            + ")";
+    var change =
+        new Change(
+            ObjectKind.GUESTS,
+            guest.asSubject(),
+            null,
+            ChangeAction.GONE,
+            "gone",
+            List.of(),
+            List.of(choice));
+    return new GuestPlan(change, List.of(), List.of(), null);
+  }
+
+  private GuestPlan make(DesiredGuest guest, @Nullable String volume) {
+    String storage =
+        NewGuestSettings.choosesStorage(guest)
+            ? DefaultStorage.of(guest, NewGuestSettings.DEFAULT_GIB * Size.GIB, inventory)
+            : null;
+    SortedMap<String, Setting> settings = NewGuestSettings.of(guest, storage);
+    var checks = new StorageChecks(guest, inventory);
+    String awaited = volume == null ? null : options.incoming().awaited().get(volume);
+    if (volume != null && awaited != null && checks.isMissing(volume)) {
+      return GuestPlan.unknown(
+          guest.asSubject(),
+          "its image " + volume + " is declared but can't be downloaded now: " + awaited);
+    }
+    List<Obstacle> obstacles = checks.problems(settings, volume);
+    if (!obstacles.isEmpty()) {
+      return new GuestPlan(null, List.of(), obstacles, null);
+    }
+    long memory = memory(settings);
+    NodeChoice choice =
+        new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
+            .choose(settings, volume, guest.power() == Power.RUNNING ? memory : 0);
+    if (choice.problem() != null) {
+      return choice.problem();
+    }
+    var chain = new StepChain(guest.vmid(), choice.node());
+    var parameters = new CreationParameters(guest, inventory, settings).parameters(volume);
+    chain.add(
+        "create",
+        new Operation.Create(guest.type(), guest.vmid(), parameters),
+        ChangeEffect.NONE,
+        0,
+        new StorageLanes(inventory, choice.node()).allocated(guest.type(), settings));
+    growImported(guest, settings, chain);
+    complete(guest, settings, chain);
+    List<FieldChange> fields = CreationFields.of(guest, settings);
+    ObservedGuest predicted =
+        PredictedGuest.created(guest, chain.node(), generatedSettings(guest.type()), settings);
+    finish(guest, predicted, chain, memory, fields, obstacles);
+    predictions.put(guest.vmid(), () -> predicted);
+    List<MarkedNote> chosen =
+        storage == null
+            ? List.of()
+            : List.of(MarkedNote.of(NewGuestNotes.storage(storage), Mark.PROMINENT));
+    return created(
+        guest, choice, chain, fields, obstacles, awaiting(volume, choice.node()), chosen);
+  }
+
+  /**
+   * Returns placeholders for the settings that Proxmox adds to new guests, so that they can be
+   * removed from a clone whose entry declares them as unset.
+   */
+  private static Map<String, String> generatedSettings(GuestType type) {
+    return type == GuestType.LXC
+        ? Map.of("swap", "512")
+        : Map.of("boot", BootOrder.UNKNOWN, "smbios1", "uuid=00000000-0000-4000-8000-000000000000");
+  }
+
+  /** Returns the step that downloads the image; empty if the image is already on the storage. */
+  private List<String> awaiting(@Nullable String volume, String node) {
+    return volume == null || options.incoming().steps(volume, node).isEmpty()
+        ? List.of()
+        : List.of("created once " + volume + " exists");
+  }
+
+  /**
+   * Adds a step that runs after the guest is created. The step removes any of Proxmox's default
+   * keys that the entry declares as unset. For a VM, it also sets the password. Proxmox stores a
+   * password in clear text if it is passed at creation, but as a hash if it is set later
+   * (qemu-server, src/PVE/API2/Qemu.pm update_vm_api).
+   */
+  private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
+    var generatedKeys = new TreeSet<String>();
+    for (String key : GENERATED_KEYS) {
+      if (guest.settings().get(key) instanceof Setting.Unset) {
+        generatedKeys.add(key);
+      }
+    }
+    var set = new TreeMap<String, Setting>();
+    Setting password = settings.get(CreationParameters.PASSWORD);
+    if (password != null) {
+      set.put(CreationParameters.PASSWORD, password);
+    }
+    if (!generatedKeys.isEmpty() || !set.isEmpty()) {
+      chain.add(
+          "configure",
+          new Operation.Configure(guest.type(), guest.vmid(), set, generatedKeys),
+          ChangeEffect.NONE);
+    }
+  }
+
+  /** An imported disk has the size of its image, so it is grown to the declared size afterwards. */
+  private static void growImported(
+      DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
+    settings.forEach((name, setting) -> {
+      if (setting instanceof Setting.Value(String text)
+          && DiskSetting.isDisk(guest.type(), name)
+          && DiskSetting.parse(guest.type(), name, text)
+              instanceof DiskSetting.Import(_, Long bytes, _, _)
+          && bytes != null) {
+        chain.add(
+            "grow-" + name,
+            new Operation.Resize(guest.type(), guest.vmid(), name, bytes),
+            ChangeEffect.NONE);
+      }
+    });
+  }
+
+  private GuestPlan clone(DesiredGuest guest, Origin.Clone origin) {
+    if (missing.contains(origin.source())) {
+      return GuestPlan.unknown(
+          guest.asSubject(),
+          "its template " + origin.source() + " is declared but can't be created now");
+    }
+    ObservedGuest planned = predicted(origin.source());
+    ObservedGuest source = planned == null ? inventory.guest(origin.source()) : planned;
+    var cloning = new ClonePlanner(guest, origin, inventory, source);
+    List<Obstacle> obstacles = new ArrayList<>(cloning.problems());
+    obstacles.addAll(new StorageChecks(guest, inventory).problems(guest.settings(), null));
+    if (!obstacles.isEmpty()) {
+      return new GuestPlan(null, List.of(), obstacles, null);
+    }
+    String sourceNode = cloning.sourceNode();
+    if (sourceNode == null) {
+      return GuestPlan.offline(
+          guest.asSubject(), "the node of its template " + origin.source() + " is offline");
+    }
+    Setting declared = guest.settings().get("memory");
+    long memory =
+        declared == null
+            ? cloning.sourceMemory()
+            : memory(new TreeMap<>(Map.of("memory", declared)));
+    String onlyHere = cloning.whyOnlyHere();
+    if (onlyHere != null && guest.node() != null && !guest.node().equals(sourceNode)) {
+      return GuestPlan.obstacle(
+          guest.asSubject(),
+          guest.subject()
+              + " can't be cloned to "
+              + guest.node()
+              + ": its template is on "
+              + sourceNode
+              + onlyHere);
+    }
+    NodeChoice choice =
+        onlyHere == null
+            ? new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
+                .choose(guest.settings(), null, guest.power() == Power.RUNNING ? memory : 0)
+            : new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
+                .only(sourceNode, memory);
+    if (choice.problem() != null) {
+      return choice.problem();
+    }
+    var chain = new StepChain(guest.vmid(), sourceNode);
+    List<FieldChange> fields = new ArrayList<>();
+    cloning.steps(chain, choice.node(), fields, obstacles);
+    ObservedGuest predicted = cloning.predictClone(chain.node());
+    finish(guest, predicted, chain, memory, fields, obstacles);
+    predictions.put(guest.vmid(), () -> predicted);
+    return created(
+        guest, choice, chain, fields, obstacles, List.of(), cloning.addressNotes(predicted));
+  }
+
+  private NodePlacement.Allocations placedSoFar(DesiredGuest guest) {
+    return new NodePlacement.Allocations(
+        promised, guest.nodePolicy() == DesiredGuest.NodePolicy.PACK ? Map.of() : spread);
+  }
+
+  private void finish(
+      DesiredGuest guest,
+      ObservedGuest predicted,
+      StepChain chain,
+      long memory,
+      List<FieldChange> fields,
+      List<Obstacle> obstacles) {
+    if (guest.power() == Power.TEMPLATE) {
+      chain.add(
+          "template",
+          new Operation.ConvertToTemplate(guest.type(), guest.vmid()),
+          ChangeEffect.NONE);
+      fields.add(new FieldChange("template", null, "1", ChangeEffect.NONE, ""));
+    }
+    if (guest.power() == Power.RUNNING) {
+      CloudInitSetup.plan(guest, predicted.config(), inventory, chain, obstacles);
+    }
+    new PlacementPlanner(guest, chain, inventory, fields, obstacles).keep();
+    if (guest.node() == null) {
+      spread.merge(chain.node(), 1, Integer::sum);
+    }
+    if (guest.power() == Power.RUNNING) {
+      chain.add(
+          "start",
+          new Operation.Start(guest.type(), guest.vmid()),
+          ChangeEffect.NONE,
+          memory,
+          Set.of());
+      fields.add(new FieldChange("power", null, "running", ChangeEffect.NONE, ""));
+      promised.merge(chain.node(), memory, Long::sum);
+      FirstSetup.plan(guest, predicted.config(), chain, fields, obstacles);
+    }
+  }
+
+  private static GuestPlan created(
+      DesiredGuest guest,
+      NodeChoice choice,
+      StepChain chain,
+      List<FieldChange> fields,
+      List<Obstacle> obstacles,
+      List<String> first,
+      List<MarkedNote> chosen) {
+    List<String> notes = new ArrayList<>(first);
+    List<MarkedNote> marked = new ArrayList<>(chosen);
+    chosen.forEach(note -> notes.add(note.text()));
+    if (!choice.reason().isEmpty()) {
+      notes.add(choice.reason());
+    }
+    notes.addAll(lostVolumes(guest));
+    if (guest.setup() != null && guest.power() != Power.RUNNING) {
+      notes.add(
+          "not started, so its setup doesn't run; once the guest is running, run: pivm guest setup "
+              + guest.vmid());
+    }
+    String noLogin = NewGuestNotes.login(guest);
+    String general = NewGuestNotes.generalLogin(guest);
+    if (noLogin != null && general != null) {
+      notes.add(noLogin);
+      marked.add(new MarkedNote(noLogin, general, Set.of(Mark.PROMINENT)));
+    }
+    Change change =
+        new Change(
+            ObjectKind.GUESTS,
+            guest.asSubject(),
+            choice.node(),
+            ChangeAction.CREATE,
+            "declared",
+            fields,
+            notes,
+            marked);
+    return new GuestPlan(change, obstacles.isEmpty() ? chain.steps() : List.of(), obstacles, null);
+  }
+
+  /** Returns notes about the detached volumes that were destroyed along with the guest. */
+  private static List<String> lostVolumes(DesiredGuest guest) {
+    List<String> lost = new ArrayList<>();
+    guest
+        .settings()
+        .forEach((key, setting) -> {
+          if (key.startsWith("unused") && setting instanceof Setting.Value(String volume)) {
+            lost.add(
+                key
+                    + " is not re-created, so the data on the detached volume "
+                    + volume
+                    + " will be lost");
+          }
+        });
+    return lost;
+  }
+
+  private static long memory(Map<String, Setting> settings) {
+    Long bytes =
+        GuestMemory.parse(
+            settings.get("memory") instanceof Setting.Value(String text) ? text : null);
+    return bytes == null ? 0 : bytes;
+  }
+}

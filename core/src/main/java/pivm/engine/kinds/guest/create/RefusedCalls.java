@@ -1,0 +1,195 @@
+package pivm.engine.kinds.guest.create;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.DiskFormats;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Follows a guest's config through the steps of its plan, and finds the calls that Proxmox would
+ * refuse because of what the guest has at that point.
+ */
+final class RefusedCalls {
+  private final GuestType type;
+  private final Inventory inventory;
+  private final SortedMap<String, String> values = new TreeMap<>();
+  private final Set<String> problems = new LinkedHashSet<>();
+
+  private RefusedCalls(GuestType type, Inventory inventory) {
+    this.type = type;
+    this.inventory = inventory;
+  }
+
+  /** Returns each problem together with its solution. */
+  static List<String> in(List<Step> steps, DesiredGuest guest, Inventory inventory) {
+    var calls = new RefusedCalls(guest.type(), inventory);
+    calls.take(inventory.guest(guest.vmid()));
+    steps.forEach(calls::follow);
+    return List.copyOf(calls.problems);
+  }
+
+  private void take(@Nullable ObservedGuest guest) {
+    GuestConfig config = guest == null ? null : guest.config();
+    if (config != null) {
+      values.putAll(config.values());
+    }
+  }
+
+  private void follow(Step step) {
+    switch (step.operation()) {
+      case Operation.Clone clone -> {
+        take(inventory.guest(clone.source()));
+        allowed("its disks", clone.storage(), clone.format(), true);
+        Storage storage = clone.storage() == null ? null : inventory.storage(clone.storage());
+        if (storage != null && !storage.usableOn(step.node())) {
+          problems.add(
+              "it has to be cloned on %s, the node of its template, where the storage %s is not available; choose another storage, or move the template"
+                  .formatted(step.node(), storage.id()));
+        }
+      }
+      case Operation.Create create -> set(create.parameters());
+      case Operation.Configure configure -> {
+        cloudInit(Setting.texts(configure.set()));
+        Setting.texts(configure.set()).forEach((key, text) -> format(configure.vmid(), key, text));
+        values.keySet().removeAll(configure.delete());
+        set(configure.set());
+        bridges(step.node(), true);
+      }
+      case Operation.MoveDisk move -> target(move, step.node());
+      case Operation.Start _ -> bridges(step.node(), false);
+      default -> {}
+    }
+  }
+
+  private void set(Map<String, Setting> settings) {
+    Map<String, String> texts = Setting.texts(settings);
+    values.putAll(texts);
+    texts.forEach((key, text) -> {
+      DiskSetting disk =
+          type == GuestType.QEMU && DiskSetting.isDisk(type, key)
+              ? GuestDisk.read(type, key, text).setting()
+              : null;
+      if (disk != null && disk.makesVolume()) {
+        allowed(
+            key, disk.storage(), disk.options().get("format"), disk instanceof DiskSetting.Import);
+      }
+      if (type == GuestType.QEMU
+          && DiskSetting.isDisk(type, key)
+          && text.matches("(?:.*,)?(?:file=)?[^,=]+:iso/.*")
+          && !text.contains("media=cdrom")) {
+        problems.add(
+            key
+                + " is an ISO image, which Proxmox only accepts in a CD-ROM drive; add media=cdrom");
+      }
+    });
+  }
+
+  /** Proxmox still counts a drive that the same call removes (src/PVE/API2/Qemu.pm). */
+  private void cloudInit(Map<String, String> set) {
+    for (String added : type == GuestType.QEMU ? CloudInitDrive.keys(set) : List.<String>of()) {
+      for (String present : CloudInitDrive.keys(values)) {
+        if (!present.equals(added)) {
+          problems.add(
+              "%s would be a cloud-init drive besides %s, which Proxmox refuses; declare it as %2$s, or remove %2$s in an earlier run"
+                  .formatted(added, present));
+        }
+      }
+    }
+  }
+
+  /**
+   * Proxmox looks up the bridge of each of a container's cards when it starts, and after any change
+   * (pve-container, src/PVE/LXC.pm {@code update_lxc_config}).
+   *
+   * @param changes false for a start, where a bridge that the node lacks counts as a consequence
+   */
+  private void bridges(String node, boolean changes) {
+    if (type != GuestType.LXC || "1".equals(values.get("template"))) {
+      return;
+    }
+    for (NetworkCard card : NetworkCard.of(type, values)) {
+      if (card.bridge() == null) {
+        problems.add(
+            card.key()
+                + " has no bridge, and Proxmox neither starts nor changes such a container; add"
+                + " bridge= to it (with link_down=1 to keep it disconnected)");
+      }
+    }
+    if (changes) {
+      StartCheck.arriving(inventory, null, StartNeeds.of(type, values), node)
+          .with(StartCheck.Answer.NO)
+          .stream()
+          .filter(one -> one.cause() == GuestOutcome.Cause.BRIDGE)
+          .forEach(one ->
+              problems.add(
+                  one.reason()
+                      + ", so Proxmox would refuse any change to the container; "
+                      + one.remedy()));
+    }
+  }
+
+  private void target(Operation.MoveDisk move, String node) {
+    Storage storage = inventory.storage(move.storage());
+    String content = type == GuestType.QEMU ? "images" : "rootdir";
+    if (storage != null && !storage.content().isEmpty() && !storage.content().contains(content)) {
+      problems.add(
+          "%s can't be moved to %s, which doesn't allow the content type %s"
+              .formatted(move.disk(), storage.id(), content));
+    }
+    if (storage != null
+        && storage.onNode(node)
+        && inventory.online(node)
+        && !storage.usableOn(node)) {
+      problems.add(
+          "%s can't be moved to %s, which is not active on %s; find out why with pvesm status"
+              .formatted(move.disk(), storage.id(), node));
+    }
+  }
+
+  /** An option doesn't convert a volume. */
+  private void format(int vmid, String key, String text) {
+    GuestDisk disk =
+        type == GuestType.QEMU && DiskSetting.isDisk(type, key)
+            ? GuestDisk.read(type, key, text)
+            : null;
+    if (disk != null
+        && disk.setting() instanceof DiskSetting.Attach volume
+        && !volume.options().getOrDefault("format", disk.format()).equals(disk.format())) {
+      String format = volume.options().get("format");
+      problems.add(
+          "%s is %s, and PIVM only converts a disk when it moves it to another storage; declare format=%s, or convert it first: qm disk move %d %s %s --format %s"
+              .formatted(key, disk.format(), disk.format(), vmid, key, disk.storage(), format));
+    }
+  }
+
+  private void allowed(
+      String disk, @Nullable String storage, @Nullable String format, boolean copy) {
+    if (storage != null
+        && format != null
+        && !new DiskFormats(inventory).allows(storage, format, copy)) {
+      problems.add(
+          "the storage %s only holds raw disks, so %s can't be %s; leave format out, or choose another storage"
+              .formatted(storage, disk, format));
+    }
+  }
+}

@@ -1,0 +1,315 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.GuestAttachment.Kind;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.ReattachOperation.Reattach;
+import pivm.engine.model.operation.ReattachOperation.RenewReplica;
+import pivm.engine.model.operation.ReattachOperation.RenewReplica.Means;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.restore.RightsAfterDestruction;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.WordList;
+
+/**
+ * Plans how a guest keeps its permissions, firewall, jobs, replication and HA settings when it is
+ * replaced, and names whatever the user lacks the privileges to keep.
+ */
+final class Carryover {
+
+  /**
+   * The guest that takes the old one's place.
+   *
+   * @param storages the storages of its disks, as far as they are known
+   * @param overwrites true if one call replaces the old guest, false if that is destroyed first
+   */
+  record Successor(
+      String node,
+      @Nullable String pool,
+      Collection<String> storages,
+      boolean overwrites,
+      boolean runs) {}
+
+  private final Inventory inventory;
+  private final Successor next;
+  private final SequencedMap<String, ReattachOperation> operations = new LinkedHashMap<>();
+  private final List<String> notes = new ArrayList<>();
+
+  /**
+   * @param old null if the guest doesn't exist
+   */
+  Carryover(@Nullable ObservedGuest old, Successor next, FormerTies ties, Inventory inventory) {
+    this.inventory = inventory;
+    this.next = next;
+    if (old != null && next.overwrites()) {
+      overwritten(old, ties.reader().apply(old));
+    } else if (old != null) {
+      destroyed(old, ties.reader().apply(old));
+    }
+    UnfinishedRestore earlier = ties.unfinished();
+    for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
+      if (left instanceof ReattachOperation back) {
+        operations.putIfAbsent(back.step(), back);
+      }
+    }
+    List<String> kept =
+        operations.values().stream()
+            .map(one -> one.attachments().getFirst().kind().noun())
+            .distinct()
+            .toList();
+    if (!kept.isEmpty() && !next.overwrites()) {
+      notes.addFirst("it gets its " + SpelledNumbers.list(kept) + " back");
+    }
+  }
+
+  /** Proxmox only destroys a guest with HA or replication if it removes it from all jobs too. */
+  static Operation.Destroy destroy(ObservedGuest old, Inventory inventory) {
+    return new Operation.Destroy(
+        old.type(), old.vmid(), inventory.cluster().withoutHaAndReplication(old.vmid()));
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+
+  /**
+   * Adds the steps to those of a replacement. They don't depend on each other, so one failure costs
+   * nothing else. The guest only starts once it has its firewall, and HA only gets it after that.
+   */
+  List<Step> added(int vmid, List<Step> steps) {
+    List<Step> all = new ArrayList<>(steps);
+    int start = 0;
+    while (start < all.size() && !(all.get(start).operation() instanceof Operation.Start)) {
+      start++;
+    }
+    var made = new TreeSet<String>();
+    all.stream()
+        .filter(step -> step.vmid() == vmid && step.operation().makesGuest())
+        .forEach(step -> made.add(step.id()));
+    for (ReattachOperation operation : operations.values()) {
+      String id = vmid + "/keep-" + operation.step();
+      boolean ha = operation.step().equals(Kind.HA_RESOURCE.step());
+      boolean firewall = operation.step().equals(Kind.FIREWALL_RULE.step());
+      var after = new TreeSet<>(made);
+      if (!firewall) {
+        // Replication needs all disks, and HA would act on a guest that is still being set up.
+        List<Step> earlier = ha || operation instanceof RenewReplica ? steps : List.of();
+        earlier.stream()
+            .filter(step -> ha || !isStartOrLater(step, steps))
+            .forEach(step -> after.add(step.id()));
+      }
+      var step = new Step(id, after, operation, next.node(), ChangeEffect.NONE, 0, new TreeSet<>());
+      if (firewall) {
+        all.replaceAll(one -> startsGuest(one) ? one.withAfter(with(one.after(), id)) : one);
+      }
+      all.add(firewall ? start : all.size(), step);
+    }
+    return all;
+  }
+
+  private static boolean startsGuest(Step step) {
+    return step.operation() instanceof Operation.Start
+        || (step.operation() instanceof Operation.SetHa ha && ha.starts());
+  }
+
+  private static boolean isStartOrLater(Step step, List<Step> steps) {
+    return steps.subList(0, steps.indexOf(step) + 1).stream().anyMatch(Carryover::startsGuest);
+  }
+
+  private static SortedSet<String> with(SortedSet<String> ids, String id) {
+    var more = new TreeSet<>(ids);
+    more.add(id);
+    return more;
+  }
+
+  private void overwritten(ObservedGuest old, GuestAttachment.Found found) {
+    notes.add(
+        inventory.cluster().withHaOrReplication().contains(old.vmid())
+            ? "it keeps its HA settings, replication jobs, backup jobs, pool and permissions"
+            : "it keeps its pool, permissions and jobs");
+    if (found.all().stream().anyMatch(one -> one.kind().step().equals(Kind.FIREWALL_RULE.step()))) {
+      notes.add("it keeps its firewall, unless the backup contains one");
+    }
+    found.all().stream()
+        .filter(one -> one.kind() == Kind.REPLICATION_JOB)
+        .forEach(job -> replication(old, job, inventory.rights()));
+  }
+
+  private void destroyed(ObservedGuest old, GuestAttachment.Found found) {
+    int vmid = old.vmid();
+    AccessRights rights = RightsAfterDestruction.of(inventory.rights(), vmid, next.pool());
+    var groups = new LinkedHashMap<String, List<GuestAttachment>>();
+    var lost = new LinkedHashMap<String, List<String>>();
+    for (GuestAttachment one : found.all()) {
+      if (one.kind() == Kind.BACKUP_JOB && !destroy(old, inventory).purges()) {
+        continue;
+      }
+      String lacking = lacking(one, vmid, rights);
+      if (one.kind() == Kind.REPLICATION_JOB && lacking == null) {
+        replication(old, one, rights);
+      } else if (lacking == null) {
+        groups.computeIfAbsent(one.kind().step(), _ -> new ArrayList<>()).add(inState(one));
+      } else {
+        lost.computeIfAbsent(lacking, _ -> new ArrayList<>()).add(one.description(vmid));
+        if (one.kind() == Kind.REPLICATION_JOB) {
+          notes.add("its old replica stays on " + one.field("target") + removal(old, one));
+        }
+      }
+    }
+    groups.forEach((step, all) -> operations.put(step, new Reattach(old.type(), vmid, all)));
+    lost.forEach((privilege, all) ->
+        notes.add("it loses " + SpelledNumbers.list(all) + ": keeping that needs " + privilege));
+    found.unread().forEach(unread -> notes.add("it may lose " + unread));
+  }
+
+  /**
+   * HA would start a guest that is meant to stay stopped, and stop one that was only shut down by
+   * an interrupted restore.
+   */
+  private GuestAttachment inState(GuestAttachment one) {
+    boolean follows =
+        one.kind() == Kind.HA_RESOURCE
+            && List.of("", "started", "enabled", "stopped").contains(one.field("state"));
+    return follows ? one.with("state", next.runs() ? "started" : "stopped") : one;
+  }
+
+  /**
+   * Without Permissions.Modify, users can only grant roles whose privileges they have themselves
+   * (pve-access-control, src/PVE/API2/ACL.pm {@code update_acl}).
+   *
+   * @return the missing privilege and its path; null if the user can put the attachment back
+   */
+  private static @Nullable String lacking(GuestAttachment one, int vmid, AccessRights rights) {
+    RequiredPrivileges needed = Reattach.privilege(one.kind(), vmid);
+    String path = needed.paths().getFirst();
+    List<String> granted = WordList.split(one.field(GuestAttachment.PRIVILEGES));
+    boolean grantable =
+        one.kind() != Kind.ACCESS_RULE
+            || rights.has(path, "Permissions.Modify")
+            || (!granted.isEmpty() && granted.stream().allMatch(each -> rights.has(path, each)));
+    return needed.holds(rights) && grantable
+        ? null
+        : needed.privileges().getFirst() + " on " + path;
+  }
+
+  private void replication(ObservedGuest old, GuestAttachment job, AccessRights rights) {
+    String target = job.field("target");
+    List<String> others = next.storages().stream().filter(id -> !replicates(id)).toList();
+    if (!others.isEmpty()) {
+      notes.add(
+          "its replication job "
+              + job.id()
+              + (next.overwrites() ? " will fail" : " is lost")
+              + ", because Proxmox can't replicate "
+              + SpelledNumbers.list(others)
+              + ", and its old replica stays on "
+              + target
+              + removal(old, job));
+      return;
+    }
+    List<String> stale = replica(old);
+    boolean manages = rights.has("/vms/" + old.vmid(), "VM.Replicate");
+    boolean deletes =
+        stale.stream()
+            .allMatch(id -> rights.has("/storage/" + id.split(":", 2)[0], "Datastore.Allocate"));
+    String replica = "its old replica on " + target + " (" + String.join(", ", stale) + ")";
+    if (manages || deletes) {
+      Means means = !deletes ? Means.NEW_JOB : manages ? Means.VOLUMES_AND_START : Means.VOLUMES;
+      var renewal = new RenewReplica(old.type(), old.vmid(), job, stale, means);
+      operations.put(renewal.step(), renewal);
+      notes.add(
+          target.equals(next.node())
+              ? replica
+                  + " stays until you delete it, and it replicates to "
+                  + old.node()
+                  + " instead"
+              : replica
+                  + " is deleted, and the job "
+                  + job.id()
+                  + " copies its disks again"
+                  + (old.byHa() ? "; until then, HA can't start it on " + target : ""));
+    } else if (old.type() == GuestType.LXC) {
+      // A container's new volumes get other names, so the job replaces the replica by itself.
+      notes.add(
+          replica
+              + " is replaced at the next run of the job "
+              + job.id()
+              + (old.byHa() ? "; until then, HA can't start it on " + target : ""));
+    } else {
+      if (!removal(old, job).isEmpty()) {
+        var reminder = new RenewReplica(old.type(), old.vmid(), job, stale, Means.BY_HAND);
+        operations.put(reminder.step(), reminder);
+      }
+      notes.add(
+          "its replication job "
+              + job.id()
+              + " will fail until "
+              + replica
+              + " is deleted"
+              + (old.byHa()
+                  ? ", and if "
+                      + old.node()
+                      + " fails, HA starts it with the data from before the restore"
+                  : "")
+              + removal(old, job)
+              + " (PIVM does that itself if it has VM.Replicate on /vms/"
+              + old.vmid()
+              + ")");
+    }
+  }
+
+  /** Says how to delete a replica; empty if the restored guest may use volumes with these names. */
+  private String removal(ObservedGuest old, GuestAttachment job) {
+    List<String> commands = replica(old).stream().map(id -> "pvesm free " + id).toList();
+    return commands.isEmpty() || job.field("target").equals(next.node())
+        ? ""
+        : "; to delete it after the restore, run as root on "
+            + job.field("target")
+            + ": "
+            + String.join("; ", commands);
+  }
+
+  /** Returns the volumes of which a replica may exist, including a cloud-init drive. */
+  private List<String> replica(ObservedGuest old) {
+    GuestConfig config = old.config();
+    List<String> volumes = new ArrayList<>();
+    for (var entry : (config == null ? Map.<String, String>of() : config.values()).entrySet()) {
+      if (DiskSetting.isDisk(old.type(), entry.getKey())) {
+        String storage = GuestDisk.read(old.type(), entry.getKey(), entry.getValue()).storage();
+        String volume = entry.getValue().replaceFirst("(?:.*\\b(?:file|volume)=)?([^,]*).*", "$1");
+        if (storage != null
+            && replicates(storage)
+            && volume.matches(".*[:/](vm|subvol|base|basevol)-" + old.vmid() + "-[^/]*")
+            && !entry.getValue().contains("replicate=0")) {
+          volumes.add(volume);
+        }
+      }
+    }
+    return volumes;
+  }
+
+  private boolean replicates(String id) {
+    Storage storage = inventory.storage(id);
+    return storage != null && !storage.shared() && storage.type().equals("zfspool");
+  }
+}

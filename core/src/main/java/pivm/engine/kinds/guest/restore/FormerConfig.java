@@ -1,0 +1,302 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.operation.CallFields;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.ByteSize;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.config.ProxmoxWrittenParts;
+import pivm.proxmox.config.ValueComparison;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.ValueKind;
+
+/**
+ * A guest's configuration after a run's changes have been undone. If someone else changed part of a
+ * value after the run, that part is kept. Changes that can't be undone also remain in place.
+ */
+final class FormerConfig {
+  private static final Pattern FIELD =
+      Pattern.compile("memory|swap|cores|sockets|cpu|hostname|net\\d+");
+
+  private static final Pattern CLOUD_INIT =
+      Pattern.compile("ci.*|ipconfig\\d+|nameserver|searchdomain|sshkeys|name");
+
+  private final GuestType type;
+  private final String subject;
+  private final int vmid;
+  private final boolean declared;
+  private final SortedMap<String, String> values;
+  private final SortedMap<String, String> attached = new TreeMap<>();
+  private final List<UndoRemainder> remains = new ArrayList<>();
+
+  /**
+   * @param declared true if a manifest declares the guest
+   */
+  FormerConfig(ObservedGuest now, GuestConfig config, boolean declared) {
+    this.type = now.type();
+    this.vmid = now.vmid();
+    this.subject = now.subject();
+    this.declared = declared;
+    this.values = new TreeMap<>(config.nextValues());
+  }
+
+  SortedMap<String, String> values() {
+    return values;
+  }
+
+  /** Returns the volumes that were detached from the guest and still exist, by config key. */
+  SortedMap<String, String> attached() {
+    return attached;
+  }
+
+  List<UndoRemainder> remains() {
+    return remains;
+  }
+
+  /** Restores a config key, or a disk's {@code .size} or {@code .storage}. */
+  void putBack(FieldChange field) {
+    String path = field.path();
+    int dot = path.indexOf('.');
+    if (path.endsWith(".size")) {
+      size(path.substring(0, dot), field);
+    } else if (path.endsWith(".storage")) {
+      storage(path.substring(0, dot), field);
+    } else {
+      key(path, field.from(), field.to());
+    }
+  }
+
+  /** Disks can't be shrunk. */
+  private void size(String disk, FieldChange field) {
+    String text = values.get(disk);
+    DiskSetting present = text == null ? null : read(disk, text);
+    Long bytes = present == null ? null : present.bytes();
+    ByteSize before = ByteSize.parse(field.from());
+    if (bytes != null && before != null && bytes > before.bytes()) {
+      remains.add(
+          new UndoRemainder(
+              subject,
+              disk
+                  + " stays "
+                  + new ByteSize(bytes)
+                  + " instead of "
+                  + before
+                  + ": disks can't shrink",
+              ""));
+    }
+  }
+
+  private void storage(String name, FieldChange field) {
+    String text = values.get(name);
+    GuestKey key = GuestKeys.of(type).find(name);
+    DiskSetting disk = text == null ? null : read(name, text);
+    String from = field.from();
+    if (key == null
+        || text == null
+        || disk == null
+        || from == null
+        || from.equals(disk.storage())) {
+      return;
+    }
+    if (!Objects.equals(disk.storage(), field.to())) {
+      changedSince(name + ".storage", disk.storage(), "");
+      return;
+    }
+    String volume = disk.volume();
+    String formerVolume = from + volume.substring(volume.indexOf(':'));
+    values.put(name, PropertyString.parseLeniently(key, text).with(holder(), formerVolume).print());
+  }
+
+  private String holder() {
+    return type == GuestType.QEMU ? "file" : "volume";
+  }
+
+  private void key(String name, @Nullable String before, @Nullable String after) {
+    String present = values.get(name);
+    GuestKey key = GuestKeys.of(type).find(name);
+    if (name.startsWith("unused")) {
+      if (present == null && before != null) {
+        reportDeletedVolume(name);
+      }
+    } else if (before != null && before.contains(CallFields.HIDDEN)) {
+      remains.add(
+          new UndoRemainder(
+              subject,
+              name
+                  + " can't be restored: its old value contains a secret, which the history doesn't"
+                  + " store",
+              ""));
+    } else if (before == null) {
+      if (present != null && same(key, name, after, present)) {
+        values.remove(name);
+      } else if (present != null) {
+        changedSince(name, present, set(name, "null"));
+      }
+    } else if (after == null) {
+      if (present == null) {
+        removed(key, name, before);
+      } else if (!same(key, name, before, present)) {
+        changedSince(name, present, "");
+      }
+    } else if (present != null && composite(key)) {
+      parts(Objects.requireNonNull(key), name, before, after, present);
+    } else if (same(key, name, after, present)) {
+      values.put(name, before);
+    } else if (!same(key, name, before, present)) {
+      changedSince(name, present, set(name, before));
+    }
+  }
+
+  /**
+   * Returns the command with which a user can set the key manually; empty if the value needs shell
+   * quoting.
+   */
+  private String set(String name, String value) {
+    boolean plain = value.matches("[\\w.,:;=/@+-]+") && !CLOUD_INIT.matcher(name).matches();
+    String field = FIELD.matcher(name).matches() ? name : "options." + name;
+    return plain
+        ? "pivm guest set " + vmid + " " + field + "=" + value + (declared ? "" : " --direct")
+        : "";
+  }
+
+  /**
+   * Restores a removed key. A detached disk's volume still exists as an unused disk, unless the
+   * volume was also deleted.
+   */
+  private void removed(@Nullable GuestKey key, String name, String before) {
+    if (key == null || !key.holdsVolume()) {
+      values.put(name, before);
+      return;
+    }
+    DiskSetting disk = read(name, before);
+    if (disk != null && disk.makesVolume()) {
+      // This value is the request for a new volume. In a guest's config, the name of the created
+      // volume would appear instead.
+      String volume = disk.storage() + ":vm-" + vmid + "-disk-" + name;
+      values.put(name, new DiskSetting.Attach(volume, disk.bytes(), disk.options()).text());
+      return;
+    }
+    boolean canRestore =
+        !(disk instanceof DiskSetting.Attach)
+            || values.entrySet().stream()
+                .anyMatch(one ->
+                    one.getKey().startsWith("unused")
+                        && one.getValue().split(",", 2)[0].equals(disk.volume()));
+    if (canRestore) {
+      values.put(name, before);
+      attached.put(name, before);
+    } else {
+      reportDeletedVolume(name);
+    }
+  }
+
+  private void reportDeletedVolume(String disk) {
+    remains.add(
+        new UndoRemainder(
+            subject,
+            disk + ": its volume was deleted",
+            "to restore the whole guest from a backup: pivm guest restore " + vmid));
+  }
+
+  /** Restores each part separately, so that later changes to other parts are kept. */
+  private void parts(GuestKey key, String name, String before, String after, String present) {
+    SequencedMap<String, String> was = PropertyString.parseLeniently(key, before).values();
+    SequencedMap<String, String> then = PropertyString.parseLeniently(key, after).values();
+    PropertyString now = PropertyString.parseLeniently(key, present);
+    var parts = new TreeSet<>(was.keySet());
+    parts.addAll(then.keySet());
+    if (key.holdsVolume()) {
+      parts.removeAll(Set.of("file", "volume", "size"));
+    }
+    for (String part : parts) {
+      String from = was.get(part);
+      String to = then.get(part);
+      String is = now.get(part);
+      boolean own = to == null && ProxmoxWrittenParts.of(key).contains(part);
+      if (Objects.equals(from, to) || Objects.equals(from, is) || own) {
+        continue;
+      }
+      if (Objects.equals(to, is)) {
+        now = now.with(part, from);
+      } else {
+        changedSince(name + "." + part, is, "");
+      }
+    }
+    values.put(name, now.print());
+  }
+
+  private void changedSince(String path, @Nullable String present, String remedy) {
+    remains.add(
+        new UndoRemainder(
+            subject,
+            path
+                + " stays "
+                + (present == null ? "unset" : present)
+                + ": it has been changed since that run",
+            remedy));
+  }
+
+  private static boolean composite(@Nullable GuestKey key) {
+    return key != null && key.kind() == ValueKind.PROPERTY_STRING;
+  }
+
+  /**
+   * True if the current value still matches the value that the run sent to Proxmox. Parts that
+   * Proxmox has added are ignored.
+   */
+  private boolean same(
+      @Nullable GuestKey key, String name, @Nullable String sent, @Nullable String present) {
+    if (key == null || !composite(key) || sent == null || present == null) {
+      return key == null ? Objects.equals(sent, present) : ValueComparison.same(key, sent, present);
+    }
+    var one = new TreeMap<>(ValueComparison.normalParts(key, sent));
+    var other = new TreeMap<>(ValueComparison.normalParts(key, present));
+    if (key.holdsVolume()) {
+      DiskSetting asked = read(name, sent);
+      DiskSetting presentDisk = read(name, present);
+      boolean alike =
+          asked != null
+              && presentDisk != null
+              && (asked.makesVolume()
+                  ? Objects.equals(asked.storage(), presentDisk.storage())
+                  : asked.volume().equals(presentDisk.volume()));
+      if (!alike) {
+        return false;
+      }
+      Set.of("file", "volume", "size", "import-from")
+          .forEach(part -> {
+            one.remove(part);
+            other.remove(part);
+          });
+    }
+    var parts = new TreeSet<>(one.keySet());
+    parts.addAll(other.keySet());
+    parts.removeIf(part ->
+        ProxmoxWrittenParts.of(key).contains(part)
+            && (one.get(part) == null || other.get(part) == null));
+    return parts.stream().allMatch(part -> Objects.equals(one.get(part), other.get(part)));
+  }
+
+  private @Nullable DiskSetting read(String name, String text) {
+    try {
+      return DiskSetting.parse(type, name, text);
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+}

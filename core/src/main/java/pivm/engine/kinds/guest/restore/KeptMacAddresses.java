@@ -1,0 +1,60 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * Keeps the MAC addresses of a re-created guest, unless its entry declares different ones. DHCP
+ * leases, firewalls and licences may depend on these addresses.
+ */
+final class KeptMacAddresses {
+  private final @Nullable GuestConfig old;
+
+  /**
+   * @param old the previous guest; null if it no longer exists
+   */
+  KeptMacAddresses(@Nullable ObservedGuest old) {
+    this.old = old == null ? null : old.config();
+  }
+
+  /** Returns the operation with the previous MAC addresses set on the new network devices. */
+  Operation in(Operation operation) {
+    return switch (operation) {
+      case Operation.Create(GuestType type, int vmid, var parameters) ->
+          new Operation.Create(type, vmid, with(type, parameters));
+      case Operation.Configure(GuestType type, int vmid, var set, var delete, var revert) ->
+          new Operation.Configure(type, vmid, with(type, set), delete, revert);
+      default -> operation;
+    };
+  }
+
+  private SequencedMap<String, Setting> with(GuestType type, Map<String, Setting> settings) {
+    var merged = new TreeMap<>(settings);
+    merged.replaceAll((name, setting) -> {
+      GuestKey key = GuestKeys.of(type).find(name);
+      return key != null
+              && key.base().equals("net")
+              && setting instanceof Setting.Value(String text)
+          ? Setting.of(card(type, key, text, old == null ? null : old.value(name)))
+          : setting;
+    });
+    return merged;
+  }
+
+  private static String card(GuestType type, GuestKey key, String text, @Nullable String before) {
+    String part = type == GuestType.QEMU ? "macaddr" : "hwaddr";
+    PropertyString card = PropertyString.parseLeniently(key, text);
+    String mac = before == null ? null : PropertyString.parseLeniently(key, before).get(part);
+    return mac == null || card.get(part) != null ? text : card.with(part, mac).print();
+  }
+}

@@ -1,0 +1,416 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.restore.RightsAfterDestruction;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
+ * backed up and destroyed first. When Proxmox destroys a guest, it destroys all of its volumes too,
+ * so the data disks are first moved to a keeper (an empty guest created for this purpose). They are
+ * moved back afterwards.
+ */
+public final class RecreationPlanner {
+  private final int vmid;
+  private final DesiredState desired;
+  private final Inventory inventory;
+  private final PlanOptions options;
+  private final @Nullable ObservedGuest keeper;
+  private final int spare;
+  private final List<Step> steps = new ArrayList<>();
+  private final TreeMap<Integer, PlanBasis> basis = new TreeMap<>();
+
+  /**
+   * @param inventory includes the configuration and snapshots of the guest and its keeper
+   * @param spare an unused VMID for the keeper
+   */
+  public RecreationPlanner(
+      int vmid, DesiredState desired, Inventory inventory, PlanOptions options, int spare) {
+    this.vmid = vmid;
+    this.desired = desired;
+    this.inventory = inventory;
+    this.options = options;
+    this.keeper = DiskKeeper.of(vmid, inventory);
+    this.spare = keeper == null ? spare : keeper.vmid();
+  }
+
+  public Plan plan() {
+    return plan(FormerTies.NONE);
+  }
+
+  public Plan plan(FormerTies ties) {
+    DesiredGuest entry = desired.guest(vmid);
+    if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {
+      return refused(
+          "it is not in any manifest",
+          Advice.command("restore it from a backup", "pivm guest restore " + vmid));
+    }
+    if (entry.origin() instanceof Origin.Existing) {
+      return refused(
+          "its entry has no template to create it from",
+          Advice.command(
+              "add one, or restore the guest from a backup", "pivm guest restore " + vmid));
+    }
+    ObservedGuest old = inventory.guest(vmid);
+    if (old != null && old.type() != entry.type()) {
+      return refused(
+          "it is not the "
+              + entry.subject()
+              + " that the manifest declares; use another vmid in its entry");
+    }
+    KindPlanner.Fragment creation =
+        new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
+    if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
+      return Planner.assemble(
+          List.of(),
+          List.of(),
+          creation.obstacles(),
+          creation.unknown(),
+          new TreeMap<>(),
+          List.of());
+    }
+    Map<String, DiskSetting.Attach> own = old == null ? Map.of() : DataDisks.of(old);
+    var dataDisks = new TreeMap<>(keeper == null ? Map.of() : DataDisks.all(keeper));
+    for (String disk : own.keySet()) {
+      if (keeper != null && dataDisks.containsKey(disk)) {
+        return refused(
+            keeper.subject()
+                + " still holds the guest's "
+                + disk
+                + " from an interrupted attempt to re-create it, but the guest has another "
+                + disk
+                + " now; check which of the two disks has the data, and detach the other");
+      }
+    }
+    dataDisks.putAll(own);
+    List<String> before = List.of();
+    if (old != null) {
+      String problem = replace(old, entry, own);
+      if (problem != null) {
+        return refused(problem);
+      }
+      before = List.of(vmid + "/destroy");
+    }
+    basis.put(vmid, GuestBasis.of(vmid, old));
+    if (keeper != null) {
+      basis.put(keeper.vmid(), GuestBasis.of(keeper.vmid(), keeper));
+    }
+    ObservedGuest diskOwner = old == null ? keeper : old;
+    var cards = new KeptMacAddresses(old);
+    List<Step> creationSteps =
+        creation.steps().stream()
+            .map(step -> step.with(inPool(cards.in(step.operation()), ties.pool(old))))
+            .toList();
+    if (diskOwner != null && !dataDisks.isEmpty()) {
+      if (entry.node() != null && !diskOwner.node().equals(entry.node())) {
+        return refused(
+            "its data disks are on "
+                + diskOwner.node()
+                + ", but its manifest specifies node "
+                + entry.node()
+                + "; change the node to "
+                + diskOwner.node()
+                + " first");
+      }
+      creationSteps = creationSteps.stream().map(step -> step.on(diskOwner.node())).toList();
+    }
+    make(entry.type(), creationSteps, before, dataDisks);
+    var carryover = new Carryover(old, successor(creationSteps), ties, inventory);
+    return Planner.assemble(
+        List.of(change(entry, creation.changes(), old, dataDisks, carryover)),
+        carryover.added(vmid, steps),
+        List.of(),
+        inventory.unknown(),
+        basis,
+        List.of("recreate " + vmid));
+  }
+
+  /** The guest stays in its pool, unless its entry names another one. */
+  private static Operation inPool(Operation operation, @Nullable String pool) {
+    if (pool != null && operation instanceof Operation.Create create) {
+      var parameters = new TreeMap<>(create.parameters());
+      parameters.putIfAbsent("pool", Setting.of(pool));
+      return new Operation.Create(create.type(), create.vmid(), parameters);
+    }
+    return operation instanceof Operation.Clone clone && clone.pool() == null
+        ? new Operation.Clone(
+            clone.type(),
+            clone.vmid(),
+            clone.source(),
+            clone.full(),
+            clone.name(),
+            clone.target(),
+            clone.storage(),
+            clone.format(),
+            pool)
+        : operation;
+  }
+
+  private Carryover.Successor successor(List<Step> creationSteps) {
+    var storages = new TreeSet<String>();
+    String node = creationSteps.getFirst().node();
+    for (Step step : creationSteps) {
+      if (step.operation() instanceof Operation.Create create) {
+        var config =
+            new GuestConfig(
+                create.type(),
+                new TreeMap<>(Setting.values(create.parameters())),
+                new TreeMap<>(),
+                null);
+        GuestDisk.of(config).stream()
+            .map(GuestDisk::storage)
+            .filter(Objects::nonNull)
+            .forEach(storages::add);
+      } else if (step.operation() instanceof Operation.Clone clone) {
+        node = Objects.requireNonNullElse(clone.target(), node);
+        Stream.ofNullable(clone.storage()).forEach(storages::add);
+      }
+    }
+    boolean runs =
+        creationSteps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);
+    return new Carryover.Successor(
+        node, RightsAfterDestruction.pool(vmid, creationSteps), storages, false, runs);
+  }
+
+  private Plan refused(String why) {
+    return refused(why, Advice.NONE);
+  }
+
+  private Plan refused(String why, Advice advice) {
+    Subject subject = inventory.subject(vmid, desired.guest(vmid));
+    return Planner.assemble(
+        List.of(),
+        List.of(),
+        List.of(new Obstacle(subject, why, advice)),
+        inventory.unknown(),
+        new TreeMap<>(),
+        List.of());
+  }
+
+  private Inventory without(int gone) {
+    var others = new TreeMap<>(inventory.guests());
+    others.remove(gone);
+    return inventory.withGuests(others);
+  }
+
+  private Step add(
+      int guest, String name, Operation operation, String node, long memory, List<String> after) {
+    var step =
+        new Step(
+            guest + "/" + name,
+            new TreeSet<>(after),
+            operation,
+            node,
+            ChangeEffect.NONE,
+            memory,
+            new TreeSet<>());
+    steps.add(step);
+    return step;
+  }
+
+  /**
+   * Backs up the existing guest and destroys it.
+   *
+   * @return why that is impossible; null if it is possible
+   */
+  private @Nullable String replace(
+      ObservedGuest old, DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
+    LastBackup backup = LastBackup.of(old, inventory, options.policy());
+    if (backup.operation() == null) {
+      return "it can't be backed up first: " + backup.refusal();
+    }
+    GuestType type = old.type();
+    String node = old.node();
+    String last = add(vmid, "backup", backup.operation(), node, 0, List.of()).id();
+    if (old.running()) {
+      var shutdown = new Operation.Shutdown(type, vmid, options.shutdownTimeoutSeconds());
+      last = add(vmid, "shutdown", shutdown, node, -old.maxMemory(), List.of(last)).id();
+    }
+    if (!dataDisks.isEmpty()) {
+      Operation.Create createKeeper = keeper == null ? keeper(entry, dataDisks) : null;
+      if (keeper == null && createKeeper == null) {
+        return "its data disks "
+            + String.join(", ", dataDisks.keySet())
+            + " can't be kept, because there is no template file to create a temporary container for them; move the disks to another container first (pct move-volume)";
+      }
+      List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
+      for (Snapshot snapshot : snapshots) {
+        if (!OwnSnapshot.is(snapshot)) {
+          return "its snapshot "
+              + snapshot.name()
+              + " includes the data disks "
+              + String.join(", ", dataDisks.keySet())
+              + "; delete the snapshot first: pivm snapshot "
+              + vmid
+              + " "
+              + snapshot.name()
+              + " --delete";
+        }
+        var remove = new Operation.DeleteSnapshot(type, vmid, snapshot.name(), false);
+        String name = OwnSnapshot.removalStep(snapshot.name());
+        last = add(vmid, name, remove, node, 0, List.of(last)).id();
+      }
+      if (createKeeper != null) {
+        basis.put(spare, GuestBasis.of(spare, null));
+        last = add(spare, "create", createKeeper, node, 0, List.of(last)).id();
+      }
+      for (String disk : dataDisks.keySet()) {
+        var reassign = new Operation.HandOver(type, vmid, disk, spare);
+        last = add(vmid, "keep-" + disk, reassign, node, 0, List.of(last)).id();
+      }
+    }
+    add(vmid, "destroy", Carryover.destroy(old, inventory), node, 0, List.of(last));
+    return null;
+  }
+
+  /**
+   * Returns the operation that creates the keeper, the empty guest that holds the data disks.
+   * Returns null if the keeper must be a container and no template file is available.
+   */
+  private Operation.@Nullable Create keeper(
+      DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
+    var parameters = new TreeMap<String, Setting>();
+    if (entry.type() == GuestType.QEMU) {
+      parameters.put("name", Setting.of(DiskKeeper.name(vmid)));
+    } else if (entry.origin() instanceof Origin.ContainerTemplate(String template)) {
+      parameters.put("hostname", Setting.of(DiskKeeper.name(vmid)));
+      parameters.put("ostemplate", Setting.of(template));
+      parameters.put("rootfs", Setting.of(dataDisks.values().iterator().next().storage() + ":4"));
+    } else {
+      return null;
+    }
+    return new Operation.Create(entry.type(), spare, parameters);
+  }
+
+  /** Plans the steps that create the new guest and reattach its data disks before it starts. */
+  private void make(
+      GuestType type,
+      List<Step> creationSteps,
+      List<String> before,
+      Map<String, DiskSetting.Attach> dataDisks) {
+    List<String> predecessors = new ArrayList<>(before);
+    List<Step> starts = new ArrayList<>();
+    for (Step step : creationSteps) {
+      // The data disks are reattached before the guest starts. Any steps that come after the start
+      // stay after it.
+      if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
+        starts.add(step);
+        continue;
+      }
+      Operation operation =
+          step.operation() instanceof Operation.Create create
+              ? empty(create, dataDisks)
+              : step.operation();
+      SortedSet<String> after = new TreeSet<>(step.after());
+      after.addAll(before);
+      steps.add(
+          new Step(
+              step.id(),
+              after,
+              operation,
+              step.node(),
+              step.effect(),
+              step.memory(),
+              step.lanes(),
+              step.stage(),
+              step.despite()));
+      predecessors.add(step.id());
+    }
+    String node = creationSteps.getFirst().node();
+    for (String disk : dataDisks.keySet()) {
+      var reassign = new Operation.HandOver(type, spare, disk, vmid);
+      predecessors.add(
+          add(spare, "return-" + disk, reassign, node, 0, List.copyOf(predecessors)).id());
+    }
+    if (keeper != null || !dataDisks.isEmpty()) {
+      add(spare, "destroy", new Operation.Destroy(type, spare), node, 0, List.copyOf(predecessors));
+    }
+    for (Step start : starts) {
+      steps.add(
+          start.operation() instanceof Operation.Start
+              ? start.withAfter(new TreeSet<>(predecessors))
+              : start);
+    }
+  }
+
+  private static Operation.Create empty(
+      Operation.Create create, Map<String, DiskSetting.Attach> dataDisks) {
+    var parameters = new TreeMap<>(create.parameters());
+    parameters.keySet().removeAll(dataDisks.keySet());
+    return new Operation.Create(create.type(), create.vmid(), parameters);
+  }
+
+  private Change change(
+      DesiredGuest entry,
+      List<Change> creationChanges,
+      @Nullable ObservedGuest old,
+      Map<String, DiskSetting.Attach> dataDisks,
+      Carryover carryover) {
+    List<FieldChange> fields = new ArrayList<>();
+    if (old != null) {
+      for (FieldChange disk : GuestRemoval.disks(old)) {
+        if (!dataDisks.containsKey(disk.path())) {
+          fields.add(disk);
+        }
+      }
+    }
+    List<String> notes = new ArrayList<>();
+    dataDisks.forEach(
+        (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
+    notes.addAll(carryover.notes());
+
+    Set<String> shown = Set.copyOf(dataDisks.keySet());
+    creationChanges.forEach(change ->
+        change.fields().stream()
+            .filter(field -> !shown.contains(field.path()))
+            .forEach(fields::add));
+    return new Change(
+        ObjectKind.GUESTS,
+        old == null ? entry.asSubject() : old.asSubject(),
+        creationChanges.getFirst().node(),
+        old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
+        "asked",
+        fields,
+        notes);
+  }
+}

@@ -1,0 +1,425 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.rails.DiskReach;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.backup.WayBack;
+import pivm.engine.rails.restore.IntendedRestore;
+import pivm.engine.rails.restore.Restorability;
+import pivm.engine.rails.restore.RestoredContent;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
+ * first, and then overwritten. It is only destroyed first if Proxmox can't overwrite it. Unless the
+ * restore is live or a start is requested, the guest is left stopped, and the node's free memory is
+ * only checked when the guest is started.
+ */
+public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) {
+  static final String LIVE = "live-restore";
+  static final String RUNS_AT_ONCE =
+      "it runs while its data is being restored; if the restore fails, anything it has written in the meantime is lost";
+
+  public RestorePlanner(int vmid, RestoreOptions choices) {
+    this(vmid, choices, FormerTies.NONE);
+  }
+
+  /** Reads the configuration stored in a backup; null if a node can't read it. */
+  public interface BackupConfigReader {
+    @Nullable GuestConfig in(String backup, GuestType type, String node);
+
+    /**
+     * Returns Proxmox's reason why it can't read a backup, as the end of a message; empty if it
+     * gives none.
+     */
+    default String refusal(String backup, GuestType type, String node) {
+      return "";
+    }
+
+    /** Adds the facts that decide whether the restored guest would start. */
+    default Inventory withHosting(Inventory inventory, IntendedRestore restore) {
+      return inventory;
+    }
+  }
+
+  public Plan plan(
+      DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader reader) {
+    ObservedGuest old = inventory.guest(vmid);
+    GuestType type = type(desired, inventory);
+    String at = choices.node() != null || old == null ? choices.node() : old.node();
+    FoundBackup found = FoundBackup.of(vmid, type, choices, at, inventory);
+    if (found == null) {
+      return withoutBackup(type, desired, inventory);
+    }
+    UnfinishedRestore earlier = ties.unfinished();
+    if (at == null && earlier != null) {
+      found = found.preferring(earlier.home(), inventory);
+    }
+    GuestType kind = type(type, found);
+    GuestConfig saved = reader.in(found.volume().id(), kind, found.node());
+    String problem = IntendedRestore.unusable(found.volume(), saved, inventory);
+    if (problem != null && saved == null) {
+      problem += reader.refusal(found.volume().id(), kind, found.node());
+    }
+    if (problem == null && choices.isLive()) {
+      problem = found.notLive(kind, inventory);
+    }
+    if (problem != null || saved == null) {
+      return refused(Objects.requireNonNull(problem), desired, inventory);
+    }
+    var isolation = new Isolation(saved, old, desired.guest(vmid));
+    saved = isolation.restored();
+    RestoredDisks disks =
+        RestoredDisks.of(
+                saved, choices.storage(), old, desired.guest(vmid), found.node(), inventory)
+            .with(isolation.parameters());
+    // Proxmox can only overwrite a guest on the node where it already is, and HA would stop the
+    // guest during a live restore.
+    boolean overwrite =
+        old != null && old.node().equals(found.node()) && !(choices.isLive() && old.byHa());
+    var restore =
+        new IntendedRestore(
+            saved,
+            found.node(),
+            disks.storages(),
+            overwrite ? IntendedRestore.Manner.OVERWRITE : IntendedRestore.Manner.CREATE,
+            old);
+    Inventory hosting = reader.withHosting(inventory, restore);
+    Restorability answer = restore.check(hosting);
+    boolean runs = choices.isLive() || starts(old);
+    problem = old == null ? null : outOfReach(old, inventory);
+    if (problem == null) {
+      problem = answer.problem();
+    }
+    if (problem == null) {
+      problem = RestoredContent.loss(restore);
+    }
+    BackupOrigin origin = old == null ? null : new BackupOrigin(saved, old);
+    if (problem == null && origin != null && choices.backup() == null) {
+      problem = origin.doubt(found.volume().id());
+    }
+    if (problem == null && runs) {
+      problem = notStartable(restore, hosting);
+    }
+    var chain = new StepChain(vmid, old == null ? found.node() : old.node());
+    if (problem == null && old != null) {
+      problem = backUpAndShutDown(old, chain, inventory, options);
+    }
+    if (problem != null) {
+      return refused(problem, desired, inventory);
+    }
+    if (old != null && !overwrite) {
+      chain.add("destroy", Carryover.destroy(old, inventory), ChangeEffect.NONE);
+    }
+    List<String> notes =
+        new ArrayList<>(
+            List.of(
+                "from " + found.volume().id(),
+                "that backup was made on " + WayBack.time(found.at()),
+                disks.note()));
+    if (origin != null && origin.otherName() != null) {
+      notes.add("in that backup, the guest is named " + origin.otherName());
+    }
+    notes.addAll(isolation.notes());
+    notes.addAll(found.passedOver(vmid, choices, inventory));
+    notes.addAll(answer.warnings());
+    if (old != null && kind == GuestType.LXC) {
+      notes.add(
+          "if the backup can't be unpacked, Proxmox removes the container, and the safety backup brings it back");
+    }
+    if (runs) {
+      restore
+          .start(hosting)
+          .with(StartCheck.Answer.UNKNOWN)
+          .forEach(one -> notes.add("it may not start, because " + one.reason()));
+    }
+    return restoring(
+        restore, found.volume().id(), disks, chain, notes, subject(desired, inventory), inventory);
+  }
+
+  /** A guest that was meant to run is not given up for one that can't. */
+  private @Nullable String notStartable(IntendedRestore restore, Inventory inventory) {
+    String without = "leave out " + (choices.isLive() ? "--live" : "--start");
+    if (BooleanText.isOn(restore.saved().value("template"))) {
+      return "a template can't be started; " + without;
+    }
+    StartCheck start = restore.start(inventory);
+    return start.answer() == StartCheck.Answer.NO
+        ? "it wouldn't start, because " + start.reason() + "; correct that, or " + without
+        : null;
+  }
+
+  /** No other storage helps a guest whose present disks can't be backed up. */
+  private static @Nullable String outOfReach(ObservedGuest old, Inventory inventory) {
+    for (GuestDisk disk : GuestDisk.of(old)) {
+      String lost = DiskReach.problem(disk, old.node(), inventory);
+      if (lost != null) {
+        return "it can't be backed up first: "
+            + disk.key()
+            + " "
+            + lost
+            + "; make the storage available, or restore it as a new guest with --as next --storage ID";
+      }
+    }
+    return null;
+  }
+
+  /** Adds the restore and whatever follows it to the steps that make way for it. */
+  private Plan restoring(
+      IntendedRestore restore,
+      String backup,
+      RestoredDisks disks,
+      StepChain chain,
+      List<String> notes,
+      Subject subject,
+      Inventory inventory) {
+    ObservedGuest old = restore.replaced();
+    GuestType type = restore.saved().type();
+    boolean overwrite = restore.manner() == IntendedRestore.Manner.OVERWRITE;
+    TreeMap<String, Setting> parameters = parameters(type, backup, disks.parameters());
+    String pool = ties.pool(old);
+    if (overwrite) {
+      parameters.put("force", Setting.of("1"));
+    }
+    if (pool != null && !(overwrite && old != null && pool.equals(old.pool()))) {
+      parameters.put("pool", Setting.of(pool));
+    }
+    choices.addTo(parameters, type);
+    long memory = new GuestCopy(restore.saved(), null).memory();
+    chain.moveTo(restore.node());
+    chain.add(
+        "restore",
+        new Operation.Create(type, vmid, parameters),
+        ChangeEffect.NONE,
+        choices.isLive() ? memory : 0,
+        Set.of());
+    boolean starts = starts(old);
+    if (starts) {
+      chain.add("start", new Operation.Start(type, vmid), ChangeEffect.NONE, memory, Set.of());
+    }
+    var successor =
+        new Carryover.Successor(
+            restore.node(), pool, restore.sizes().keySet(), overwrite, starts || choices.isLive());
+    var carryover = new Carryover(old, successor, ties, inventory);
+    notes.addAll(carryover.notes());
+    List<FieldChange> fields = new ArrayList<>();
+    if (old != null) {
+      fields.addAll(lostDisks(old, restore, notes));
+    }
+    fields.add(new FieldChange("backup", null, backup, ChangeEffect.NONE, ""));
+    String power =
+        choices.isLive() ? RUNS_AT_ONCE : starts ? "it is started again" : "it is left stopped";
+    notes.add(power + "; the next plan compares it with its manifest");
+    var change =
+        new Change(
+            ObjectKind.GUESTS,
+            subject,
+            restore.node(),
+            old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
+            "asked",
+            fields,
+            notes);
+    var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
+    return Planner.assemble(
+        List.of(change),
+        carryover.added(vmid, chain.steps()),
+        List.of(),
+        inventory.unknown(),
+        basis,
+        List.of(backup));
+  }
+
+  /** A guest that is gone, or that an interrupted restore has shut down, counts as running. */
+  private boolean starts(@Nullable ObservedGuest old) {
+    UnfinishedRestore earlier = ties.unfinished();
+    return choices.start() != null
+        && !choices.isLive()
+        && (old == null
+            ? earlier == null || earlier.starts() || !continues(earlier)
+            : old.running() || (earlier != null && earlier.starts()));
+  }
+
+  /** When a VM is overwritten, it keeps the volumes that the backup has no disk for. */
+  private static List<FieldChange> lostDisks(
+      ObservedGuest old, IntendedRestore restore, List<String> notes) {
+    List<FieldChange> lost = new ArrayList<>(GuestRemoval.disks(old));
+    if (old.type() == GuestType.QEMU && restore.manner() == IntendedRestore.Manner.OVERWRITE) {
+      List<String> replaced =
+          IntendedRestore.disks(restore.saved()).stream().map(GuestDisk::key).toList();
+      List<String> kept =
+          lost.stream().map(FieldChange::path).filter(key -> !replaced.contains(key)).toList();
+      lost.removeIf(disk -> kept.contains(disk.path()));
+      if (!kept.isEmpty()) {
+        notes.add("it keeps " + SpelledNumbers.list(kept) + " as unused, which the backup lacks");
+      }
+    }
+    List<String> unused = lost.stream().map(FieldChange::path).filter(GuestDisk::isUnused).toList();
+    if (!unused.isEmpty()) {
+      notes.add("it loses " + SpelledNumbers.list(unused) + ", which no backup contains");
+    }
+    return lost;
+  }
+
+  /** Returns the guest's type; null if it neither exists nor is declared. */
+  @Nullable GuestType type(DesiredState desired, Inventory inventory) {
+    ObservedGuest old = inventory.guest(vmid);
+    DesiredGuest entry = desired.guest(vmid);
+    return old != null ? old.type() : entry != null ? entry.type() : null;
+  }
+
+  static GuestType type(@Nullable GuestType known, FoundBackup found) {
+    if (known != null) {
+      return known;
+    }
+    return BackupName.mayHold(GuestType.LXC, found.volume().id()) ? GuestType.LXC : GuestType.QEMU;
+  }
+
+  private Subject subject(DesiredState desired, Inventory inventory) {
+    return inventory.subject(vmid, desired.guest(vmid));
+  }
+
+  /** Returns a plan that explains why no backup matches the options. */
+  Plan withoutBackup(@Nullable GuestType type, DesiredState desired, Inventory inventory) {
+    return refused(missing(type, subject(desired, inventory), inventory), inventory);
+  }
+
+  private Obstacle missing(@Nullable GuestType type, Subject subject, Inventory inventory) {
+    String node = choices.node();
+    if (node != null && !inventory.online(node)) {
+      return new Obstacle(
+          subject,
+          inventory.node(node) != null
+              ? node + " is offline"
+              : "there is no node "
+                  + node
+                  + "; the cluster has "
+                  + String.join(", ", inventory.nodes().keySet()));
+    }
+    FoundBackup otherBackup = FoundBackup.of(vmid, type, choices, null, inventory);
+    if (otherBackup != null && node != null) {
+      return new Obstacle(
+          subject,
+          node
+              + " can't read "
+              + otherBackup.volume().id()
+              + "; restore it on "
+              + otherBackup.node());
+    }
+    if (otherBackup != null) {
+      return new Obstacle(subject, "its backup " + otherBackup.elsewhere());
+    }
+    List<String> flawed = FoundBackup.flawed(vmid, choices, Long.MIN_VALUE, inventory);
+    if (!flawed.isEmpty()) {
+      return new Obstacle(subject, "it has no usable backup: " + flawed.getFirst());
+    }
+    if (choices.until() != null
+        && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
+      return new Obstacle(
+          subject,
+          "it has no backup from that date or earlier",
+          Advice.command("to list its backups", "pivm guest show " + vmid));
+    }
+    return new Obstacle(
+        subject,
+        choices.backup() == null
+            ? "no backup of it was found on any visible storage; choose one with --backup"
+            : "its backup " + choices.backup() + " was not found on any visible storage");
+  }
+
+  Plan refused(String why, DesiredState desired, Inventory inventory) {
+    return refused(subject(desired, inventory), why, inventory);
+  }
+
+  static Plan refused(Subject subject, String why, Inventory inventory) {
+    return refused(new Obstacle(subject, why), inventory);
+  }
+
+  private static Plan refused(Obstacle obstacle, Inventory inventory) {
+    return Planner.assemble(
+        List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
+  }
+
+  static TreeMap<String, Setting> parameters(
+      GuestType type, String volume, Map<String, Setting> others) {
+    var parameters = new TreeMap<>(others);
+    if (type == GuestType.QEMU) {
+      parameters.put("archive", Setting.of(volume));
+    } else {
+      parameters.put("ostemplate", Setting.of(volume));
+      parameters.put("restore", Setting.of("1"));
+    }
+    return parameters;
+  }
+
+  /**
+   * Backs up the existing guest and shuts it down.
+   *
+   * @return why that is impossible; null if it is possible
+   */
+  private @Nullable String backUpAndShutDown(
+      ObservedGuest old, StepChain chain, Inventory inventory, PlanOptions options) {
+    if (!old.running() && BackupOrigin.isRemnant(old)) {
+      // Its backup would pass for the latest one.
+      return null;
+    }
+    List<String> left =
+        GuestDisk.of(old).stream()
+            .filter(disk -> !disk.isPath() && !disk.inBackup())
+            .map(GuestDisk::key)
+            .toList();
+    if (!left.isEmpty()) {
+      return String.join(", ", left)
+          + " is excluded from backups, so its data would be lost; set backup=1 on it, or move it"
+          + " to another guest first";
+    }
+    LastBackup last = LastBackup.beforeRestore(old, inventory, options.policy());
+    if (last.operation() == null) {
+      return "it can't be backed up first: " + last.refusal();
+    }
+    chain.add("backup", last.operation(), ChangeEffect.NONE);
+    if (old.running()) {
+      var shutdown = new Operation.Shutdown(old.type(), vmid, options.shutdownTimeoutSeconds());
+      chain.add("shutdown", shutdown, ChangeEffect.LIVE, -old.maxMemory(), new TreeSet<>());
+    }
+    return null;
+  }
+
+  private boolean continues(UnfinishedRestore earlier) {
+    RestoreOptions options = earlier.options();
+    return options != null && choices.skippingFiles().equals(options.skippingFiles());
+  }
+}

@@ -1,0 +1,98 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+
+/**
+ * A restore or re-creation that has begun and not ended. It holds what the cluster forgets when the
+ * old guest is destroyed.
+ *
+ * @param source the VMID in the request; it differs from {@code vmid} for a copy
+ * @param options name the backup that was chosen; null for a re-creation
+ * @param plan the id of its plan
+ * @param home the node that the old guest was on
+ * @param node the node that the new guest is put on
+ * @param made true if the new guest is known to be complete
+ * @param rest the operations that follow the creation of the new guest and are not known to be done
+ */
+public record UnfinishedRestore(
+    int vmid,
+    int source,
+    @Nullable RestoreOptions options,
+    String plan,
+    Instant since,
+    String home,
+    String node,
+    @Nullable String pool,
+    boolean made,
+    List<Operation> rest) {
+
+  public UnfinishedRestore {
+    rest = List.copyOf(rest);
+  }
+
+  /** True if the guest is started at the end. */
+  boolean starts() {
+    return rest.stream().anyMatch(Operation.Start.class::isInstance);
+  }
+
+  /** {@code the restore of guest 210 from local:backup/…}. */
+  public String subject() {
+    return options == null
+        ? "the re-creation of guest " + vmid
+        : "the restore of guest " + vmid + " from " + options.backup();
+  }
+
+  /** Plans the operations that are left once the new guest exists. */
+  public Plan finish(ObservedGuest guest, Inventory inventory) {
+    var chain = new StepChain(vmid, guest.node());
+    List<FieldChange> fields = new ArrayList<>();
+    for (Operation operation : rest) {
+      boolean start = operation instanceof Operation.Start;
+      if (start && guest.running()) {
+        continue;
+      }
+      String name =
+          operation instanceof ReattachOperation back ? back.step() : start ? "start" : "detach";
+      chain.add(name, operation, ChangeEffect.NONE, start ? guest.maxMemory() : 0, Set.of());
+      fields.add(
+          start
+              ? new FieldChange("power", "stopped", "running", ChangeEffect.NONE, "")
+              : new FieldChange(name, null, "completed", ChangeEffect.NONE, ""));
+    }
+    var change =
+        new Change(
+            ObjectKind.GUESTS,
+            guest.asSubject(),
+            guest.node(),
+            ChangeAction.CHANGE,
+            "asked",
+            fields,
+            List.of("this finishes " + subject()));
+    return Planner.assemble(
+        chain.isEmpty() ? List.of() : List.of(change),
+        chain.steps(),
+        List.of(),
+        inventory.unknown(),
+        new TreeMap<>(Map.of(vmid, GuestBasis.of(vmid, guest))),
+        List.of(plan));
+  }
+}

@@ -1,0 +1,75 @@
+package pivm.engine.kinds.image;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Step;
+
+/** Plans the kind "images": compares declared images with the files on the storages. */
+public final class ImagePlanner implements KindPlanner {
+  private final DesiredImages declared;
+  private final String storage;
+  private final ImageObservation observation;
+
+  /**
+   * @param storage the default storage if neither the entry nor the manifest sets one
+   */
+  public ImagePlanner(DesiredImages declared, String storage, ImageObservation observation) {
+    this.declared = declared;
+    this.storage = storage;
+    this.observation = observation;
+  }
+
+  @Override
+  public ObjectKind kind() {
+    return ImageOperation.KIND;
+  }
+
+  @Override
+  public int declares(DesiredState desired, Inventory inventory) {
+    return declared.images().size();
+  }
+
+  @Override
+  public SortedSet<Integer> managed(DesiredState desired) {
+    return new TreeSet<>();
+  }
+
+  @Override
+  public Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options) {
+    return new ImageDraft(declared, storage, observation, desired, inventory).fragment();
+  }
+
+  @Override
+  public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {
+    return PlanningNeeds.nothing();
+  }
+
+  /**
+   * Returns the storages that hold files which will be deleted or replaced if no guest uses them.
+   * To make an exact plan, PIVM needs to know which guests use these files.
+   */
+  public Set<ImagePlace> placesAtRisk(Inventory inventory) {
+    var draft =
+        new ImageDraft(declared, storage, observation, new DesiredState(List.of()), inventory);
+    draft.fragment();
+    return new HashSet<>(draft.placesAtRisk());
+  }
+
+  /** Returns the state of each declared image on each of its storages, for display. */
+  public List<ImageState> states(DesiredState desired, Inventory inventory) {
+    var draft = new ImageDraft(declared, storage, observation, desired, inventory);
+    draft.fragment();
+    return draft.states();
+  }
+}

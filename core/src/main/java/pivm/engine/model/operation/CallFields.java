@@ -1,0 +1,152 @@
+package pivm.engine.model.operation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.proxmox.config.ByteSize;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Determines which fields of an existing guest an API call changes. It also returns their previous
+ * values, so that the call can be undone. A field is a whole config key, a disk's size or storage
+ * ({@code scsi0.size}, {@code scsi0.storage}), or one of {@code node}, {@code power}, {@code pool}
+ * and {@code ha.state}.
+ */
+public final class CallFields {
+  /**
+   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses this
+   * placeholder to hide parts of values.
+   */
+  public static final String HIDDEN = "(hidden)";
+
+  private final ObservedGuest before;
+  private final List<FieldChange> fields = new ArrayList<>();
+
+  private CallFields(ObservedGuest before) {
+    this.before = before;
+  }
+
+  /**
+   * Returns the fields, with secrets hidden.
+   *
+   * @param before the guest right before the call
+   */
+  public static List<FieldChange> of(Operation.Call call, ObservedGuest before) {
+    var found = new CallFields(before);
+    found.add(call);
+    return List.copyOf(found.fields);
+  }
+
+  private void add(Operation.Call call) {
+    switch (call) {
+      case Operation.Configure configure -> configure(configure);
+      case Operation.Resize resize ->
+          add(
+              resize.disk() + ".size",
+              size(disk(resize.disk())),
+              new ByteSize(resize.bytes()).toString());
+      case Operation.MoveDisk move -> {
+        DiskSetting disk = disk(move.disk());
+        add(move.disk() + ".storage", disk == null ? null : disk.storage(), move.storage());
+      }
+      case Operation.HandOver handOver -> add(handOver.disk(), next(handOver.disk()), null);
+      case Operation.DeleteVolume delete -> add(delete.key(), next(delete.key()), null);
+      case Operation.Start _ -> add("power", power(), "running");
+      case Operation.Shutdown _, Operation.Stop _ -> add("power", power(), "stopped");
+      case Operation.Migrate migrate -> add("node", before.node(), migrate.target());
+      case Operation.ConvertToTemplate _ -> add("template", null, "1");
+      case Operation.SetPool pool -> add("pool", pool.from(), pool.pool());
+      case Operation.SetHa ha -> ha(ha.ha());
+      case Operation.RemoveHa _ -> add("ha.state", state(), null);
+      case Operation.JoinHaRule join -> add("ha.rules", null, join.rule());
+      case Operation.Rollback rollback -> add("snapshot", null, rollback.name());
+      case Operation.SetDiskOptions _,
+          Operation.Create _,
+          Operation.Clone _,
+          Operation.TakeSnapshot _,
+          Operation.DeleteSnapshot _,
+          Operation.Backup _,
+          Operation.RemoveBackup _,
+          Operation.Reboot _,
+          Operation.Destroy _,
+          Operation.RegenerateCloudInit _ -> {}
+    }
+  }
+
+  private void configure(Operation.Configure configure) {
+    configure
+        .set()
+        .forEach((key, setting) -> {
+          switch (setting) {
+            case Setting.Value(String text) -> add(key, next(key), text);
+            case Setting.Secret secret ->
+                add(key, HIDDEN, "(secret " + secret.reference().shown() + ")");
+            case Setting.Unset _ -> add(key, next(key), null);
+          }
+        });
+    configure.delete().forEach(key -> add(key, next(key), null));
+    GuestConfig config = before.config();
+    configure
+        .revert()
+        .forEach(key -> add(key, next(key), config == null ? null : config.value(key)));
+  }
+
+  private void ha(HighAvailability wanted) {
+    HaResource now = before.ha();
+    String state = now == null && wanted.state() == null ? "started" : wanted.state();
+    if (state != null) {
+      add("ha.state", state(), state);
+    }
+    add("ha.failback", now == null ? null : now.failback(), wanted.failback());
+    add("ha.max_restart", now == null ? null : now.maxRestart(), wanted.maxRestart());
+    add("ha.max_relocate", now == null ? null : now.maxRelocate(), wanted.maxRelocate());
+  }
+
+  private void add(String path, @Nullable Object from, @Nullable Object to) {
+    if (to != null) {
+      add(path, from == null ? null : from.toString(), to.toString());
+    }
+  }
+
+  private void add(String path, @Nullable String from, @Nullable String to) {
+    fields.add(new FieldChange(path, from, to, ChangeEffect.NONE, ""));
+  }
+
+  private @Nullable String next(String key) {
+    GuestConfig config = before.config();
+    String value = config == null ? null : config.next(key);
+    // The cluster file system contains a hash of the password, which must not be recorded.
+    return value != null && key.equals("cipassword") ? HIDDEN : value;
+  }
+
+  private @Nullable DiskSetting disk(String key) {
+    String text = next(key);
+    try {
+      return text == null ? null : DiskSetting.parse(before.type(), key, text);
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+
+  private static @Nullable String size(@Nullable DiskSetting disk) {
+    Long bytes = disk == null ? null : disk.bytes();
+    return bytes == null ? null : new ByteSize(bytes).toString();
+  }
+
+  private String power() {
+    return before.power().name().toLowerCase(Locale.ROOT);
+  }
+
+  private @Nullable String state() {
+    HaResource ha = before.ha();
+    return ha == null ? null : ha.state();
+  }
+}

@@ -1,0 +1,199 @@
+package pivm.engine.model.operation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.operation.WorkDescription.Trait;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.GuestType;
+
+/**
+ * A part of emptying a node or of bringing its guests back. The step that opens this work carries
+ * its approval and its privileges, and the rails for single guests don't apply.
+ */
+public sealed interface DrainOperation extends Work {
+
+  /** The names of the operations in journals. These names must never change. */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("drain-guest", OfGuest.class, "drain-stage", OfNode.class);
+
+  String node();
+
+  Purpose purpose();
+
+  /** Why the node is emptied. */
+  enum Purpose {
+    MAINTENANCE,
+    UPDATE,
+    /** An update that only empties the node if it turns out to need a restart. */
+    UPDATE_IF_NEEDED
+  }
+
+  @Override
+  default int vmid() {
+    return 0;
+  }
+
+  @Override
+  default @Nullable String permission() {
+    return null;
+  }
+
+  @Override
+  default boolean needsShell() {
+    return false;
+  }
+
+  @Override
+  default ObjectKind kind() {
+    return purpose() == Purpose.MAINTENANCE ? MaintenanceOperation.KIND : HostOperation.KIND;
+  }
+
+  @Override
+  default Subject asSubject() {
+    return Subject.node(node());
+  }
+
+  @Override
+  default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    return List.of();
+  }
+
+  private static WorkDescription describe(Purpose purpose, String running, String done) {
+    boolean unsure = purpose == Purpose.UPDATE_IF_NEEDED;
+    return new WorkDescription(
+        running + (unsure ? " if needed" : ""),
+        unsure ? "" : done,
+        List.of(),
+        null,
+        Set.of(Trait.PART, Trait.REPEATABLE));
+  }
+
+  /** What happens to a guest. */
+  enum Action {
+    LEAVE("leave", "moving away", "moved away"),
+    /** HA's maintenance mode moves the guest. */
+    LEAVE_BY_HA("leave", "being moved away by HA", "moved away"),
+    SHUT_DOWN("shutdown", "shutting down", "shut down"),
+    RETURN("return", "moving back", "moved back"),
+    START("start", "starting again", "started again");
+
+    private final String step;
+    private final String running;
+    private final String done;
+
+    Action(String step, String running, String done) {
+      this.step = step;
+      this.running = running;
+      this.done = done;
+    }
+
+    /** True if the action helps to empty the node. */
+    public boolean empties() {
+      return this != RETURN && this != START;
+    }
+  }
+
+  /**
+   * Moves, shuts down or starts one guest.
+   *
+   * @param other the planned target of a guest that leaves, or the node that it returns from; empty
+   *     if unknown. The step chooses another target if this one has filled up
+   * @param restarts true if the guest is a container that restarts in order to move
+   */
+  record OfGuest(
+      String node,
+      Purpose purpose,
+      Action action,
+      GuestType type,
+      int guest,
+      @Fingerprint.Omitted String name,
+      @Fingerprint.Omitted String other,
+      boolean restarts)
+      implements DrainOperation {
+
+    public String stepId() {
+      return guest + "/" + action.step + "-" + node;
+    }
+
+    /** True if the guest's services stop. */
+    public boolean interrupts() {
+      return restarts || action == Action.SHUT_DOWN;
+    }
+
+    public Subject guestSubject() {
+      return Subject.guest(type, guest, name);
+    }
+
+    @Override
+    public Address address() {
+      return Address.guest(guest);
+    }
+
+    @Override
+    public WorkDescription description() {
+      return describe(purpose, action.running, action.done);
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      String elsewhere = other.isEmpty() ? "NODE" : other;
+      boolean running = restarts || type == GuestType.QEMU;
+      return switch (action) {
+        case LEAVE ->
+            List.of(StepCommand.of(new Operation.Migrate(type, guest, elsewhere, running), node));
+        case LEAVE_BY_HA -> List.of();
+        case SHUT_DOWN -> List.of(type.command() + " shutdown " + guest);
+        case RETURN ->
+            List.of(StepCommand.of(new Operation.Migrate(type, guest, node, running), elsewhere));
+        case START -> List.of(type.command() + " start " + guest);
+      };
+    }
+  }
+
+  /** The steps for the node that come between those for its guests. */
+  enum Stage {
+    HA_MAINTENANCE("ha-maintenance"),
+    /** Checks that the node is empty, and reports the guests that didn't leave. */
+    EMPTIED("emptied"),
+    /** Checks that the guests are back, and closes the record of the drain. */
+    RETURNED("returned");
+
+    private final String step;
+
+    Stage(String step) {
+      this.step = step;
+    }
+  }
+
+  record OfNode(String node, Purpose purpose, Stage stage) implements DrainOperation {
+
+    public String stepId() {
+      return "node/" + node + "/" + stage.step;
+    }
+
+    @Override
+    public WorkDescription description() {
+      return switch (stage) {
+        case HA_MAINTENANCE -> describe(purpose, "entering HA's maintenance mode", "");
+        case EMPTIED -> describe(purpose, "checking that it is empty", "");
+        case RETURNED ->
+            describe(
+                purpose,
+                "checking that its guests are back",
+                purpose == Purpose.MAINTENANCE ? "brought back" : "");
+      };
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return stage == Stage.HA_MAINTENANCE
+          ? List.of("ha-manager crm-command node-maintenance enable " + node)
+          : List.of();
+    }
+  }
+}

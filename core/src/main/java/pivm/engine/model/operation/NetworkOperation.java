@@ -1,0 +1,171 @@
+package pivm.engine.model.operation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.command.NodeCommand;
+
+/** An operation on a node's network. */
+public sealed interface NetworkOperation extends Work {
+  ObjectKind KIND =
+      new ObjectKind("network", "node network", "network", ObjectKind.CreationVerb.CREATED, true);
+
+  /**
+   * The names of the operations in journals. These names must never change, because existing
+   * journals contain them.
+   */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of(
+          "stage-network",
+          Stage.class,
+          "restage-network",
+          Restage.class,
+          "apply-network",
+          Apply.class,
+          "write-network",
+          Write.class);
+
+  String node();
+
+  @Override
+  default int vmid() {
+    return 0;
+  }
+
+  @Override
+  default @Nullable String permission() {
+    return null;
+  }
+
+  @Override
+  default boolean needsShell() {
+    return false;
+  }
+
+  @Override
+  default ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  default WorkDescription description() {
+    var remainder =
+        new UndoRemainder(
+            "network of " + node(), "it stays as it is", "pivm network rollback " + node());
+    return switch (this) {
+      case Stage _, Restage _ ->
+          new WorkDescription(
+              "writing its network", "network staged", List.of(), remainder, Set.of());
+      case Apply _ ->
+          new WorkDescription(
+              "applying its network",
+              "network applied",
+              List.of(new DestructiveAction(DestructiveAction.Kind.APPLY_NETWORK, "activate the")),
+              remainder,
+              Set.of());
+      case Write write ->
+          new WorkDescription("writing " + write.what(), "", List.of(), remainder, Set.of());
+    };
+  }
+
+  @Override
+  default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    return List.of(RequiredPrivileges.on("/nodes/" + node, "change its network", "Sys.Modify"));
+  }
+
+  @Override
+  default Subject asSubject() {
+    return networkOf(node());
+  }
+
+  /** Names the whole network of a node. */
+  static Subject networkOf(String node) {
+    return Subject.worded(Address.network(node, ""), "network of " + node);
+  }
+
+  /**
+   * Writes the interface configuration as pending changes, without activating them.
+   *
+   * @param calls the calls, in an order that Proxmox accepts; empty to remove pending changes that
+   *     PIVM wrote earlier
+   * @param basis fingerprint of the interfaces that the calls are based on
+   */
+  record Stage(String node, List<ApiCall> calls, String basis) implements NetworkOperation {
+    public Stage {
+      calls = List.copyOf(calls);
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return calls.isEmpty()
+          ? List.of("pvesh delete /nodes/" + where + "/network")
+          : calls.stream().map(call -> NodeCommand.of(call).printable()).toList();
+    }
+  }
+
+  /**
+   * Writes pending changes that restore the interfaces to their state before the last confirmed
+   * change.
+   *
+   * @param basis fingerprint of the interfaces when the plan was made
+   */
+  record Restage(String node, String basis) implements NetworkOperation {
+    @Override
+    public boolean needsShell() {
+      return true;
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return List.of(
+          "cp /var/lib/pivm/network-back/previous /etc/network/interfaces.new   # on " + where);
+    }
+  }
+
+  /**
+   * Activates the pending changes. The changes are reverted automatically unless confirmed in time.
+   * The user chooses the time limit and the type of confirmation when approving the change.
+   *
+   * @param seconds the time allowed for confirming the change
+   * @param keep true to confirm automatically once the node answers over a new connection;
+   *     otherwise a user confirms
+   */
+  record Apply(String node, @Fingerprint.Omitted int seconds, @Fingerprint.Omitted boolean keep)
+      implements NetworkOperation {
+
+    @Override
+    public boolean needsShell() {
+      return true;
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return List.of("pvesh set /nodes/" + where + "/network");
+    }
+  }
+
+  /**
+   * Writes the DNS servers or the hosts file. The change takes effect immediately.
+   *
+   * @param what {@code dns} or {@code hosts}
+   */
+  record Write(String node, String what, ApiCall call) implements NetworkOperation {
+    @Override
+    public Subject asSubject() {
+      return Subject.worded(Address.network(node, what), what + " of " + node);
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      return List.of(NodeCommand.of(call).printable());
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package pivm.engine.model.operation;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.command.NodeCommand;
+
+/**
+ * Creates, changes or removes an object of the cluster's configuration, such as a storage.
+ *
+ * @param call the API call without its secrets and digest, which are added when the call is sent
+ * @param values the fields that it writes, in their normal form
+ * @param basis fingerprint of the object when the plan was made; empty if it didn't exist
+ * @param risks the consequences that a person has to approve
+ */
+public record ObjectOperation(
+    ObjectKind kind,
+    String id,
+    ChangeAction action,
+    ApiCall call,
+    SortedMap<String, Setting> values,
+    String basis,
+    @Fingerprint.Omitted List<RequiredPrivileges> needs,
+    List<Risk> risks)
+    implements Work {
+
+  /**
+   * The operation's name in journals. This name must never change, because existing journals
+   * contain it.
+   */
+  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("write-object", ObjectOperation.class);
+
+  /**
+   * A consequence of a change.
+   *
+   * @param effect starts with a verb, and contains {@code {}} as a placeholder for the affected
+   *     objects: {@code leave {} without a backup job}
+   */
+  public record Risk(@Fingerprint.Omitted String effect, String affected) {}
+
+  public ObjectOperation {
+    values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+    needs = List.copyOf(needs);
+    risks = List.copyOf(risks);
+  }
+
+  public boolean isOfStorage() {
+    return kind.word().equals("storages");
+  }
+
+  public boolean isOfBackupJob() {
+    return kind.word().equals("backup-jobs");
+  }
+
+  /** Returns a copy with further risks. */
+  public ObjectOperation withRisks(List<Risk> more) {
+    return new ObjectOperation(
+        kind,
+        id,
+        action,
+        call,
+        values,
+        basis,
+        needs,
+        Stream.concat(more.stream(), risks.stream()).toList());
+  }
+
+  @Override
+  public int vmid() {
+    return 0;
+  }
+
+  @Override
+  public Subject asSubject() {
+    return Subject.of(kind.noun(), id);
+  }
+
+  @Override
+  public WorkDescription description() {
+    var remainder =
+        new UndoRemainder(
+            subject(),
+            "it stays as it is",
+            "revert its entry, then run: pivm apply " + kind.word());
+    return switch (action) {
+      case CREATE ->
+          new WorkDescription(
+              "being created", "created", asked("create", "creating"), remainder, Set.of());
+      case DESTROY ->
+          new WorkDescription(
+              "being removed", "removed", asked("remove", "removing"), remainder, Set.of());
+      default ->
+          new WorkDescription(
+              "being changed", "changed", asked("change", "changing"), remainder, Set.of());
+    };
+  }
+
+  private List<DestructiveAction> asked(String verb, String doing) {
+    var affected = new LinkedHashMap<String, List<String>>();
+    risks.forEach(risk ->
+        affected.computeIfAbsent(risk.effect(), _ -> new ArrayList<>()).add(risk.affected()));
+    String effects =
+        affected.entrySet().stream()
+            .map(one -> one.getKey().replace("{}", String.join(", ", one.getValue())))
+            .collect(Collectors.joining(" and "));
+    return List.of(
+        new DestructiveAction(
+            risks.isEmpty() && action != ChangeAction.DESTROY
+                ? DestructiveAction.Kind.CONFIGURE_CLUSTER
+                : DestructiveAction.Kind.WITHDRAW_OBJECT,
+            risks.isEmpty() ? verb : effects + ", by " + doing));
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    return needs;
+  }
+
+  /**
+   * Removals and risky changes can't be approved in a manifest, so a commit doesn't count as
+   * approval of them either.
+   */
+  @Override
+  public @Nullable String permission() {
+    return null;
+  }
+
+  @Override
+  public boolean needsShell() {
+    return false;
+  }
+
+  @Override
+  public List<String> commands(String node) {
+    var command = new StringBuilder(NodeCommand.of(call).printable());
+    values.forEach((name, value) -> {
+      if (value instanceof Setting.Secret) {
+        command
+            .append(" --")
+            .append(name)
+            .append(" \"$")
+            .append(name.toUpperCase(Locale.ROOT).replace('-', '_'))
+            .append('"');
+      }
+    });
+    return List.of(command.toString());
+  }
+}

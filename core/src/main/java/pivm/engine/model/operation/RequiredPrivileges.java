@@ -1,0 +1,47 @@
+package pivm.engine.model.operation;
+
+import java.util.Arrays;
+import java.util.List;
+import pivm.engine.model.inventory.AccessRights;
+
+/**
+ * A permission requirement. It is met if the user has at least one of the privileges on at least
+ * one of the paths.
+ *
+ * @param what the purpose
+ */
+public record RequiredPrivileges(List<String> paths, List<String> privileges, String what) {
+  public RequiredPrivileges {
+    paths = List.copyOf(paths);
+    privileges = List.copyOf(privileges);
+  }
+
+  public static RequiredPrivileges on(String path, String purpose, String... anyOf) {
+    return new RequiredPrivileges(List.of(path), Arrays.asList(anyOf), purpose);
+  }
+
+  public boolean holds(AccessRights rights) {
+    return paths.stream()
+        .anyMatch(path -> privileges.stream().anyMatch(one -> holds(rights, path, one)));
+  }
+
+  /**
+   * SDN bridges belong to a zone whose name isn't known here, so the privilege counts no matter
+   * which zone it is granted on.
+   */
+  private static boolean holds(AccessRights rights, String path, String privilege) {
+    if (rights.has(path, privilege)) {
+      return true;
+    }
+    String local = "/sdn/zones/localnetwork/";
+    if (!path.startsWith(local)) {
+      return false;
+    }
+    String rest = path.substring(local.length());
+    String bridge = rest.contains("/") ? rest.substring(0, rest.indexOf('/')) : rest;
+    return rights.byPath().entrySet().stream()
+        .anyMatch(entry ->
+            entry.getKey().matches("/sdn/zones/[^/]+/\\Q" + bridge + "\\E(?:/.*)?")
+                && entry.getValue().contains(privilege));
+  }
+}

@@ -1,0 +1,47 @@
+package pivm.engine.model.operation;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.proxmox.command.NodeCommand;
+
+/**
+ * Converts a step to the equivalent shell commands. These commands are only displayed, never run,
+ * and they contain no secrets.
+ */
+public final class StepCommand {
+  private static final Pattern NO_NAME = Pattern.compile("[^A-Za-z0-9_]");
+
+  /**
+   * This character marks a secret's name until the command has been shell-quoted. Proxmox's values
+   * never contain this character.
+   */
+  private static final String MARK = "\u0001";
+
+  private static final Pattern MARKED = Pattern.compile("'" + MARK + "([^']*)" + MARK + "'");
+  private static final OperationCalls NAMED = new OperationCalls(StepCommand::variable);
+
+  /**
+   * @param node the guest's node
+   */
+  public static String of(Operation operation, String node) {
+    return switch (operation) {
+      case Operation.Call call -> ofCall(call, node);
+      case Work work -> String.join("\n", work.commands(node));
+    };
+  }
+
+  private static String ofCall(Operation.Call call, String node) {
+    Operation.Call named =
+        call instanceof Operation.SetDiskOptions options ? options.shown() : call;
+    String command = NodeCommand.of(NAMED.of(named, node, null)).printable();
+    return MARKED.matcher(command).replaceAll("\"\\$$1\"");
+  }
+
+  private static String variable(SecretReference reference) {
+    String name = NO_NAME.matcher(reference.locator()).replaceAll("_").toUpperCase(Locale.ROOT);
+    return MARK + name + MARK;
+  }
+
+  private StepCommand() {}
+}

@@ -1,0 +1,119 @@
+package pivm.engine.model.operation;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.GuestType;
+
+/**
+ * An operation that isn't a single API call, such as downloading and uploading a file, changing a
+ * network with an automatic rollback, or upgrading packages. A worker executes the operation.
+ */
+public sealed interface Work extends Operation
+    permits DrainOperation,
+        FileSystemGrowth,
+        HealthOperation,
+        HostOperation,
+        ImageOperation,
+        MaintenanceOperation,
+        NetworkOperation,
+        ObjectOperation,
+        PatchOperation,
+        ReattachOperation,
+        RehearsalOperation,
+        ReplicationRun,
+        PowerOperation,
+        SetupHandOver,
+        SetupOperation,
+        SetupTakeBack,
+        VolumeDeletion {
+
+  ObjectKind kind();
+
+  WorkDescription description();
+
+  /**
+   * Returns the required privileges, as specified in Proxmox VE 9.2's API schema.
+   *
+   * @param node the node that executes the work
+   * @param byCommit true if a commit requested the operation. The operation then also needs the
+   *     privileges for everything that PIVM does as root, because a repository must not have more
+   *     permissions than its token
+   */
+  List<RequiredPrivileges> privileges(String node, boolean byCommit);
+
+  default boolean has(WorkDescription.Trait trait) {
+    return description().traits().contains(trait);
+  }
+
+  /** The type that the guest must have for this operation. */
+  default GuestType type() {
+    return GuestType.LXC;
+  }
+
+  /** The object that the operation acts on. */
+  Subject asSubject();
+
+  /** The object's name for users: {@code image local:iso/debian.iso}. */
+  default String subject() {
+    return asSubject().text();
+  }
+
+  @Override
+  default Address address() {
+    return asSubject().address();
+  }
+
+  /**
+   * Returns a phrase that says how the manifest approves the operation: {@code its manifest says
+   * obsolete: delete}; null if a user has to approve the operation.
+   */
+  @Nullable String permission();
+
+  /** True if the operation needs a root shell on the node because there is no API call for it. */
+  boolean needsShell();
+
+  /** True if the operation may only start in the maintenance window. */
+  default boolean windowed() {
+    return false;
+  }
+
+  /**
+   * Returns the shell commands that would do the same on the node, one per line. They contain no
+   * secrets.
+   */
+  List<String> commands(String node);
+
+  /** Returns the operation types of all kinds, keyed by the names that journals use for them. */
+  static Map<String, Class<? extends Record>> journalWords() {
+    var words = new HashMap<String, Class<? extends Record>>();
+    words.putAll(DrainOperation.JOURNAL_WORDS);
+    words.putAll(FileSystemGrowth.JOURNAL_WORDS);
+    words.putAll(HealthOperation.JOURNAL_WORDS);
+    words.putAll(HostOperation.JOURNAL_WORDS);
+    words.putAll(ImageOperation.JOURNAL_WORDS);
+    words.putAll(MaintenanceOperation.JOURNAL_WORDS);
+    words.putAll(NetworkOperation.JOURNAL_WORDS);
+    words.putAll(ObjectOperation.JOURNAL_WORDS);
+    words.putAll(PatchOperation.JOURNAL_WORDS);
+    words.putAll(ReattachOperation.JOURNAL_WORDS);
+    words.putAll(RehearsalOperation.JOURNAL_WORDS);
+    words.putAll(ReplicationRun.JOURNAL_WORDS);
+    words.putAll(PowerOperation.JOURNAL_WORDS);
+    words.putAll(SetupOperation.JOURNAL_WORDS);
+    words.putAll(VolumeDeletion.JOURNAL_WORDS);
+    return words;
+  }
+
+  /**
+   * Returns the records that are flattened in journals: their members are written alongside the
+   * operation's own members.
+   */
+  static Class<?>[] journalParts() {
+    return new Class<?>[] {ImageOperation.Origin.class, PatchOperation.Terms.class};
+  }
+}

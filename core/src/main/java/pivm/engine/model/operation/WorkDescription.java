@@ -1,0 +1,54 @@
+package pivm.engine.model.operation;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.UndoRemainder;
+
+/**
+ * The properties of {@link Work} that are needed by plans, safety rails, reports and undo.
+ *
+ * @param running the current action, shown after the object's name: {@code downloading}
+ * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps
+ *     report the result better
+ * @param destroys destructive actions, which a user or a manifest has to approve
+ * @param remainder how to revert it manually, since {@code pivm undo} only restores guests; null if
+ *     it leaves nothing to revert
+ */
+public record WorkDescription(
+    String running,
+    String done,
+    List<DestructiveAction> destroys,
+    @Nullable UndoRemainder remainder,
+    Set<Trait> traits) {
+  public WorkDescription {
+    destroys = List.copyOf(destroys);
+    traits = Set.copyOf(traits);
+  }
+
+  /** Properties that the safety rails take into account. */
+  public enum Trait {
+    RESTARTS_NODE,
+    RESTARTS_GUEST,
+    /** The work only shuts down guests or nodes, which Proxmox allows without quorum. */
+    WITHOUT_QUORUM,
+    /** The guest is stopped, and only started for the duration of the work. */
+    STARTS_GUEST,
+    /** The work changes data that is included in a snapshot or backup. */
+    CHANGES_GUEST,
+    /** The work is scheduled by a manifest, which also limits how many guests it affects. */
+    MAINTENANCE,
+    /** The manifest allows the work even if no snapshot or backup protects the guest. */
+    UNPROTECTED,
+    /** The work only tests something, so its failure doesn't stop the rest of the run. */
+    ONLY_TESTS,
+    /**
+     * The work continues what an earlier step has begun, whose approval covers it. It runs however
+     * many steps have failed.
+     */
+    PART,
+    /** The work checks what is left to do, so it is repeated after a lost connection. */
+    REPEATABLE
+  }
+}

@@ -1,0 +1,190 @@
+package pivm.engine.model.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
+
+/**
+ * The differences between the manifests and the cluster, and the steps that resolve them. The
+ * safety rails have not reviewed this plan yet. Their review produces a {@code ReviewedPlan}, which
+ * is the only kind of plan that can be applied.
+ *
+ * @param id hash of the declared entries, the steps and their basis
+ * @param steps ordered so that each step comes after its dependencies
+ * @param foreign undeclared guests: {@code lxc 105 proxy on pve-01}
+ * @param unknown everything that could not be read, declared or not
+ * @param coverage the share of the declared objects that was compared
+ * @param basis the state of each guest with a step, by VMID
+ */
+public record Plan(
+    String id,
+    List<Change> changes,
+    List<Step> steps,
+    List<Obstacle> obstacles,
+    List<Subject> foreign,
+    List<UnreadPart> unknown,
+    Coverage coverage,
+    SortedMap<Integer, PlanBasis> basis) {
+  public Plan {
+    changes = List.copyOf(changes);
+    steps = List.copyOf(steps);
+    obstacles = List.copyOf(obstacles);
+    foreign = List.copyOf(foreign);
+    unknown = List.copyOf(unknown);
+    basis = Collections.unmodifiableSortedMap(new TreeMap<>(basis));
+  }
+
+  /** True if the plan has nothing to do and contains no obstacles. */
+  public boolean isEmpty() {
+    return steps.isEmpty() && obstacles.isEmpty();
+  }
+
+  /** Returns a copy with the steps replaced. */
+  public Plan withSteps(List<Step> others) {
+    return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
+  }
+
+  /** Returns a copy with the changes replaced. */
+  public Plan withChanges(List<Change> others) {
+    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis);
+  }
+
+  /** Returns a copy that lists the parts that could not be read. */
+  public Plan withUnknown(List<UnreadPart> unseen) {
+    return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
+  }
+
+  /**
+   * Returns a copy that omits the list of undeclared guests, for use when only some guests were
+   * selected.
+   */
+  public Plan ofSome() {
+    return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis);
+  }
+
+  /**
+   * Returns a copy without the given steps. If one of a guest's steps is left out, so are the
+   * guest's other steps and all steps that depend on them. For each omission, an obstacle is added
+   * that explains the reason.
+   *
+   * @param others guests to leave out without an obstacle
+   */
+  public Plan without(Collection<String> leftOut, Collection<Integer> others) {
+    var gone = new HashSet<>(leftOut);
+    // The parts of a node's work are chosen with the step that opens it.
+    Set<String> begun =
+        steps.stream()
+            .filter(step -> !step.onGuest() && !gone.contains(step.id()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    steps.stream()
+        .filter(step -> step.has(WorkDescription.Trait.PART) && begun.contains(step.unit()))
+        .forEach(step -> gone.remove(step.id()));
+    var guests = new HashSet<>(others);
+    SortedMap<Integer, String> first = new TreeMap<>();
+    steps.stream()
+        .filter(step -> step.onGuest() && gone.contains(step.id()))
+        .forEach(step -> guests.add(step.vmid()));
+    var remainingObstacles =
+        new ArrayList<>(
+            obstacles.stream()
+                .filter(one -> one.vmid() == null || !guests.contains(one.vmid()))
+                .toList());
+    boolean more = !gone.isEmpty() || !guests.isEmpty();
+    while (more) {
+      more = false;
+      for (Step step : steps) {
+        Optional<String> missing = step.after().stream().filter(gone::contains).findFirst();
+        if (guests.contains(step.vmid()) || missing.isPresent()) {
+          more |= gone.add(step.id());
+          if (step.onGuest() && guests.add(step.vmid())) {
+            first.put(step.vmid(), missing.orElseThrow());
+            more = true;
+          }
+        }
+      }
+    }
+    List<Step> rest = steps.stream().filter(step -> !gone.contains(step.id())).toList();
+    first.forEach((vmid, step) -> remainingObstacles.add(waiting(vmid, step)));
+    return new Plan(
+        id,
+        changes.stream().filter(change -> isLeft(change, guests, rest)).toList(),
+        rest,
+        remainingObstacles,
+        foreign,
+        unknown,
+        coverage,
+        basis);
+  }
+
+  /** Returns a copy that only tells of some objects. Steps that depend on others are left out. */
+  public Plan only(Predicate<Address> known) {
+    List<Step> hidden =
+        steps.stream().filter(step -> !known.test(step.operation().address())).toList();
+    Plan rest = without(hidden.stream().map(Step::id).toList(), List.of());
+    Predicate<UnreadPart> isKnown = one -> known.test(one.about().address());
+    return new Plan(
+        id,
+        rest.changes.stream().filter(one -> known.test(one.about().address())).toList(),
+        rest.steps,
+        rest.obstacles.stream().filter(one -> known.test(one.about().address())).toList(),
+        foreign.stream().filter(one -> known.test(one.address())).toList(),
+        unknown.stream().filter(isKnown).toList(),
+        new Coverage(
+            coverage.compares(),
+            coverage.byKind(),
+            coverage.unseen().stream().filter(isKnown).toList()),
+        basis);
+  }
+
+  private boolean isLeft(Change change, Set<Integer> gone, List<Step> rest) {
+    if (change.vmid() != null) {
+      return !gone.contains(change.vmid());
+    }
+    return steps.stream().noneMatch(step -> concerns(step, change))
+        || rest.stream().anyMatch(step -> concerns(step, change));
+  }
+
+  private static boolean concerns(Step step, Change change) {
+    return step.operation() instanceof Work work
+        && !step.onGuest()
+        && work.kind().equals(change.kind())
+        && work.subject().equals(change.subject());
+  }
+
+  private Obstacle waiting(int vmid, String step) {
+    Subject subject =
+        changes.stream()
+            .map(Change::about)
+            .filter(one -> one.address().vmid() == vmid)
+            .findFirst()
+            .orElse(Subject.guest(vmid));
+    return new Obstacle(subject, "it depends on " + step + ", which is left out of the plan");
+  }
+
+  /**
+   * Returns a copy that omits the list of undeclared guests, for use by commands that act on a
+   * single guest.
+   */
+  public Plan asked() {
+    return new Plan(id, changes, steps, obstacles, List.of(), unknown, Coverage.ASKED, basis);
+  }
+
+  /** Returns a copy with the coverage replaced. */
+  public Plan covering(Coverage other) {
+    return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis);
+  }
+}

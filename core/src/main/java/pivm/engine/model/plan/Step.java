@@ -1,0 +1,117 @@
+package pivm.engine.model.plan;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
+
+/**
+ * A step of a plan.
+ *
+ * @param id unique in the plan and descriptive: {@code 210/create}
+ * @param after ids of the steps that must succeed first
+ * @param node the guest's expected node; if the guest has moved, the step runs on its new node
+ * @param effect the step's effect on the running guest
+ * @param memory additional memory allocated on the node, in bytes; negative if it is released
+ * @param lanes resources that it shares with other steps, such as a template or storage. Steps that
+ *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}
+ * @param stage a step doesn't start while a step of an earlier stage is running or ready to start.
+ *     Unlike with {@link #after}, it doesn't matter whether the earlier steps succeed
+ * @param despite those of the steps in {@code after} that only have to end, whether or not they
+ *     succeed
+ */
+public record Step(
+    String id,
+    SortedSet<String> after,
+    Operation operation,
+    String node,
+    ChangeEffect effect,
+    long memory,
+    SortedSet<String> lanes,
+    int stage,
+    Set<String> despite) {
+  public Step {
+    despite = Set.copyOf(despite);
+    after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
+    lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
+  }
+
+  /** Variant for a step of the first stage. */
+  public Step(
+      String id,
+      SortedSet<String> after,
+      Operation operation,
+      String node,
+      ChangeEffect effect,
+      long memory,
+      SortedSet<String> lanes) {
+    this(id, after, operation, node, effect, memory, lanes, 0, Set.of());
+  }
+
+  /** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
+  public Step following(Collection<String> steps) {
+    var all = new TreeSet<>(after);
+    all.addAll(steps);
+    var optional = new TreeSet<>(despite);
+    optional.addAll(steps);
+    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional);
+  }
+
+  /** True if the step's operation is work with the given trait. */
+  public boolean has(WorkDescription.Trait trait) {
+    return operation instanceof Work work && work.has(trait);
+  }
+
+  /** Returns the id together with what the step acts on. */
+  public StepId stepId() {
+    return new StepId(id, operation.address(), JournalNames.of(operation));
+  }
+
+  /** Returns the guest's VMID; 0 for a step on a node. */
+  public int vmid() {
+    return operation.vmid();
+  }
+
+  /** True if the step acts on a guest; false if it acts on a node. */
+  public boolean onGuest() {
+    return operation.vmid() != 0;
+  }
+
+  /** Returns a copy that runs on the given node. */
+  public Step on(String other) {
+    return new Step(id, after, operation, other, effect, memory, lanes, stage, despite);
+  }
+
+  /** Returns a copy with the operation replaced. */
+  public Step with(Operation other) {
+    return new Step(id, after, other, node, effect, memory, lanes, stage, despite);
+  }
+
+  /** Returns a copy that runs in the given stage. */
+  public Step inStage(int other) {
+    return new Step(id, after, operation, node, effect, memory, lanes, other, despite);
+  }
+
+  public Step withAfter(SortedSet<String> others) {
+    return new Step(id, others, operation, node, effect, memory, lanes, stage, despite);
+  }
+
+  public Step withEffect(ChangeEffect other) {
+    return new Step(id, after, operation, node, other, memory, lanes, stage, despite);
+  }
+
+  /**
+   * Names what is changed completely or not at all: a guest, a node's network, a node's update, or
+   * the object of this step alone.
+   */
+  public String unit() {
+    if (onGuest()) {
+      return "guest/" + vmid();
+    }
+    return operation instanceof Work work && work.kind().ofNode() ? work.kind() + "/" + node : id;
+  }
+}

@@ -1,0 +1,216 @@
+package pivm.engine.rails;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.config.Subnet;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * The MAC and static IP addresses of all guests, before and after a plan. Proxmox doesn't prevent
+ * duplicates.
+ */
+public final class AddressUse {
+
+  /**
+   * An address that must be unique.
+   *
+   * @param kind {@code MAC} or {@code IP}
+   * @param segment bridge and VLAN
+   */
+  public record Address(String kind, String text, String segment) {}
+
+  /** A guest that uses an address, and the network card that has the address. */
+  public record Holder(ObservedGuest guest, String card) {}
+
+  private final Inventory inventory;
+  private final Map<Integer, List<Step>> steps = new HashMap<>();
+  private @Nullable Map<Address, List<Holder>> holders;
+
+  public AddressUse(Plan plan, Inventory inventory) {
+    this.inventory = inventory;
+    for (Step step : plan.steps()) {
+      steps.computeIfAbsent(step.vmid(), _ -> new ArrayList<>()).add(step);
+    }
+  }
+
+  /** True if the plan gives any guest a new address. */
+  public boolean change() {
+    return steps.keySet().stream().anyMatch(vmid -> !gained(vmid).isEmpty());
+  }
+
+  /** Returns the addresses that the plan adds to a guest, with their network cards. */
+  public SequencedMap<Address, String> gained(int vmid) {
+    SequencedMap<Address, String> gained = of(planned(vmid));
+    ObservedGuest guest = inventory.guest(vmid);
+    if (guest != null && guest.config() != null) {
+      gained.keySet().removeAll(present(guest.config()).keySet());
+    }
+    return gained;
+  }
+
+  /**
+   * Finds other guests that will have the given address after the plan, or will get it at their
+   * next start.
+   */
+  public List<Holder> others(int vmid, Address address) {
+    Map<Address, List<Holder>> known = holders;
+    if (known == null) {
+      known = new HashMap<>();
+      for (ObservedGuest guest : inventory.guests().values()) {
+        hold(guest, known);
+      }
+      holders = known;
+    }
+    return known.getOrDefault(address, List.of()).stream()
+        .filter(holder -> holder.guest().vmid() != vmid)
+        .toList();
+  }
+
+  private void hold(ObservedGuest guest, Map<Address, List<Holder>> known) {
+    GuestConfig config = guest.config();
+    if (config != null) {
+      held(config, planned(guest.vmid()))
+          .forEach((address, card) ->
+              known.computeIfAbsent(address, _ -> new ArrayList<>()).add(new Holder(guest, card)));
+    }
+  }
+
+  /**
+   * If the plan doesn't change this guest's addresses, the result includes those that the guest
+   * only keeps until its next start.
+   */
+  private static SequencedMap<Address, String> held(GuestConfig config, @Nullable Config then) {
+    SequencedMap<Address, String> planned = of(then);
+    return then != null && planned.equals(of(next(config))) ? present(config) : planned;
+  }
+
+  /**
+   * Returns a guest's current addresses, and the addresses that it will have after its next start.
+   */
+  private static SequencedMap<Address, String> present(GuestConfig config) {
+    SequencedMap<Address, String> both = of(next(config));
+    both.putAll(of(new Config(config.type(), config.values(), !config.template())));
+    return both;
+  }
+
+  private static Config next(GuestConfig config) {
+    return new Config(config.type(), config.nextValues(), !config.template());
+  }
+
+  /**
+   * A guest's configuration.
+   *
+   * @param runs false for a template, which never runs
+   */
+  private record Config(GuestType type, SortedMap<String, String> values, boolean runs) {}
+
+  /** Returns a guest's configuration after the plan; null if the guest won't exist by then. */
+  private @Nullable Config planned(int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    GuestConfig present = guest == null ? null : guest.config();
+    Config config = present == null ? null : next(present);
+    for (Step step : steps.getOrDefault(vmid, List.of())) {
+      config = after(step.operation(), config, present);
+    }
+    return config;
+  }
+
+  private @Nullable Config after(
+      Operation operation, @Nullable Config config, @Nullable GuestConfig present) {
+    return switch (operation) {
+      case Operation.Create create ->
+          new Config(create.type(), Setting.values(create.parameters()), true);
+      case Operation.Clone clone -> copied(clone);
+      case Operation.Destroy _ -> null;
+      case Operation.ConvertToTemplate _ when config != null ->
+          new Config(config.type(), config.values(), false);
+      case Operation.Configure configure when config != null ->
+          configured(config, configure, present);
+      default -> config;
+    };
+  }
+
+  private static Config configured(
+      Config config, Operation.Configure configure, @Nullable GuestConfig present) {
+    var values = new TreeMap<>(config.values());
+    for (String key : configure.revert()) {
+      String value = present == null ? null : present.value(key);
+      if (value == null) {
+        values.remove(key);
+      } else {
+        values.put(key, value);
+      }
+    }
+    values.keySet().removeAll(configure.delete());
+    values.putAll(Setting.values(configure.set()));
+    return new Config(config.type(), values, config.runs());
+  }
+
+  /**
+   * A clone gets new MAC addresses, but keeps the IP addresses of its source (qemu-server,
+   * src/PVE/API2/Qemu.pm {@code clone_vm}; pve-container, src/PVE/API2/LXC.pm {@code clone_vm}).
+   */
+  private Config copied(Operation.Clone clone) {
+    Config source = planned(clone.source());
+    var values = new TreeMap<String, String>();
+    if (source != null) {
+      source
+          .values()
+          .forEach((key, value) -> values.put(key, withoutMac(clone.type(), key, value)));
+    }
+    return new Config(clone.type(), values, true);
+  }
+
+  private static String withoutMac(GuestType type, String name, String value) {
+    GuestKey key = name.startsWith("net") ? GuestKeys.of(type).find(name) : null;
+    return key == null
+        ? value
+        : PropertyString.parseLeniently(key, value).with(NetworkCard.mac(type), null).print();
+  }
+
+  private static SequencedMap<Address, String> of(@Nullable Config config) {
+    return config == null || !config.runs()
+        ? new LinkedHashMap<>()
+        : of(config.type(), config.values());
+  }
+
+  /**
+   * Returns the addresses in a configuration, with their network cards. Disconnected cards are
+   * ignored.
+   */
+  public static SequencedMap<Address, String> of(
+      GuestType type, SortedMap<String, String> settings) {
+    var addresses = new LinkedHashMap<Address, String>();
+    for (NetworkCard card : NetworkCard.of(type, settings)) {
+      String segment = card.segment();
+      String mac = card.mac();
+      if (segment != null && mac != null) {
+        addresses.put(new Address("MAC", mac, segment), card.key());
+      }
+      if (segment != null) {
+        for (Subnet network : card.networks()) {
+          addresses.put(new Address("IP", network.address(), segment), card.key());
+        }
+      }
+    }
+    return addresses;
+  }
+}

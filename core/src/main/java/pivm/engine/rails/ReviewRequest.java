@@ -1,0 +1,293 @@
+package pivm.engine.rails;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
+
+/**
+ * The input of a review.
+ *
+ * @param given answers for this run
+ * @param approvals advance and standing approvals, given with {@code pivm approve} or on the page
+ */
+public record ReviewRequest(
+    Plan plan,
+    Inventory inventory,
+    DesiredState desired,
+    RailPolicy policy,
+    Actor actor,
+    List<Answer> given,
+    List<Answer> approvals,
+    GuestOverrides overrides,
+    GuestBackground background,
+    ConnectionAccess access,
+    ReviewTime time) {
+
+  public ReviewRequest {
+    given = List.copyOf(given);
+    approvals = List.copyOf(approvals);
+  }
+
+  /** Creates a request that has no pre-flight checks, answers, holds or maintenance window. */
+  public static ReviewRequest of(
+      Plan plan,
+      Inventory inventory,
+      DesiredState desired,
+      RailPolicy policy,
+      Actor actor,
+      Instant now) {
+    return new ReviewRequest(
+        plan,
+        inventory,
+        desired,
+        policy,
+        actor,
+        List.of(),
+        List.of(),
+        new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
+        new GuestBackground(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
+        new ConnectionAccess(null, null, new TreeSet<>()),
+        new ReviewTime(now, WindowState.NONE));
+  }
+
+  public Instant now() {
+    return time.now();
+  }
+
+  public WindowState window() {
+    return time.window();
+  }
+
+  public SortedMap<Integer, Hold> holds() {
+    return overrides.holds();
+  }
+
+  public SortedSet<Integer> named() {
+    return overrides.named();
+  }
+
+  public SortedMap<Integer, Preflight> preflights() {
+    return background.preflights();
+  }
+
+  public ReviewRequest withPreflights(SortedMap<Integer, Preflight> gathered) {
+    return with(draft ->
+        draft.background =
+            new GuestBackground(gathered, background.former(), background.backupTimes()));
+  }
+
+  public ReviewRequest withGiven(List<Answer> confirmations) {
+    return with(draft -> draft.given = confirmations);
+  }
+
+  public ReviewRequest withApprovals(List<Answer> approved) {
+    return with(draft -> draft.approvals = approved);
+  }
+
+  public ReviewRequest withHolds(SortedMap<Integer, Hold> held) {
+    return with(draft ->
+        draft.overrides =
+            new GuestOverrides(held, named(), overrides.reset(), overrides.declines()));
+  }
+
+  public ReviewRequest withWindow(WindowState state) {
+    return with(draft -> draft.time = new ReviewTime(now(), state));
+  }
+
+  public ReviewRequest withNamed(SortedSet<Integer> vmids) {
+    return with(draft ->
+        draft.overrides =
+            new GuestOverrides(holds(), vmids, overrides.reset(), overrides.declines()));
+  }
+
+  public ReviewRequest withReset(SortedSet<Integer> vmids) {
+    return with(draft ->
+        draft.overrides = new GuestOverrides(holds(), named(), vmids, overrides.declines()));
+  }
+
+  public ReviewRequest withDeclines(List<Answer> declines) {
+    return with(draft ->
+        draft.overrides = new GuestOverrides(holds(), named(), overrides.reset(), declines));
+  }
+
+  /** Adds the connected user or token. */
+  public ReviewRequest withIdentity(@Nullable String connectedAs) {
+    return with(
+        draft -> draft.access = new ConnectionAccess(connectedAs, access.owner(), access.shells()));
+  }
+
+  /** Adds the rights of the user that owns the connected token. */
+  public ReviewRequest withOwner(@Nullable AccessRights ofUser) {
+    return with(
+        draft -> draft.access = new ConnectionAccess(access.identity(), ofUser, access.shells()));
+  }
+
+  /** Returns the commands that grant missing privileges to the connected user or token. */
+  public GrantCommands grant() {
+    return new GrantCommands(access.identity(), inventory.rights(), access.owner());
+  }
+
+  public ReviewRequest withShells(SortedSet<String> nodes) {
+    return with(
+        draft -> draft.access = new ConnectionAccess(access.identity(), access.owner(), nodes));
+  }
+
+  /**
+   * True if a permanent permission in a manifest is valid for this actor. An assistant could have
+   * written the permission itself, so a user has to approve it first.
+   */
+  public boolean counts(Question permission) {
+    return !(actor instanceof Actor.Assistant)
+        || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(permission));
+  }
+
+  public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
+    return with(draft ->
+        draft.background = new GuestBackground(preflights(), known, background.backupTimes()));
+  }
+
+  public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
+    return with(
+        draft -> draft.background = new GuestBackground(preflights(), background.former(), known));
+  }
+
+  /** Replaces the readings. */
+  public ReviewRequest withInventory(Inventory read, Instant at) {
+    return with(draft -> {
+      draft.inventory = read;
+      draft.time = new ReviewTime(at, window());
+    });
+  }
+
+  /** Replaces the actor. */
+  public ReviewRequest withActor(Actor other) {
+    return with(draft -> draft.actor = other);
+  }
+
+  public ReviewRequest withPlan(Plan other) {
+    return with(draft -> draft.plan = other);
+  }
+
+  /** Returns the guest's entry in the manifests; null if there is none. */
+  public @Nullable DesiredGuest entry(int vmid) {
+    return desired.guest(vmid);
+  }
+
+  /**
+   * Returns the guests for which the latest answers request a backup before anything is destroyed.
+   */
+  public SortedSet<Integer> backupsFirst() {
+    var vmids = new TreeSet<Integer>();
+    var losses = new HashSet<String>();
+    for (Step step : plan.steps()) {
+      if (step.operation().destroysGuest() || step.operation() instanceof Operation.DeleteVolume) {
+        losses.add(step.id());
+      }
+    }
+    approvals.stream()
+        .filter(one -> one.isValid(now()) && concerns(one.question(), losses))
+        .forEach(one -> note(one.question(), one.backup(), vmids));
+    given.stream()
+        .filter(one -> concerns(one.question(), losses))
+        .forEach(one -> note(one.question(), one.backup(), vmids));
+    return vmids;
+  }
+
+  /** Answers to questions about restarts don't affect whether a backup is made. */
+  private static boolean concerns(Question question, Set<String> losses) {
+    return question.steps().stream().anyMatch(losses::contains);
+  }
+
+  private static void note(Question question, boolean backup, SortedSet<Integer> vmids) {
+    QuestionBinding binding = question.binding();
+    if (binding != null && backup) {
+      vmids.add(binding.vmid());
+    } else if (binding != null) {
+      vmids.remove(binding.vmid());
+    }
+  }
+
+  /** Returns the name that messages use for a guest, even if the guest doesn't exist yet. */
+  public String subject(int vmid) {
+    return asSubject(vmid).text();
+  }
+
+  public Subject asSubject(int vmid) {
+    return inventory.subject(vmid, entry(vmid));
+  }
+
+  private ReviewRequest with(Consumer<Draft> change) {
+    var draft = new Draft(this);
+    change.accept(draft);
+    return new ReviewRequest(
+        draft.plan,
+        draft.inventory,
+        desired,
+        policy,
+        draft.actor,
+        draft.given,
+        draft.approvals,
+        draft.overrides,
+        draft.background,
+        draft.access,
+        draft.time);
+  }
+
+  /** A mutable copy that is used to change individual components. */
+  private static final class Draft {
+    private Plan plan;
+    private Inventory inventory;
+    private Actor actor;
+    private List<Answer> given;
+    private List<Answer> approvals;
+    private GuestOverrides overrides;
+    private GuestBackground background;
+    private ConnectionAccess access;
+    private ReviewTime time;
+
+    Draft(ReviewRequest from) {
+      plan = from.plan;
+      inventory = from.inventory;
+      actor = from.actor;
+      given = from.given;
+      approvals = from.approvals;
+      overrides = from.overrides;
+      background = from.background;
+      access = from.access;
+      time = from.time;
+    }
+  }
+
+  /** Returns the dependencies, including the addresses that the pre-flight checks have found. */
+  public Dependencies dependencies() {
+    var hosts = new HashMap<Integer, Set<String>>();
+    preflights()
+        .forEach((vmid, preflight) -> {
+          var found = new HashSet<>(preflight.duty().servers());
+          if (preflight.addresses() instanceof Preflight.Reading.Known(var known)) {
+            found.addAll(known);
+          }
+          hosts.put(vmid, found);
+        });
+    return new Dependencies(inventory(), hosts);
+  }
+}

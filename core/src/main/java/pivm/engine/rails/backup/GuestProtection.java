@@ -1,0 +1,285 @@
+package pivm.engine.rails.backup;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.move.MovedSnapshots;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.PropertyString;
+
+/**
+ * Decides how a guest is protected before a plan changes it, and creates the steps that protect it.
+ */
+public final class GuestProtection {
+
+  private final int vmid;
+  private final ReviewRequest request;
+  private final List<Step> steps;
+  private final List<Step> changes;
+  private final @Nullable ObservedGuest guest;
+  private final GuestSafeguards safeguards;
+
+  private GuestProtection(int vmid, ReviewRequest request) {
+    this.vmid = vmid;
+    this.request = request;
+    steps = request.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+    changes = steps.stream().filter(step -> SnapshotRail.changes(step.operation())).toList();
+    guest = request.inventory().guest(vmid);
+    safeguards = new GuestSafeguards(vmid);
+  }
+
+  /** Returns the safeguards for the changes planned for a guest. */
+  public static GuestSafeguards of(int vmid, ReviewRequest request) {
+    var protection = new GuestProtection(vmid, request);
+    protection.decide();
+    protection.checkHealthCommand();
+    return protection.safeguards;
+  }
+
+  private void decide() {
+    boolean fresh = steps.stream().anyMatch(step -> step.operation().makesGuest());
+    if (guest == null || fresh) {
+      return;
+    }
+    if (BackupFirst.destroys(steps) && request.backupsFirst().contains(vmid)) {
+      BackupFirst.insert(guest, steps, request, safeguards);
+      return;
+    }
+    List<Step> moves =
+        steps.stream().filter(step -> step.operation() instanceof Operation.Migrate).toList();
+    if (changes.isEmpty() && moves.isEmpty()) {
+      return;
+    }
+    List<Snapshot> snapshots = guest.snapshots();
+    if (snapshots == null) {
+      unread(guest, moves);
+    } else {
+      decide(guest, snapshots);
+    }
+  }
+
+  /** Checks the approval for the guest's health command, which runs before and after the change. */
+  private void checkHealthCommand() {
+    DesiredGuest entry = request.entry(vmid);
+    GuestHealth health = entry == null ? null : entry.health();
+    String command = health == null ? null : health.command();
+    if (guest == null || entry == null || command == null || steps.isEmpty()) {
+      return;
+    }
+    Question permission =
+        Question.standing(
+            request.subject(vmid), ManifestPermission.healthCommand(command), Hold.entry(entry));
+    if (!safeguards.usePermission(
+        steps.getFirst(), permission, "run '" + command + "' in", request)) {
+      safeguards.confirm(
+          steps.getFirst(), "'" + command + "' runs in " + vmid + Question.ONLY_BY_PERSON);
+    }
+  }
+
+  private void unread(ObservedGuest of, List<Step> moves) {
+    String path = "/vms/" + vmid;
+    Advice advice =
+        request.inventory().rights().has(path, "VM.Audit")
+            ? Advice.command("try again when " + of.node() + " responds", "pivm health")
+            : Advice.of("this requires VM.Audit on " + path);
+    String unread = "the snapshots of " + of.subject() + " could not be read";
+    changes.forEach(
+        step -> safeguards.blocked(step, unread + ", so it can't be protected", advice));
+    for (Step move : moves) {
+      if (movedSnapshots(of, move).anyBlocks()) {
+        safeguards.blocked(move, unread + ", and one of them could prevent the migration", advice);
+      }
+    }
+  }
+
+  private void decide(ObservedGuest of, List<Snapshot> snapshots) {
+    var own = new SnapshotSteps(of, snapshots, request, safeguards);
+    List<String> others = names(snapshots, false);
+    boolean strict =
+        changes.stream().anyMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
+    boolean takes = false;
+    Step first = changes.isEmpty() ? null : changes.getFirst();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.Migrate) {
+        beforeMove(of, step, own, takes);
+      }
+      if (first != null && step.id().equals(first.id())) {
+        if (strict) {
+          withoutSnapshots(of, own, others);
+        } else {
+          takes = protect(of, own);
+        }
+      }
+    }
+  }
+
+  /** The names of PIVM's own snapshots, or of all other snapshots. */
+  private static List<String> names(List<Snapshot> snapshots, boolean ours) {
+    return snapshots.stream()
+        .filter(one -> OwnSnapshot.is(one) == ours)
+        .map(Snapshot::name)
+        .toList();
+  }
+
+  /**
+   * Removes snapshots that prevent a migration.
+   *
+   * @param taken true if this plan creates PIVM's snapshot before the migration
+   */
+  private void beforeMove(ObservedGuest of, Step move, SnapshotSteps own, boolean taken) {
+    if (movedSnapshots(of, move).missesReplica()) {
+      // Removing snapshots wouldn't help; the rail for moves names the real obstacle.
+      return;
+    }
+    List<Snapshot> known = of.snapshots() == null ? List.of() : of.snapshots();
+    List<Snapshot> hinder = movedSnapshots(of, move).blocking(known);
+    List<String> others = names(hinder, false);
+    if (!others.isEmpty()) {
+      safeguards.blocked(
+          move,
+          of.subject(),
+          "cannot be moved: its snapshot"
+              + (others.size() == 1 ? " " : "s ")
+              + SpelledNumbers.list(others)
+              + (others.size() == 1 ? " uses" : " use")
+              + " a disk or CD-ROM image that only exists on "
+              + of.node()
+              + " and that Proxmox can't move",
+          Advice.of(
+              (movedSnapshots(of, move).onlyWhileRunning(known) ? "shut the VM down, or " : "")
+                  + "remove it first: pivm snapshot "
+                  + vmid
+                  + " "
+                  + others.getFirst()
+                  + " --delete"));
+      return;
+    }
+    List<String> old = names(hinder, true);
+    boolean all = taken && movedSnapshots(of, move).newOneBlocks();
+    List<String> removed =
+        own.removeBefore(
+            List.of(move), name -> all || old.contains(name), "-before-move", effect(of, move));
+    if (!removed.isEmpty()) {
+      safeguards.allowed(
+          move,
+          vmid
+              + " "
+              + SpelledNumbers.list(removed)
+              + (removed.size() == 1 ? " is" : " are")
+              + " removed before the move, because "
+              + (removed.size() == 1 ? "it uses" : "they use")
+              + " a volume that only exists on "
+              + of.node());
+    }
+  }
+
+  /** The effect of taking or deleting a snapshot right before a step. */
+  private ChangeEffect effect(ObservedGuest of, Step before) {
+    boolean running = of.running();
+    for (Step earlier : steps.subList(0, steps.indexOf(before))) {
+      running =
+          earlier.operation() instanceof Operation.Start
+              || (running && !earlier.operation().stopsGuest());
+    }
+    return SnapshotAbility.effect(of, running, request.inventory());
+  }
+
+  private MovedSnapshots movedSnapshots(ObservedGuest of, Step move) {
+    var migrate = (Operation.Migrate) move.operation();
+    return new MovedSnapshots(of, migrate.running(), migrate.target(), request.inventory());
+  }
+
+  /**
+   * Adds a step that takes a snapshot or, if that isn't possible, makes a backup. Returns true if a
+   * snapshot is taken.
+   */
+  private boolean protect(ObservedGuest of, SnapshotSteps own) {
+    SnapshotAbility ability = SnapshotAbility.of(of, request.inventory());
+    List<String> full = SnapshotAbility.fullStorages(of, request.inventory());
+    if (!ability.possible() || !full.isEmpty()) {
+      String reason = ability.possible() ? String.join("; ", full) : ability.reason();
+      new BackupSteps(of, changes, request, safeguards)
+          .add("no snapshot is possible (" + reason + ")");
+      return false;
+    }
+    ChangeEffect effect = effect(of, changes.getFirst());
+    if (effect == ChangeEffect.PAUSE
+        && new SmallEdit(vmid, changes, request).proceedsWithoutPause(safeguards)) {
+      return false;
+    }
+    SnapshotSteps.Taken taken = own.take(changes, description(), effect);
+    safeguards.allowed(
+        changes.getFirst(),
+        vmid
+            + " "
+            + taken.name()
+            + " before the change"
+            + (taken.replaces() ? ", replacing the older one" : "")
+            + " ("
+            + consistency(of)
+            + ")"
+            + taken.remarks().stream().map(remark -> "; " + remark).collect(Collectors.joining()));
+    return true;
+  }
+
+  /** Protects a guest during changes that Proxmox refuses to make while the guest has snapshots. */
+  private void withoutSnapshots(ObservedGuest of, SnapshotSteps own, List<String> others) {
+    List<Step> strict =
+        changes.stream().filter(step -> SnapshotRail.refusesSnapshots(step.operation())).toList();
+    if (!others.isEmpty()) {
+      strict.forEach(step ->
+          safeguards.blocked(
+              step,
+              "Proxmox refuses this change while "
+                  + of.subject()
+                  + " has the snapshot "
+                  + SpelledNumbers.list(others)
+                  + ", which PIVM did not create",
+              Advice.of("remove the snapshot first")));
+      return;
+    }
+    new BackupSteps(of, changes, request, safeguards)
+        .add("Proxmox doesn't allow this change on a guest with snapshots");
+    own.removeBefore(strict, _ -> true, "", effect(of, strict.getFirst()));
+  }
+
+  private static String consistency(ObservedGuest of) {
+    if (!of.running()) {
+      return "it is not running";
+    }
+    if (of.type() == GuestType.LXC) {
+      return "file-system consistent: it is briefly frozen";
+    }
+    PropertyString agent = of.config() == null ? null : GuestAgent.options(of.config());
+    return agent != null && !"0".equals(agent.get("freeze-fs"))
+        ? "file-system consistent if the guest agent responds, otherwise crash consistent"
+        : "crash consistent: there is no guest agent to freeze its file systems";
+  }
+
+  private String description() {
+    boolean update =
+        changes.stream().anyMatch(step -> step.operation() instanceof PatchOperation.Upgrading);
+    return new OwnSnapshot.Label(
+            update ? OwnSnapshot.Purpose.UPDATE : OwnSnapshot.Purpose.CHANGE,
+            request.plan().id(),
+            request.actor().label(),
+            "")
+        .description();
+  }
+}

@@ -1,0 +1,66 @@
+package pivm.engine.rails.backup;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription.Trait;
+import pivm.engine.rails.GuestDisk;
+
+/**
+ * Provides the facts for rail 4, which protects existing guests before they are changed. {@link
+ * GuestProtection} makes the decisions.
+ */
+public final class SnapshotRail {
+  private SnapshotRail() {}
+
+  /** True if the operation changes something that a snapshot or backup could restore. */
+  public static boolean changes(Operation operation) {
+    return switch (operation) {
+      case Operation.Configure _,
+          Operation.SetDiskOptions _,
+          Operation.Resize _,
+          Operation.MoveDisk _,
+          Operation.DeleteVolume _,
+          Operation.ConvertToTemplate _ ->
+          true;
+      case Work work -> work.has(Trait.CHANGES_GUEST);
+      default -> false;
+    };
+  }
+
+  /** True if Proxmox refuses the operation while the guest has snapshots. */
+  public static boolean refusesSnapshots(Operation operation) {
+    return switch (operation) {
+      case Operation.DeleteVolume _, Operation.ConvertToTemplate _ -> true;
+      case Operation.Configure configure ->
+          configure.delete().stream().anyMatch(GuestDisk::isUnused);
+      default -> false;
+    };
+  }
+
+  /**
+   * The config keys affected by an operation, including disks.
+   *
+   * @param disks the guest's disks
+   */
+  static SortedSet<String> touched(Operation operation, List<GuestDisk> disks) {
+    var keys = new TreeSet<String>();
+    switch (operation) {
+      case Operation.Resize resize -> keys.add(resize.disk());
+      case Operation.SetDiskOptions options -> keys.add(options.disk());
+      case Operation.MoveDisk move -> keys.add(move.disk());
+      case Operation.DeleteVolume delete -> keys.add(delete.key());
+      case Operation.ConvertToTemplate _ -> disks.forEach(disk -> keys.add(disk.key()));
+      case Work work when work.has(Trait.CHANGES_GUEST) ->
+          disks.forEach(disk -> keys.add(disk.key()));
+      case Operation.Configure configure -> {
+        keys.addAll(configure.delete());
+        keys.addAll(configure.set().keySet());
+      }
+      default -> {}
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,211 @@
+package pivm.engine.rails.backup;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SnapshotTree;
+
+/** Creates the steps that take and remove PIVM's snapshots of a guest. */
+final class SnapshotSteps {
+
+  private final ObservedGuest guest;
+  private final ReviewRequest request;
+  private final GuestSafeguards safeguards;
+  private final List<Snapshot> all;
+
+  /** The names of PIVM's snapshots that will exist once the steps created so far have run. */
+  private final List<String> own = new ArrayList<>();
+
+  /**
+   * @param snapshots the guest's existing snapshots
+   * @param safeguards receives the steps
+   */
+  SnapshotSteps(
+      ObservedGuest guest,
+      List<Snapshot> snapshots,
+      ReviewRequest request,
+      GuestSafeguards safeguards) {
+    this.guest = guest;
+    this.request = request;
+    this.safeguards = safeguards;
+    this.all = SnapshotTree.latestFirst(snapshots);
+    all.stream().filter(OwnSnapshot::is).forEach(one -> own.add(one.name()));
+  }
+
+  /**
+   * The outcome of {@link #take}.
+   *
+   * @param replaces true if an earlier safety snapshot is deleted
+   * @param remarks which earlier snapshots stay, and why
+   */
+  record Taken(String name, boolean replaces, List<String> remarks) {}
+
+  /**
+   * Takes a snapshot before changes, and deletes the safety snapshots that have served their
+   * purpose. A complete snapshot is only deleted while a later one exists, so that a rollback is
+   * possible at any time.
+   *
+   * @param effect the effect of each step on the guest
+   */
+  Taken take(List<Step> changes, String description, ChangeEffect effect) {
+    List<String> remarks = new ArrayList<>();
+    List<Snapshot> old = new ArrayList<>(obsolete(remarks));
+    boolean replaces = old.stream().anyMatch(one -> OwnSnapshot.isLastingName(one.name()));
+    var chain = new Chain(changes, effect);
+    Snapshot holder = SnapshotTree.named(OwnSnapshot.NAME, all);
+    String name = OwnSnapshot.NAME;
+    if (holder != null && old.contains(holder) && (!isLatest(holder) || !isCostly(effect))) {
+      old.remove(holder);
+      if (isLatest(holder)) {
+        takeInterim(old, description, chain);
+      }
+      chain.add("snapshot-remove", delete(OwnSnapshot.NAME, forces(holder)));
+    } else if (holder != null) {
+      name = freeName();
+    }
+    chain.add("snapshot", take(name, description));
+    for (Snapshot one : old) {
+      chain.add(OwnSnapshot.removalStep(one.name()), delete(one.name(), forces(one)));
+    }
+    return new Taken(name, replaces, remarks);
+  }
+
+  private void takeInterim(List<Snapshot> old, String description, Chain chain) {
+    Snapshot left = SnapshotTree.named(OwnSnapshot.INTERIM, all);
+    if (left != null) {
+      old.remove(left);
+      chain.add("interim-remove-older", delete(OwnSnapshot.INTERIM, true));
+    }
+    chain.add("interim", take(OwnSnapshot.INTERIM, description));
+    old.addFirst(new Snapshot(OwnSnapshot.INTERIM, null, description, null, false, null));
+  }
+
+  private boolean isLatest(Snapshot snapshot) {
+    return snapshot.equals(OwnSnapshot.latest(all));
+  }
+
+  /** Keeping the name takes two more operations, which isn't worth a pause or a copy of data. */
+  private boolean isCostly(ChangeEffect effect) {
+    return effect == ChangeEffect.PAUSE
+        || SnapshotAbility.uses(guest, request.inventory(), SnapshotMethod::isChain);
+  }
+
+  /** Returns the safety snapshots that may be deleted, and says why the others stay. */
+  private List<Snapshot> obsolete(List<String> remarks) {
+    List<Snapshot> obsolete = new ArrayList<>();
+    for (Snapshot one : all) {
+      if (!own.contains(one.name())) {
+        continue;
+      }
+      Instant until =
+          OwnSnapshot.keptUntil(one, request.policy().keepUpdateSnapshot(), request.now());
+      if (until == null) {
+        obsolete.add(one);
+      } else {
+        remarks.add(
+            one.name() + ", from " + WayBack.moment(one) + ", stays until " + WayBack.time(until));
+      }
+    }
+    String job = SnapshotReplication.awaited(guest, request.inventory());
+    if (job != null && !obsolete.isEmpty()) {
+      remarks.add(
+          "earlier snapshots stay, because the replication job " + job + " still needs them");
+      return List.of();
+    }
+    return obsolete;
+  }
+
+  private String freeName() {
+    for (int number = 2; ; number++) {
+      String name = OwnSnapshot.NAME + "_" + number;
+      if (SnapshotTree.named(name, all) == null) {
+        return name;
+      }
+    }
+  }
+
+  /** Steps that run one after the other, before the changes. */
+  private final class Chain {
+    private final List<Step> changes;
+    private final ChangeEffect effect;
+    private SortedSet<String> last;
+
+    Chain(List<Step> changes, ChangeEffect effect) {
+      this.changes = changes;
+      this.effect = effect;
+      this.last = safeguards.current(changes.getFirst()).after();
+    }
+
+    void add(String name, Operation operation) {
+      Step first = changes.getFirst();
+      Step step = safeguards.step(name, operation, first, last).withEffect(effect);
+      safeguards.insert(step, first, ids(changes));
+      last = ids(List.of(step));
+      changes.forEach(change -> safeguards.rewire(change, step));
+    }
+  }
+
+  /**
+   * Removes PIVM's snapshots before any step that Proxmox would refuse because of them.
+   *
+   * @param which selects the snapshots by name
+   * @param suffix suffix of the steps' names
+   * @return the names of the removed snapshots
+   */
+  List<String> removeBefore(
+      List<Step> steps, Predicate<String> which, String suffix, ChangeEffect effect) {
+    List<String> names = own.stream().filter(which).toList();
+    Step first = steps.getFirst();
+    for (String name : names) {
+      Step remove =
+          safeguards
+              .step(
+                  OwnSnapshot.removalStep(name) + suffix,
+                  delete(name, false),
+                  first,
+                  safeguards.current(first).after())
+              .withEffect(effect);
+      safeguards.insert(remove, first, ids(List.of(first)));
+      steps.forEach(step -> safeguards.rewire(step, remove.id()));
+    }
+    return names;
+  }
+
+  private Operation take(String name, String description) {
+    own.addFirst(name);
+    return new Operation.TakeSnapshot(guest.type(), guest.vmid(), name, description);
+  }
+
+  private Operation delete(String name, boolean force) {
+    own.remove(name);
+    return new Operation.DeleteSnapshot(guest.type(), guest.vmid(), name, force);
+  }
+
+  private static SortedSet<String> ids(List<Step> steps) {
+    var ids = new TreeSet<String>();
+    steps.forEach(step -> ids.add(step.id()));
+    return ids;
+  }
+
+  /**
+   * If a volume has lost the snapshot, a deletion without force fails and leaves a lock that only
+   * root can remove, and that stops backups. Force also skips Proxmox's check whether replication
+   * needs the snapshot, so it isn't used for replicated guests.
+   */
+  private boolean forces(Snapshot snapshot) {
+    Cluster cluster = request.inventory().cluster();
+    return !snapshot.complete()
+        || (cluster.replication() != null && cluster.replicationOf(guest.vmid()).isEmpty());
+  }
+}

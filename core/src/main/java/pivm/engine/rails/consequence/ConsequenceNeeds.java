@@ -1,0 +1,126 @@
+package pivm.engine.rails.consequence;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import pivm.engine.model.backup.GuestJobs;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.ApiCall;
+
+/**
+ * The facts that have to be read before a plan's consequences can be told. Most plans need none.
+ * Each method should be called with the facts that the methods before it asked for.
+ */
+public final class ConsequenceNeeds {
+  private final Inventory before;
+  private final Inventory after;
+  private final List<Step> steps;
+  private final List<ObservedGuest> affected;
+
+  public ConsequenceNeeds(Inventory before, List<Step> steps, Instant now) {
+    var consequences = new Consequences(before, steps, now);
+    this.before = before;
+    this.after = consequences.after();
+    this.steps = steps;
+    this.affected = consequences.affected();
+  }
+
+  /** True if a storage or network interface goes away, which any guest may be using. */
+  public boolean allConfigs() {
+    return before.storages().values().stream().anyMatch(this::narrows)
+        || steps.stream()
+            .anyMatch(step ->
+                step.operation() instanceof NetworkOperation.Stage stage
+                    && stage.calls().stream()
+                        .anyMatch(call -> call.method() == ApiCall.Method.DELETE));
+  }
+
+  private boolean narrows(Storage was) {
+    Storage will = after.storage(was.id());
+    return will != null
+        && (!will.content().containsAll(was.content())
+            || before.nodes().keySet().stream()
+                .anyMatch(node -> was.onNode(node) && !will.onNode(node)));
+  }
+
+  /** Returns the guests, as they are and as they will be, whose start or recovery may change. */
+  public List<ObservedGuest> hosted() {
+    boolean all = allConfigs();
+    boolean crowded =
+        affected.stream()
+            .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
+    List<ObservedGuest> hosted = new ArrayList<>();
+    for (ObservedGuest will : affected) {
+      ObservedGuest was = before.guest(will.vmid());
+      boolean ha = will.byHa() || (was != null && was.byHa());
+      boolean differs =
+          was == null
+              ? ha
+              : HostingChanges.needsDiffer(was, will) || !Objects.equals(was.ha(), will.ha());
+      if (all
+          || differs
+          || (ha && was != null && !was.running() && will.running())
+          || (ha && (crowded || !before.cluster().haRules().equals(after.cluster().haRules())))) {
+        hosted.add(will);
+        hosted.add(was == null ? will : was);
+      }
+    }
+    return hosted;
+  }
+
+  /** Returns the nodes of the guests whose backup jobs change. */
+  public SortedSet<String> backupNodes() {
+    var nodes = new TreeSet<String>();
+    for (ObservedGuest will : affected) {
+      ObservedGuest was = before.guest(will.vmid());
+      GuestJobs jobs = GuestJobs.of(after, will);
+      if (was == null
+          ? !jobs.targets().isEmpty()
+          : !jobs.equals(GuestJobs.of(before, was))
+              || (!was.node().equals(will.node()) && !jobs.targets().isEmpty())) {
+        nodes.add(will.node());
+        nodes.add(was == null ? will.node() : was.node());
+      }
+    }
+    return nodes;
+  }
+
+  /** Requests the backups of the guests whose jobs would prune them differently. */
+  public PlanningNeeds backups() {
+    var listings = new TreeMap<String, SortedSet<String>>();
+    var owners = new TreeSet<Integer>();
+    var sharedOnes = new HashMap<String, String>();
+    for (ObservedGuest will : affected) {
+      ObservedGuest was = before.guest(will.vmid());
+      GuestJobs old = was == null ? null : GuestJobs.of(before, was);
+      GuestJobs.of(after, will)
+          .targets()
+          .forEach((id, target) -> {
+            Storage storage = before.storage(id);
+            if (storage != null
+                && target.prunes()
+                && (old == null || !old.on(id).equals(target))
+                && storage.onNode(will.node())
+                && !storage.lists(will.vmid(), will.node())) {
+              String node =
+                  storage.shared() && before.online(will.node())
+                      ? sharedOnes.computeIfAbsent(id, _ -> will.node())
+                      : will.node();
+              listings.computeIfAbsent(node, _ -> new TreeSet<>()).add(id);
+              owners.add(will.vmid());
+            }
+          });
+    }
+    return PlanningNeeds.listed(listings).ofGuests(owners);
+  }
+}

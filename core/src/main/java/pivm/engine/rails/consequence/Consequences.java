@@ -1,0 +1,258 @@
+package pivm.engine.rails.consequence;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.engine.model.backup.BackupOutlook;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PowerOperation;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.prediction.PredictedState;
+
+/**
+ * The consequences of some steps, and the changes that cause them. A change is either everything
+ * that happens to guests, or the steps for one storage, backup job or node network. Not
+ * thread-safe.
+ */
+public final class Consequences {
+  private final List<Step> steps;
+  private final Instant now;
+  private final ClusterState before;
+  private final ClusterState after;
+  private final BackupOutlook outlook = new BackupOutlook();
+
+  /** The changes that many guests may depend on. */
+  private final List<List<Step>> shared;
+
+  /** The steps that change each guest, by VMID. */
+  private final SortedMap<Integer, List<Step>> own = new TreeMap<>();
+
+  /** Guests that are destroyed and created again. What they lose is part of that question. */
+  private final Set<Integer> replaced = new HashSet<>();
+
+  /** Guests that are restored from one of their own backups, which their jobs go on rotating. */
+  private final Set<Integer> restored = new HashSet<>();
+
+  /** The states after only some of the changes, by the steps that are included. */
+  private final Map<Set<String>, ClusterState> partial = new HashMap<>();
+
+  /** While a node is out of service, it is expected that another failure has worse results. */
+  private final boolean maintenance;
+
+  /**
+   * @param steps in the order in which they run
+   */
+  public Consequences(Inventory inventory, List<Step> steps, Instant now) {
+    this.steps = steps;
+    this.now = now;
+    var state = new PredictedState(inventory, now);
+    var changes = new LinkedHashMap<String, List<Step>>();
+    for (Step step : steps) {
+      state
+          .apply(step)
+          .forEach(vmid -> own.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(step));
+      if (PredictedState.isShared(step)) {
+        changes.computeIfAbsent(step.unit(), _ -> new ArrayList<>()).add(step);
+      } else if (step.operation().destroysGuest()) {
+        replaced.add(step.vmid());
+      }
+      if (step.operation() instanceof Operation.Create create
+          && create.restores()
+          && Setting.values(create.parameters()).values().stream()
+              .anyMatch(value -> Objects.equals(BackupName.owner(value), create.vmid()))) {
+        restored.add(create.vmid());
+      }
+    }
+    shared = List.copyOf(changes.values());
+    before = new ClusterState(inventory);
+    after = own.isEmpty() && shared.isEmpty() ? before : new ClusterState(state.inventory());
+    maintenance =
+        steps.stream()
+            .anyMatch(step ->
+                step.operation() instanceof MaintenanceOperation
+                    || step.operation() instanceof PowerOperation);
+  }
+
+  /** Returns the state after all steps. */
+  public Inventory after() {
+    return after.inventory();
+  }
+
+  /** Returns the answers that differ after all steps, by guest. */
+  public List<Consequence> all() {
+    return affected().stream().flatMap(guest -> compare(after, guest.vmid()).stream()).toList();
+  }
+
+  /** Returns the guests whose answers may differ, as they are afterwards. */
+  List<ObservedGuest> affected() {
+    if (own.isEmpty() && shared.isEmpty()) {
+      return List.of();
+    }
+    boolean crowded = !crowding().isEmpty();
+    return after().guests().values().stream()
+        .filter(guest ->
+            !shared.isEmpty() || own.containsKey(guest.vmid()) || (crowded && guest.byHa()))
+        .filter(guest -> !guest.rehearsalCopy())
+        .toList();
+  }
+
+  /** Returns the steps of the guests that take memory which HA may need after a node failure. */
+  private List<Step> crowding() {
+    List<Step> crowding = new ArrayList<>();
+    own.forEach((vmid, its) -> {
+      ObservedGuest will = after().guest(vmid);
+      if (will != null
+          && !maintenance
+          && HostingChanges.addsLoad(before.inventory().guest(vmid), will)) {
+        crowding.addAll(its);
+      }
+    });
+    return crowding;
+  }
+
+  private List<Consequence> compare(ClusterState state, int vmid) {
+    ObservedGuest will = state.inventory().guest(vmid);
+    if (will == null) {
+      return List.of();
+    }
+    var guest =
+        new GuestComparison(before, state, before.inventory().guest(vmid), will, new ArrayList<>());
+    JobChanges.compare(guest, outlook, now);
+    if (restored.contains(vmid)) {
+      guest.found().removeIf(one -> one.topic() == Consequence.Topic.OLD_BACKUPS);
+    }
+    if (replaced.contains(vmid)) {
+      guest
+          .found()
+          .replaceAll(one ->
+              shared.isEmpty() && one.topic() == Consequence.Topic.BACKUP_JOBS
+                  ? one.withoutApproval()
+                  : one);
+      return guest.found();
+    }
+    DiskChanges.compare(guest);
+    HostingChanges.start(guest);
+    if (!maintenance) {
+      HostingChanges.nodeFailure(guest);
+    }
+    WayBackChanges.compare(guest);
+    return guest.found();
+  }
+
+  /** Returns the changes that may affect a guest. */
+  private List<List<Step>> changes(int vmid) {
+    List<Step> its = own.getOrDefault(vmid, List.of());
+    return its.isEmpty() ? shared : Stream.concat(Stream.of(its), shared.stream()).toList();
+  }
+
+  /**
+   * Returns the state after some of the changes. One state serves for the changes to all guests,
+   * because they hardly affect each other.
+   */
+  private ClusterState state(List<List<Step>> changes) {
+    var included = new HashSet<String>();
+    changes.forEach(change -> included.add(group(change.getFirst())));
+    return partial.computeIfAbsent(
+        included,
+        _ ->
+            new ClusterState(
+                PredictedState.after(
+                    before.inventory(),
+                    steps.stream().filter(step -> included.contains(group(step))).toList(),
+                    now)));
+  }
+
+  private static String group(Step step) {
+    return PredictedState.isShared(step) ? step.unit() : "";
+  }
+
+  private boolean occurs(Consequence consequence, List<List<Step>> changes) {
+    return compare(state(changes), consequence.vmid()).stream()
+        .anyMatch(one -> one.worse() && one.isAlike(consequence));
+  }
+
+  private static List<List<Step>> without(List<List<Step>> changes, List<Step> one) {
+    return changes.stream().filter(other -> !other.equals(one)).toList();
+  }
+
+  /**
+   * Returns the steps that have to wait until a consequence is approved: those of each change that
+   * causes it on its own, and of as many others as are needed to prevent it.
+   */
+  public List<Step> causes(Consequence consequence) {
+    List<List<Step>> all = changes(consequence.vmid());
+    List<List<Step>> causes = new ArrayList<>(all);
+    if (all.size() > 1) {
+      causes.removeIf(change -> !occurs(consequence, List.of(change)));
+      List<List<Step>> rest = new ArrayList<>(all);
+      rest.removeAll(causes);
+      while (!rest.isEmpty() && occurs(consequence, rest)) {
+        List<Step> needed =
+            rest.reversed().stream()
+                .filter(one -> !occurs(consequence, without(rest, one)))
+                .findFirst()
+                .orElse(rest.getLast());
+        rest.remove(needed);
+        causes.add(needed);
+      }
+    }
+    var waiting = new LinkedHashSet<Step>();
+    causes.forEach(waiting::addAll);
+    GuestOutcome outcome =
+        consequence.topic() == Consequence.Topic.NODE_FAILURE
+            ? after.afterFailure(consequence.vmid())
+            : null;
+    if (waiting.isEmpty() || (outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM)) {
+      waiting.addAll(crowding());
+    }
+    return List.copyOf(waiting);
+  }
+
+  /**
+   * Finds the changes that are only harmless together with others, such as moving a guest to a pool
+   * whose backup job the same plan creates.
+   *
+   * @return the ids of the steps that must succeed first, by the id of the step that waits for them
+   */
+  public Map<String, Set<String>> prerequisites() {
+    Map<String, Set<String>> first = new LinkedHashMap<>();
+    for (ObservedGuest guest :
+        shared.isEmpty() ? List.<ObservedGuest>of() : before.inventory().guests().values()) {
+      List<List<Step>> all = changes(guest.vmid());
+      for (List<Step> change : all.size() > 1 ? all : List.<List<Step>>of()) {
+        for (Consequence alone : compare(state(List.of(change)), guest.vmid())) {
+          if (alone.approval() != null && !occurs(alone, all)) {
+            List<String> mending = mending(alone, without(all, change), all);
+            change.forEach(
+                step -> first.computeIfAbsent(step.id(), _ -> new TreeSet<>()).addAll(mending));
+          }
+        }
+      }
+    }
+    return first;
+  }
+
+  private List<String> mending(Consequence harm, List<List<Step>> others, List<List<Step>> all) {
+    List<List<Step>> needed =
+        others.stream().filter(one -> occurs(harm, without(all, one))).toList();
+    return (needed.isEmpty() ? others : needed)
+        .stream().flatMap(List::stream).map(Step::id).toList();
+  }
+}

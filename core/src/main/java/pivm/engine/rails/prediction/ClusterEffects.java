@@ -1,0 +1,207 @@
+package pivm.engine.rails.prediction;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.BackupSetup;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.AttachmentCalls;
+import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+
+/** The effects of operations on the cluster's jobs, HA rules and storages. */
+final class ClusterEffects {
+  private ClusterEffects() {}
+
+  /** Returns the fields of an object after a change. */
+  static SortedMap<String, String> fields(Map<String, String> before, ObjectOperation write) {
+    var fields = new TreeMap<>(before);
+    write
+        .values()
+        .forEach((name, setting) -> {
+          switch (setting) {
+            case Setting.Value(String text) -> fields.put(name, text);
+            case Setting.Unset _ -> fields.remove(name);
+            case Setting.Secret _ -> {
+              // Proxmox only reveals that a secret is set, and its value doesn't matter here.
+            }
+          }
+        });
+    return fields;
+  }
+
+  /** The jobs become unknown if the changed job was read under another id, as from a file. */
+  static Cluster jobWritten(Cluster cluster, ObjectOperation write) {
+    BackupSetup setup = cluster.backups();
+    BackupJob old = setup.job(write.id());
+    if (old == null && write.action() != ChangeAction.CREATE) {
+      return cluster.withBackups(setup.withJobs(null));
+    }
+    return cluster.withBackups(
+        write.action() == ChangeAction.DESTROY
+            ? setup.without(write.id())
+            : setup.with(
+                BackupJob.of(write.id(), fields(old == null ? Map.of() : old.fields(), write))));
+  }
+
+  /**
+   * Removes a guest from jobs and HA rules. A backup job that listed no other guest is removed too
+   * (pve-guest-common, src/PVE/VZDump/Plugin.pm {@code remove_vmid_from_backup_jobs}).
+   */
+  static Cluster purged(Cluster cluster, ObservedGuest guest) {
+    List<BackupJob> backups = cluster.backups().jobs();
+    List<ReplicationJob> replication = cluster.replication();
+    return withoutHa(cluster, guest)
+        .withBackups(
+            cluster
+                .backups()
+                .withJobs(
+                    backups == null
+                        ? null
+                        : backups.stream().flatMap(job -> without(job, guest.vmid())).toList()))
+        .withReplication(
+            replication == null
+                ? null
+                : replication.stream().filter(job -> job.vmid() != guest.vmid()).toList());
+  }
+
+  private static Stream<BackupJob> without(BackupJob job, int vmid) {
+    var listed = new TreeSet<>(job.selection().listed());
+    if (!listed.remove(Integer.toString(vmid))) {
+      return Stream.of(job);
+    }
+    var fields = new TreeMap<>(job.fields());
+    fields.put(job.selection().all() ? "exclude" : "vmid", String.join(",", listed));
+    return listed.isEmpty() && !job.selection().all()
+        ? Stream.of()
+        : Stream.of(BackupJob.of(job.id(), fields));
+  }
+
+  static Cluster withoutHa(Cluster cluster, ObservedGuest guest) {
+    var rules = new TreeMap<>(cluster.haRules());
+    rules.replaceAll((_, rule) -> {
+      var others = new TreeSet<>(rule.services());
+      others.remove(OperationCalls.serviceId(guest.type(), guest.vmid()));
+      return with(rule, others);
+    });
+    rules.values().removeIf(rule -> rule.services().isEmpty());
+    return cluster.withHaRules(rules);
+  }
+
+  /**
+   * Puts a guest back into a job or HA rule.
+   *
+   * @param former the cluster before the guest was destroyed
+   */
+  static Cluster reattached(
+      Cluster cluster, Cluster former, ObservedGuest guest, GuestAttachment attachment) {
+    String id = attachment.id();
+    return switch (attachment.kind()) {
+      case BACKUP_JOB -> {
+        BackupJob job = cluster.backups().job(id);
+        var fields = new TreeMap<>(job == null ? attachment.fields() : job.fields());
+        fields.merge(
+            attachment.list(guest.vmid()),
+            Integer.toString(guest.vmid()),
+            (some, own) -> some + "," + own);
+        yield cluster.withBackups(cluster.backups().with(BackupJob.of(id, fields)));
+      }
+      case REPLICATION_JOB -> {
+        List<ReplicationJob> jobs =
+            new ArrayList<>(Objects.requireNonNullElse(cluster.replication(), List.of()));
+        jobs.removeIf(job -> job.id().equals(id));
+        Map<String, String> fields =
+            new AttachmentCalls(guest.type(), guest.vmid(), guest.node())
+                .create(attachment)
+                .parameters();
+        jobs.add(ReplicationJob.of(id, fields::get));
+        yield cluster.withReplication(jobs);
+      }
+      case HA_RULE -> {
+        HaRule rule = cluster.haRules().getOrDefault(id, former.haRules().get(id));
+        var rules = new TreeMap<>(cluster.haRules());
+        if (rule != null) {
+          var services = new TreeSet<>(rule.services());
+          services.add(OperationCalls.serviceId(guest.type(), guest.vmid()));
+          rules.put(id, with(rule, services));
+        }
+        yield cluster.withHaRules(rules);
+      }
+      case ACCESS_RULE,
+          FIREWALL_OPTIONS,
+          FIREWALL_ALIAS,
+          FIREWALL_SET,
+          FIREWALL_ADDRESS,
+          FIREWALL_RULE,
+          HA_RESOURCE ->
+          cluster;
+    };
+  }
+
+  static Cluster joined(Cluster cluster, Operation.JoinHaRule join) {
+    var rules = new TreeMap<>(cluster.haRules());
+    rules.computeIfPresent(join.rule(), (_, rule) -> with(rule, new TreeSet<>(join.services())));
+    return cluster.withHaRules(rules);
+  }
+
+  private static HaRule with(HaRule rule, SortedSet<String> services) {
+    return new HaRule(
+        rule.type(), services, rule.nodes(), rule.strict(), rule.apart(), rule.enabled());
+  }
+
+  /** A job turns round when its guest moves to the job's target. */
+  static Cluster moved(Cluster cluster, ObservedGuest guest, String target) {
+    List<ReplicationJob> jobs = cluster.replication();
+    if (jobs == null
+        || guest.node().equals(target)
+        || cluster.replicationOf(guest.vmid()).isEmpty()) {
+      return cluster;
+    }
+    return cluster.withReplication(
+        jobs.stream()
+            .map(job ->
+                job.vmid() == guest.vmid() && job.target().equals(target)
+                    ? new ReplicationJob(
+                        job.id(),
+                        job.vmid(),
+                        guest.node(),
+                        job.enabled(),
+                        job.removing(),
+                        job.status())
+                    : job)
+            .toList());
+  }
+
+  /** Returns a node's bridges after the calls that stage a change of its network. */
+  static SortedSet<String> bridges(Set<String> before, List<ApiCall> calls) {
+    var bridges = new TreeSet<>(before);
+    for (ApiCall call : calls) {
+      String name =
+          call.parameters()
+              .getOrDefault("iface", call.path().substring(call.path().lastIndexOf('/') + 1));
+      if (call.method() == ApiCall.Method.DELETE) {
+        bridges.remove(name);
+      } else if (Set.of("bridge", "OVSBridge")
+          .contains(call.parameters().getOrDefault("type", ""))) {
+        bridges.add(name);
+      }
+    }
+    return bridges;
+  }
+}

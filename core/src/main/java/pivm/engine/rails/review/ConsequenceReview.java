@@ -1,0 +1,247 @@
+package pivm.engine.rails.review;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.FreshReadings;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.consequence.Consequence;
+import pivm.engine.rails.consequence.Consequences;
+import pivm.engine.rails.prediction.PredictedState;
+import pivm.engine.rails.review.PlanQuestions.PendingStep;
+import pivm.engine.rails.rule.DestructiveRail;
+
+/** Makes every step that causes something to get worse wait for approval. */
+final class ConsequenceReview {
+  private static final int MOST_NAMES = 10;
+
+  /** The consequences that others can bring about between the review and a step. */
+  private static final Set<Consequence.Topic> RECHECKED =
+      EnumSet.of(
+          Consequence.Topic.BACKUP_JOBS,
+          Consequence.Topic.BACKUP_INTERVAL,
+          Consequence.Topic.BACKUP_RETENTION);
+
+  private final ReviewRequest request;
+  private final List<Consequence> found;
+
+  /** The consequences that need approval, by the first step of each change that causes them. */
+  private final Map<Step, Set<Consequence>> caused = new LinkedHashMap<>();
+
+  /** The other steps of those changes. */
+  private final Set<Step> waiting = new LinkedHashSet<>();
+
+  /**
+   * @param steps the steps that may run, now or in the maintenance window
+   * @param inserted ids of the steps that only protect others
+   */
+  ConsequenceReview(ReviewRequest request, List<Step> steps, Set<String> inserted) {
+    this.request = request;
+    var consequences = new Consequences(request.inventory(), steps, request.now());
+    found = consequences.all();
+    for (Consequence one : found) {
+      var units = new HashSet<String>();
+      for (Step step : one.approval() == null ? List.<Step>of() : consequences.causes(one)) {
+        if (inserted.contains(step.id())) {
+          continue;
+        }
+        if (units.add(step.unit())) {
+          caused.computeIfAbsent(step, _ -> new LinkedHashSet<>()).add(one);
+        } else {
+          waiting.add(step);
+        }
+      }
+    }
+  }
+
+  /** Lets each step wait for the steps without which it would make something worse. */
+  static List<Step> ordered(List<Step> steps, ReviewRequest request) {
+    if (steps.stream().noneMatch(PredictedState::isShared)) {
+      return steps;
+    }
+    List<Step> ordered = steps;
+    for (var first :
+        new Consequences(request.inventory(), steps, request.now()).prerequisites().entrySet()) {
+      var ids = new TreeSet<>(first.getValue());
+      ids.removeAll(StepOrder.withDependents(ordered, Set.of(first.getKey())));
+      ordered =
+          StepOrder.sorted(
+              ordered.stream()
+                  .map(step ->
+                      step.id().equals(first.getKey())
+                          ? step.withAfter(
+                              Stream.concat(step.after().stream(), ids.stream())
+                                  .collect(Collectors.toCollection(TreeSet::new)))
+                          : step)
+                  .toList());
+    }
+    return ordered;
+  }
+
+  List<Consequence> found() {
+    return found;
+  }
+
+  /**
+   * Adds the consequences to the questions about their steps.
+   *
+   * @param questions returns the steps that are asked about together with a step
+   */
+  void ask(Function<Step, List<PendingStep>> questions, List<Verdict> verdicts) {
+    caused.forEach((step, consequences) -> {
+      List<PendingStep> pending = questions.apply(step);
+      Object[] facts = consequences.stream().map(ConsequenceReview::facts).sorted().toArray();
+      List<DestructiveAction> actions =
+          actions(step, consequences).stream().map(one -> one.about(facts)).toList();
+      if (!step.onGuest()) {
+        pending.removeIf(one ->
+            one.step().id().equals(step.id()) && step.operation() instanceof ObjectOperation);
+        verdicts.removeIf(one ->
+            one.rail() == Rail.DESTRUCTIVE
+                && step.id().equals(one.step())
+                && step.operation() instanceof ObjectOperation);
+      }
+      pending.add(new PendingStep(step, actions));
+      String subject =
+          step.operation() instanceof Work work && !step.onGuest()
+              ? work.subject()
+              : request.subject(step.vmid());
+      verdicts.add(
+          Verdict.confirm(
+                  Rail.DESTRUCTIVE,
+                  step.id(),
+                  DestructiveRail.words(actions) + (step.onGuest() ? ": " : " ") + subject)
+              .with(
+                  new VerdictDetail.Disruption(
+                      List.of(
+                          DestructiveRail.words(actions) + (step.onGuest() ? "" : " " + subject)),
+                      List.of())));
+    });
+    waiting.forEach(step -> questions.apply(step).add(new PendingStep(step, List.of())));
+  }
+
+  private static List<DestructiveAction> actions(Step step, Set<Consequence> consequences) {
+    var guests = new LinkedHashMap<String, List<String>>();
+    for (Consequence one : consequences) {
+      Consequence.Approval words = Objects.requireNonNull(one.approval());
+      guests
+          .computeIfAbsent(
+              one.vmid() == step.vmid() ? words.own() : words.others(), _ -> new ArrayList<>())
+          .add(one.subject());
+    }
+    List<ObjectOperation.Risk> risks = new ArrayList<>();
+    guests.forEach(
+        (effect, subjects) -> risks.add(new ObjectOperation.Risk(effect, some(subjects))));
+    if (step.operation() instanceof ObjectOperation write) {
+      return write.withRisks(risks).description().destroys();
+    }
+    String words =
+        risks.stream()
+            .map(risk -> risk.effect().replace("{}", risk.affected()))
+            .collect(Collectors.joining(" and "));
+    return List.of(
+        new DestructiveAction(
+            DestructiveAction.Kind.WORSEN, step.onGuest() ? words : words + ", by changing"));
+  }
+
+  private static String facts(Consequence one) {
+    return one.vmid()
+        + " "
+        + one.topic().word()
+        + " "
+        + Objects.requireNonNull(one.approval()).facts();
+  }
+
+  private static String some(List<String> subjects) {
+    int more = subjects.size() - MOST_NAMES;
+    return more <= 0
+        ? String.join(", ", subjects)
+        : String.join(", ", subjects.subList(0, MOST_NAMES))
+            + " and "
+            + CountedNouns.of(more, "more guest");
+  }
+
+  /**
+   * Asks again right before a step, because somebody may have changed the backup jobs since the
+   * review.
+   *
+   * @return a verdict if the step would now have a consequence that the plan didn't show
+   */
+  static List<Verdict> recheck(ReviewedPlan reviewed, Step step, FreshReadings facts) {
+    if (!Rails.affectsBackupJobs(step)) {
+      return List.of();
+    }
+    List<Step> all = reviewed.plan().steps();
+    Set<String> following = StepOrder.withDependents(all, Set.of(step.id()));
+    List<Step> rest =
+        all.stream()
+            .filter(one -> following.contains(one.id()) && reviewed.mayRun(one.id()))
+            .toList();
+    Inventory planned = reviewed.request().inventory();
+    Cluster cluster = facts.inventory().cluster();
+    Inventory current =
+        facts
+            .inventory()
+            .withCluster(
+                cluster.withBackups(
+                    cluster.backups().withNodes(planned.cluster().backups().nodes())));
+    // Some consequences of single steps are made up for by the plan as a whole.
+    Inventory expected =
+        PredictedState.after(
+            planned,
+            all.stream().filter(one -> facts.done().contains(one.id())).toList(),
+            facts.begun());
+    List<Consequence> known = new ArrayList<>(reviewed.consequences());
+    known.addAll(new Consequences(expected, rest, facts.begun()).all());
+    Stream<Consequence> byOthers =
+        new Consequences(current, rest, facts.begun())
+            .all().stream()
+                .filter(one -> RECHECKED.contains(one.topic()) && planned.guest(one.vmid()) != null)
+                .filter(one -> isNew(one, known));
+    Stream<Consequence> onNewStorage =
+        new Consequences(
+                facts.inventory(),
+                Rails.afterNewStorage(reviewed, step, facts.done()),
+                facts.begun())
+            .all().stream()
+                .filter(one -> one.topic() == Consequence.Topic.OLD_BACKUPS)
+                .filter(one -> isNew(one, reviewed.consequences()));
+    return Stream.concat(byOthers, onNewStorage)
+        .limit(1)
+        .map(one ->
+            Verdict.blocked(
+                Rail.DESTRUCTIVE,
+                step.id(),
+                "the change would now be more destructive than the plan showed ("
+                    + one.subject()
+                    + ": "
+                    + one.finding()
+                    + "); plan again"))
+        .toList();
+  }
+
+  private static boolean isNew(Consequence one, List<Consequence> known) {
+    return one.approval() != null
+        && known.stream().noneMatch(shown -> shown.worse() && shown.isAlike(one));
+  }
+}

@@ -1,0 +1,351 @@
+package pivm.engine.rails.review;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.EarlierFingerprints;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Preflight;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.QuestionBinding;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.rule.BlastRadiusRail;
+import pivm.engine.rails.rule.DestructiveActions;
+import pivm.engine.rails.rule.DestructiveRail;
+
+/** The questions about a plan, with their answers. */
+final class PlanQuestions {
+  private final ReviewRequest request;
+  private final Plan plan;
+
+  /**
+   * The verdicts of the review. Verdicts that need approval are updated when their question is
+   * answered.
+   */
+  private final List<Verdict> verdicts;
+
+  private final Set<String> inserted;
+  private final List<Question> open = new ArrayList<>();
+  private final List<Question> answered = new ArrayList<>();
+
+  /** The questions about changes that a user can select individually, keyed by VMID. */
+  private final SortedMap<Integer, Question> single = new TreeMap<>();
+
+  private final SortedMap<Integer, QuestionBinding> bindings = new TreeMap<>();
+
+  /**
+   * A step that needs an answer.
+   *
+   * @param actions empty if the step only waits for the answer about another
+   */
+  record PendingStep(Step step, List<DestructiveAction> actions) {}
+
+  /**
+   * @param inserted the ids of steps that protect others
+   */
+  PlanQuestions(ReviewRequest request, Plan plan, List<Verdict> verdicts, Set<String> inserted) {
+    this.request = request;
+    this.plan = plan;
+    this.verdicts = verdicts;
+    this.inserted = inserted;
+  }
+
+  List<Question> open() {
+    return open;
+  }
+
+  List<Question> answered() {
+    return answered;
+  }
+
+  Collection<Question> single() {
+    return single.values();
+  }
+
+  SortedMap<Integer, QuestionBinding> bindings() {
+    return bindings;
+  }
+
+  /** Asks about the destructive steps of each guest. */
+  void askGuests(SortedMap<Integer, List<PendingStep>> asked) {
+    asked.forEach((vmid, all) -> {
+      ObservedGuest guest = request.inventory().guest(vmid);
+      QuestionBinding binding =
+          guest == null
+              ? null
+              : bindings.computeIfAbsent(vmid, _ -> QuestionBinding.of(guest, request));
+      var steps = new TreeSet<String>();
+      var words = new TreeMap<Integer, String>();
+      all.forEach(one -> {
+        steps.add(one.step().id());
+        if (!one.actions().isEmpty()) {
+          words.put(words.size(), DestructiveRail.words(one.actions()));
+        }
+      });
+      Subject subject = request.asSubject(vmid);
+      String action = String.join(", then ", words.values());
+      Question question =
+          question(
+              subject,
+              action,
+              Question.sentence(action, subject.text()),
+              steps,
+              binding,
+              actions(all),
+              DestructiveActions.loss(actions(all)));
+      single.put(vmid, question);
+      ask(question, Rail.DESTRUCTIVE);
+    });
+  }
+
+  /** Asks about the work on each node. */
+  void askNodes(SortedMap<String, List<PendingStep>> asked) {
+    asked.forEach((subject, all) -> {
+      var steps = new TreeSet<String>();
+      List<String> words = new ArrayList<>();
+      all.forEach(one -> {
+        steps.add(one.step().id());
+        if (!one.actions().isEmpty()) {
+          words.add(DestructiveRail.words(one.actions()) + " " + subject);
+        }
+      });
+      String action = String.join(", then ", words);
+      boolean losesData = DestructiveActions.loss(actions(all)) == Question.Loss.DATA;
+      Subject about =
+          all.getFirst().step().operation() instanceof Work work
+              ? work.asSubject()
+              : Subject.plain(subject);
+      ask(
+          question(
+              about,
+              action,
+              action,
+              steps,
+              null,
+              actions(all),
+              losesData ? Question.Loss.DATA : Question.Loss.SERVICE),
+          Rail.DESTRUCTIVE);
+    });
+  }
+
+  /**
+   * Asks about the number of changes made at once. Changes that a user has selected individually
+   * don't count, because they are clearly intentional.
+   */
+  void askAboutBlastRadius() {
+    var start = new ProjectedCluster(request);
+    if (BlastRadiusRail.question(start, Set.of()).isEmpty()) {
+      return;
+    }
+    Set<Integer> chosen = chosen(start);
+    BlastRadiusRail.Excess excess = BlastRadiusRail.excess(start, chosen);
+    if (excess == null) {
+      verdicts.replaceAll(verdict ->
+          verdict.rail() == Rail.BLAST_RADIUS && verdict.result() == Verdict.Result.CONFIRM
+              ? Verdict.allowed(verdict.rail(), null, verdict.message() + "; approved one by one")
+              : verdict);
+      return;
+    }
+    SortedSet<String> reach = BlastRadiusRail.reach(start, chosen);
+    ask(
+        question(
+            Subject.of("plan", plan.id()),
+            excess.action(),
+            excess.question(),
+            reach,
+            null,
+            List.of(),
+            Question.Loss.SERVICE),
+        Rail.BLAST_RADIUS);
+  }
+
+  private Set<Integer> chosen(ProjectedCluster start) {
+    var chosen = new HashSet<Integer>();
+    for (int vmid : BlastRadiusRail.disturbed(start)) {
+      boolean own = single.containsKey(vmid);
+      Question question = single.computeIfAbsent(vmid, _ -> change(vmid, start));
+      if (isChosen(question)) {
+        chosen.add(vmid);
+        if (!own) {
+          answered.add(question);
+        }
+      }
+    }
+    return chosen;
+  }
+
+  /** Creates a question about a change that needs no approval on its own. */
+  private Question change(int vmid, ProjectedCluster start) {
+    Subject subject = request.asSubject(vmid);
+    SortedSet<String> steps = BlastRadiusRail.steps(start, Set.of(vmid));
+    return question(
+        subject,
+        "change " + subject,
+        "change " + subject,
+        steps,
+        null,
+        List.of(),
+        Question.Loss.SERVICE);
+  }
+
+  private static List<DestructiveAction> actions(List<PendingStep> steps) {
+    return steps.stream().flatMap(one -> one.actions().stream()).toList();
+  }
+
+  private Question question(
+      Subject subject,
+      String action,
+      String words,
+      SortedSet<String> steps,
+      @Nullable QuestionBinding binding,
+      List<DestructiveAction> losses,
+      Question.Loss loss) {
+    ShownContent shown = ShownContent.of(plan, steps, inserted);
+    Fingerprint content = Fingerprint.ofQuestion(shown.steps(), shown.changes(), losses);
+    if (binding == null) {
+      content = content.and(guests(shown.steps()));
+    }
+    var guests = new TreeSet<Integer>();
+    shown.steps().stream()
+        .filter(step -> step.onGuest() && steps.contains(step.id()))
+        .forEach(step -> guests.add(step.vmid()));
+    return new Question(
+            "",
+            subject.text(),
+            words,
+            steps,
+            binding,
+            content.text(),
+            request.now(),
+            loss,
+            EarlierFingerprints.ofQuestion(shown.steps(), shown.changes()),
+            new Question.Target(subject, action, guests))
+        .withIdFor(plan.id());
+  }
+
+  /** Without a binding, nothing else would notice that a VMID belongs to another guest now. */
+  private List<String> guests(List<Step> steps) {
+    return steps.stream()
+        .map(step -> request.inventory().guest(step.vmid()))
+        .filter(Objects::nonNull)
+        .map(guest -> guest.vmid() + " " + guest.name() + " " + GuestIdentity.of(guest))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Checks if a question is answered, and updates the verdicts that it covers. */
+  private void ask(Question question, Rail rail) {
+    List<Answer> answers = answersTo(question).toList();
+    Answer valid =
+        answers.stream()
+            .filter(one -> whyInvalid(one, question).isEmpty())
+            .findFirst()
+            .orElse(null);
+    (valid == null ? open : answered).add(question);
+    if (answers.isEmpty()) {
+      return;
+    }
+    verdicts.replaceAll(verdict -> {
+      boolean matches =
+          (verdict.rail() == rail || (verdict.rail() == Rail.SNAPSHOT && rail == Rail.DESTRUCTIVE))
+              && verdict.result() == Verdict.Result.CONFIRM
+              && (verdict.step() == null || question.steps().contains(verdict.step()));
+      if (!matches) {
+        return verdict;
+      }
+      return valid == null
+          ? verdict.stillOpen(whyInvalid(answers.getLast(), question))
+          : allowed(verdict, valid);
+    });
+  }
+
+  private Verdict allowed(Verdict verdict, Answer answer) {
+    if (answer.isApproval()) {
+      return verdict.answered("approved by " + answer.by(), answer.by());
+    }
+    return answer.when() == Answer.When.NOW && request.actor() instanceof Actor.Human person
+        ? verdict.answered("confirmed by " + person.label(), person.user())
+        : verdict.answered("confirmed by id " + answer.question().id(), null);
+  }
+
+  /** Returns the approvals given for a question, followed by the answers for this run. */
+  private Stream<Answer> answersTo(Question asked) {
+    return Stream.concat(
+            request.approvals().stream().filter(Answer::isApproval),
+            request.given().stream()
+                .filter(
+                    one -> one.when() == Answer.When.NOW || one.when() == Answer.When.NOW_BY_ID))
+        .filter(one -> one.question().sameQuestion(asked));
+  }
+
+  /** True if a user has approved this exact change, or has postponed its restart. */
+  private boolean isChosen(Question asked) {
+    boolean later =
+        request.actor() instanceof Actor.Human
+            && request.given().stream()
+                .anyMatch(given ->
+                    given.when() == Answer.When.LATER
+                        && given.question().subject().equals(asked.subject()));
+    // A confirmation id approves everything that was printed together with the id, so it doesn't
+    // count as an
+    // individual selection.
+    return later
+        || answersTo(asked)
+            .filter(one -> one.when() != Answer.When.NOW_BY_ID)
+            .anyMatch(one -> whyInvalid(one, asked).isEmpty());
+  }
+
+  /** Explains why an answer doesn't count; empty if it does. */
+  private String whyInvalid(Answer answer, Question asked) {
+    String invalid = answer.whyInvalid(asked, request.now());
+    if (answer.isApproval()) {
+      return invalid.isEmpty()
+          ? ""
+          : "the approval by " + answer.by() + " is no longer valid: " + invalid;
+    }
+    if (!invalid.isEmpty()) {
+      return "confirmation " + answer.question().id() + " is no longer valid: " + invalid;
+    }
+    return switch (request.actor()) {
+      case Actor.Human _ -> "";
+      case Actor.Timer timer ->
+          timerMayUse(answer)
+              ? ""
+              : "the timer " + timer.unit() + " can't approve on behalf of a person";
+      case Actor.Commit commit -> "commit " + commit.id() + " can't approve on behalf of a person";
+      case Actor.Assistant assistant -> assistant.client() + " can't confirm: only a person can";
+    };
+  }
+
+  /**
+   * A timer may use a confirmation id only if PIVM was able to show the user what would be lost.
+   */
+  private boolean timerMayUse(Answer given) {
+    QuestionBinding binding = given.question().binding();
+    Preflight preflight = binding == null ? null : request.preflights().get(binding.vmid());
+    boolean shown = binding == null || (preflight != null && preflight.complete());
+    return given.when() == Answer.When.NOW_BY_ID && shown;
+  }
+}

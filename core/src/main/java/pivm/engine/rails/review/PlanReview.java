@@ -1,0 +1,348 @@
+package pivm.engine.rails.review;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.backup.GuestSafeguards;
+import pivm.engine.rails.rule.BlastRadiusRail;
+import pivm.engine.rails.rule.DestructiveActions;
+import pivm.engine.rails.rule.OtherManagersRail;
+import pivm.engine.rails.rule.RamRail;
+import pivm.engine.rails.rule.RightsRail;
+
+/** Reviews one plan. */
+final class PlanReview {
+  private final ReviewRequest request;
+  private final ProtectedPlan guarded;
+  private final RightsRail rights;
+  private final List<RailRule> rules;
+
+  /**
+   * True if the connected token is read-only. The plan is then reviewed as if the read-write token
+   * were in use.
+   */
+  private final boolean readOnly;
+
+  /** Verdicts that block a step because of a problem with a later step. */
+  private final List<Verdict> forced = new ArrayList<>();
+
+  private Plan plan;
+  private List<Verdict> verdicts = new ArrayList<>();
+  private final List<RailRule> workRules;
+
+  private final NavigableSet<String> blocked = new TreeSet<>();
+
+  /** Steps that are only postponed. */
+  private final Set<String> deferred = new HashSet<>();
+
+  /** Objects that are not changed at all, because one of their steps is blocked. */
+  private final Set<String> left = new HashSet<>();
+
+  private SortedMap<Integer, List<PlanQuestions.PendingStep>> asked = new TreeMap<>();
+  private SortedMap<String, List<PlanQuestions.PendingStep>> askedOfNodes = new TreeMap<>();
+
+  PlanReview(ReviewRequest request, boolean readOnly) {
+    this.readOnly = readOnly;
+    rights = new RightsRail(readOnly);
+    rules = new ArrayList<>(Rails.rules(rights, false));
+    workRules = Rails.workRules(rights);
+    guarded = ProtectedPlan.of(request);
+    plan = guarded.plan();
+    this.request = request.withPlan(plan);
+    rules.add(new RamRail());
+    rules.add(new BlastRadiusRail());
+  }
+
+  ReviewedPlan review() {
+    do {
+      pass();
+    } while (blockStopsWithoutStart() || blockPartialChanges());
+    dropIdleProtection();
+    var consequences = new ConsequenceReview(request, possibleSteps(), guarded.inserted().keySet());
+    consequences.ask(step -> pending(step, new ProjectedCluster(request)), verdicts);
+    if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
+      verdicts.addAll(
+          readOnly
+              ? List.of(readOnlyVerdict(request.access().identity()))
+              : new OtherManagersRail().check(new ProjectedCluster(request)));
+    }
+    var questions = new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet());
+    questions.askGuests(asked);
+    questions.askNodes(askedOfNodes);
+    questions.askAboutBlastRadius();
+    List<Question> open = questions.open();
+    Map<String, Integer> places = new HashMap<>();
+    plan.steps().forEach(step -> places.put(step.id(), places.size()));
+    verdicts.sort(
+        Comparator.comparing(Verdict::rail)
+            .thenComparing(one -> places.getOrDefault(String.valueOf(one.step()), -1)));
+    SortedSet<String> unconfirmed = unconfirmed(open);
+    var idle = new TreeSet<>(blocked);
+    idle.addAll(unconfirmed);
+    Plan ordered = EssentialGuestsLast.of(plan, new ProjectedCluster(request), idle);
+    return new ReviewedPlan(
+        request,
+        ordered,
+        verdicts,
+        blocked,
+        open,
+        questions.answered(),
+        questions.single(),
+        unconfirmed,
+        questions.bindings(),
+        consequences.found(),
+        rights.grant(verdicts, request));
+  }
+
+  /** Returns the steps that are asked about together with a step. */
+  private List<PlanQuestions.PendingStep> pending(Step step, ProjectedCluster situation) {
+    return step.onGuest()
+        ? asked.computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
+        : askedOfNodes.computeIfAbsent(situation.subject(step), _ -> new ArrayList<>());
+  }
+
+  /** Returns the steps that aren't blocked, and those that only wait for the maintenance window. */
+  private List<Step> possibleSteps() {
+    var late = new HashSet<String>();
+    var stuck = new HashSet<String>();
+    verdicts.stream()
+        .filter(one -> one.isBlocked() && one.step() != null)
+        .forEach(one -> (one.rail() == Rail.WINDOW ? late : stuck).add(one.step()));
+    Set<String> waiting = StepOrder.withDependents(plan.steps(), late);
+    waiting.removeAll(StepOrder.withDependents(plan.steps(), stuck));
+    return plan.steps().stream()
+        .filter(step ->
+            !blocked.contains(step.id())
+                || (waiting.contains(step.id()) && !left.contains(step.unit())))
+        .toList();
+  }
+
+  private static Verdict readOnlyVerdict(@Nullable String identity) {
+    return Verdict.blocked(
+            Rail.TOKEN,
+            null,
+            (identity == null ? "the connected token" : identity) + " is read-only")
+        .advising("to apply this, set PIVM_TOKEN to the read-write token");
+  }
+
+  /**
+   * Checks all steps in order. Blocked steps don't affect the predicted state that later steps are
+   * checked against.
+   */
+  private void pass() {
+    plan = guarded.plan();
+    verdicts = new ArrayList<>(guarded.verdicts());
+    verdicts.addAll(forced);
+    blocked.clear();
+    deferred.clear();
+    asked = new TreeMap<>();
+    askedOfNodes = new TreeMap<>();
+    verdicts.stream().filter(Verdict::isBlocked).forEach(one -> block(one.step()));
+    for (Obstacle obstacle : plan.obstacles()) {
+      verdicts.add(
+          Verdict.blocked(Rail.PLAN, null, obstacle.advising(Advice.NONE).sentence())
+              .advising(obstacle.advice())
+              .with(new VerdictDetail.Unplanned(obstacle)));
+    }
+    plan.steps().stream()
+        .filter(step -> left.contains(step.unit()))
+        .forEach(step -> blocked.add(step.id()));
+    var situation = new ProjectedCluster(request);
+    for (RailRule rule : rules) {
+      verdicts.addAll(rule.check(situation));
+    }
+    List<Step> steps = new ArrayList<>();
+    for (Step step : plan.steps()) {
+      askAboutPermissions(step);
+      steps.add(reviewStep(step, situation));
+    }
+    plan = ProtectedPlan.with(plan, steps);
+    if (verdicts.stream()
+        .anyMatch(one -> one.step() == null && one.stopsRun() && one.rail() != Rail.PLAN)) {
+      for (Step step : steps) {
+        blocked.add(step.id());
+      }
+    }
+  }
+
+  /** Requires a user's approval if an assistant relies on a permission in the manifest. */
+  private void askAboutPermissions(Step step) {
+    if (blocked.contains(step.id())) {
+      return;
+    }
+    for (GuestSafeguards.PermissionUse one : guarded.reliances()) {
+      if (!one.counts() && one.step().equals(step.id())) {
+        asked
+            .computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
+            .add(
+                new PlanQuestions.PendingStep(
+                    step, List.of(DestructiveAction.approvedByManifest(one.action()))));
+      }
+    }
+  }
+
+  private void block(@Nullable String step) {
+    if (step != null) {
+      blocked.add(step);
+    }
+  }
+
+  private Step reviewStep(Step step, ProjectedCluster situation) {
+    if (blocked.contains(step.id()) || step.after().stream().anyMatch(blocked::contains)) {
+      if (!blocked.contains(step.id())
+          && step.after().stream().filter(blocked::contains).allMatch(deferred::contains)) {
+        deferred.add(step.id());
+      }
+      blocked.add(step.id());
+      // Reports all missing privileges at once, so that they can be granted together.
+      rights.check(step, situation).stream()
+          .filter(one -> !verdicts.contains(one))
+          .forEach(verdicts::add);
+      return step;
+    }
+    List<Verdict> stepVerdicts = new ArrayList<>();
+    (step.onGuest() ? rules : workRules)
+        .forEach(rule -> stepVerdicts.addAll(rule.check(step, situation)));
+    verdicts.addAll(stepVerdicts);
+    List<Verdict> against = stepVerdicts.stream().filter(Verdict::isBlocked).toList();
+    // Users can approve changes before the maintenance window opens.
+    if (against.stream().allMatch(one -> one.rail() == Rail.WINDOW)
+        && stepVerdicts.stream()
+            .anyMatch(
+                one -> one.rail() == Rail.DESTRUCTIVE && one.result() == Verdict.Result.CONFIRM)) {
+      pending(step, situation)
+          .add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, situation)));
+    }
+    if (!against.isEmpty()) {
+      blocked.add(step.id());
+      if (against.stream().noneMatch(Verdict::stopsRun)) {
+        deferred.add(step.id());
+      }
+      return step;
+    }
+    SortedSet<String> first = RamRail.waitsFor(step, situation);
+    situation.apply(step);
+    if (first.isEmpty()) {
+      return step;
+    }
+    first.addAll(step.after());
+    return step.withAfter(first);
+  }
+
+  /**
+   * Prevents a guest from being stopped if the step that would start it again is blocked.
+   *
+   * @return true if more steps are blocked now, so that the review must be repeated
+   */
+  private boolean blockStopsWithoutStart() {
+    boolean found = false;
+    for (Step start : plan.steps()) {
+      if (!(start.operation() instanceof Operation.Start) || !blocked.contains(start.id())) {
+        continue;
+      }
+      SortedSet<String> before = StepOrder.withAncestors(plan.steps(), start.id());
+      for (Step stop : plan.steps()) {
+        boolean stops = stop.operation().stopsGuest();
+        if (stops
+            && stop.vmid() == start.vmid()
+            && before.contains(stop.id())
+            && blocked.add(stop.id())) {
+          forced.add(
+              Verdict.blocked(
+                  Rail.PLAN,
+                  stop.id(),
+                  request.subject(stop.vmid()),
+                  "won't be stopped, because "
+                      + start.id()
+                      + ", which would start it again, is blocked"));
+          found = true;
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Blocks all steps of a guest or of a node's network if any one of them is blocked, so that
+   * nothing is left half changed. Other objects are not affected.
+   *
+   * @return true if more steps are blocked now, so that the review must be repeated
+   */
+  private boolean blockPartialChanges() {
+    var stopped = new TreeSet<String>();
+    var begun = new TreeSet<String>();
+    for (Step step : plan.steps()) {
+      if (!blocked.contains(step.id())) {
+        begun.add(step.unit());
+      } else if (!deferred.contains(step.id())) {
+        stopped.add(step.unit());
+      }
+    }
+    stopped.retainAll(begun);
+    Set<String> stepIds = new HashSet<>();
+    plan.steps().stream()
+        .filter(step -> stopped.contains(step.unit()))
+        .forEach(step -> stepIds.add(step.id()));
+    verdicts.stream()
+        .filter(one -> one.isBlocked() && one.step() != null && stepIds.contains(one.step()))
+        .filter(one -> !forced.contains(one) && !guarded.verdicts().contains(one))
+        .forEach(forced::add);
+    return left.addAll(stopped);
+  }
+
+  /** Drops snapshot and backup steps if the changes that they were added for won't be made. */
+  private void dropIdleProtection() {
+    guarded
+        .inserted()
+        .forEach((id, serves) -> {
+          if (blocked.containsAll(serves)) {
+            blocked.add(id);
+          }
+        });
+  }
+
+  private SortedSet<String> unconfirmed(List<Question> open) {
+    var asked = new TreeSet<String>();
+    open.forEach(one -> asked.addAll(one.steps()));
+    // If any step in a unit needs approval, all steps in that unit wait.
+    var waiting = new TreeSet<String>();
+    plan.steps().stream()
+        .filter(step -> asked.contains(step.id()) && !blocked.contains(step.id()))
+        .forEach(step -> waiting.add(step.unit()));
+    plan.steps().stream()
+        .filter(step -> waiting.contains(step.unit()))
+        .forEach(step -> asked.add(step.id()));
+    SortedSet<String> all = StepOrder.withDependents(plan.steps(), asked);
+    guarded
+        .inserted()
+        .forEach((id, serves) -> {
+          if (serves.stream().allMatch(one -> all.contains(one) || blocked.contains(one))) {
+            all.add(id);
+          }
+        });
+    return all;
+  }
+}

@@ -1,0 +1,58 @@
+package pivm.engine.rails.review;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.QuestionBinding;
+
+/**
+ * The part of a plan that an answer covers.
+ *
+ * @param steps the steps that are asked about, and the earlier steps for the same objects
+ * @param changes the changes to those objects, unless they are guests
+ */
+record ShownContent(List<Step> steps, List<Change> changes) {
+
+  /**
+   * @param asked ids of the steps that the question is about
+   * @param inserted ids of steps that only protect others, which may change without a new question
+   */
+  static ShownContent of(Plan plan, Collection<String> asked, Set<String> inserted) {
+    var ids = new TreeSet<String>();
+    asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
+    ids.removeAll(inserted);
+    List<Step> askedSteps =
+        plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
+    return new ShownContent(
+        plan.steps().stream()
+            .filter(
+                step -> ids.contains(step.id()) && !(step.operation() instanceof DrainOperation))
+            .filter(step -> askedSteps.stream().anyMatch(one -> sameObject(one, step)))
+            .toList(),
+        plan.changes().stream()
+            .filter(change -> askedSteps.stream().anyMatch(step -> concerns(change, step)))
+            .toList());
+  }
+
+  private static boolean sameObject(Step one, Step other) {
+    return one.onGuest()
+        ? one.vmid() == other.vmid()
+        : !other.onGuest() && Objects.equals(one.node(), other.node());
+  }
+
+  /** The state of a guest is checked separately ({@link QuestionBinding}). */
+  private static boolean concerns(Change change, Step step) {
+    return !step.onGuest()
+        && step.operation() instanceof Work work
+        && change.kind().equals(work.kind())
+        && (change.subject().equals(work.subject())
+            || (work.kind().ofNode() && Objects.equals(change.node(), step.node())));
+  }
+}

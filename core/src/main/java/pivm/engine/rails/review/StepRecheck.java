@@ -1,0 +1,251 @@
+package pivm.engine.rails.review;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.FreshReadings;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.MemoryEffect;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.QuestionBinding;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.Verdicts;
+import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.rails.backup.SnapshotRail;
+import pivm.engine.rails.rule.DestructiveActions;
+import pivm.engine.rails.rule.MemoryLedger;
+import pivm.engine.rails.rule.RightsRail;
+import pivm.engine.rails.rule.WindowRail;
+
+/** Checks a step again right before it runs. */
+final class StepRecheck {
+  private final ReviewedPlan reviewed;
+  private final Step step;
+  private final FreshReadings facts;
+  private final ProjectedCluster situation;
+  private final @Nullable ObservedGuest guest;
+
+  StepRecheck(ReviewedPlan reviewed, Step step, FreshReadings facts) {
+    this.reviewed = reviewed;
+    this.step = step;
+    this.facts = facts;
+    Plan plan = reviewed.plan();
+    situation =
+        new ProjectedCluster(
+            reviewed
+                .request()
+                .withPlan(plan)
+                .withInventory(facts.inventory(), facts.begun())
+                .withWindow(facts.window())
+                .withHolds(facts.holds()));
+    guest = facts.inventory().guest(step.vmid());
+  }
+
+  List<Verdict> verdicts(MemoryLedger ledger) {
+    if (!reviewed.mayRun(step.id())
+        || reviewed.plan().steps().stream().noneMatch(one -> one.id().equals(step.id()))) {
+      return List.of(
+          Verdict.blocked(
+              Rail.PLAN,
+              step.id(),
+              step.id() + " was not allowed when the plan was reviewed; it is not run"));
+    }
+    List<Verdict> results = new ArrayList<>();
+    var rights = new RightsRail(false);
+    for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
+      results.addAll(rule.check(situation));
+      results.addAll(rule.check(step, situation));
+    }
+    List<Verdict> worse = new ArrayList<>(Verdicts.worse(reviewed.verdicts(), results));
+    worse.removeIf(this::isApproved);
+    worse.addAll(ConsequenceReview.recheck(reviewed, step, facts));
+    windowed(worse);
+    unbound(worse);
+    snapshots(worse);
+    if (worse.isEmpty() && step.onGuest()) {
+      memory(ledger, worse);
+    }
+    return List.copyOf(worse);
+  }
+
+  /**
+   * Work on nodes takes a long time, so the maintenance window may have closed since the run
+   * started.
+   */
+  private void windowed(List<Verdict> worse) {
+    if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
+      worse.add(
+          Verdict.blocked(
+                  Rail.WINDOW,
+                  step.id(),
+                  work.subject(),
+                  "may only start in the maintenance window, which "
+                      + WindowRail.closed(facts.window(), Duration.ZERO))
+              .advising(WindowRail.advice(facts.window())));
+    }
+  }
+
+  /**
+   * A destructive step only reaches this check if it was approved. The guest's state is checked
+   * separately.
+   */
+  private boolean isApproved(Verdict verdict) {
+    return verdict.rail() == Rail.DESTRUCTIVE
+        && verdict.result() == Verdict.Result.CONFIRM
+        && reviewed.verdicts().stream()
+            .anyMatch(one ->
+                one.rail() == Rail.DESTRUCTIVE
+                    && step.id().equals(one.step())
+                    && one.result() == Verdict.Result.ALLOWED);
+  }
+
+  /**
+   * An answer is no longer valid if the guest that it refers to has changed. If this run has
+   * already changed the guest, PIVM only checks that it is still the same guest.
+   */
+  private void unbound(List<Verdict> worse) {
+    QuestionBinding before = reviewed.bindings().get(step.vmid());
+    boolean destructive = !DestructiveActions.of(step, situation).isEmpty();
+    if (before == null || guest == null || !destructive) {
+      return;
+    }
+    boolean touched =
+        reviewed.plan().steps().stream()
+            .filter(one -> !isBackupFirst(one))
+            .anyMatch(one -> one.vmid() == step.vmid() && facts.done().contains(one.id()));
+    QuestionBinding now = QuestionBinding.of(guest, situation.request());
+    if (guest.snapshots() == null) {
+      now = now.withSnapshots(before.snapshots());
+    }
+    List<String> changed =
+        touched ? before.changedIdentity(now) : before.withoutPorts().changed(now.withoutPorts());
+    if (!changed.isEmpty()) {
+      worse.add(
+          Verdict.blocked(
+              Rail.DESTRUCTIVE,
+              step.id(),
+              "the approval for "
+                  + situation.subject(step)
+                  + " is no longer valid: "
+                  + String.join(", ", changed)
+                  + "; plan again"));
+    }
+  }
+
+  /**
+   * True for a backup that is made before a guest is destroyed. Such a backup can take hours. It
+   * doesn't change the guest, and the guest's destruction was already approved.
+   */
+  private static boolean isBackupFirst(Step step) {
+    return BackupPurpose.of(step.operation()).precedesLoss();
+  }
+
+  private void snapshots(List<Verdict> worse) {
+    if (guest == null) {
+      return;
+    }
+    switch (step.operation()) {
+      case Operation.TakeSnapshot _ -> {
+        SnapshotAbility ability = SnapshotAbility.of(guest, facts.inventory());
+        List<String> full = SnapshotAbility.fullStorages(guest, facts.inventory());
+        if (!ability.possible() || !full.isEmpty()) {
+          blocked(
+              worse,
+              guest.subject()
+                  + " can no longer be snapshotted: "
+                  + (ability.possible() ? String.join("; ", full) : ability.reason()));
+        }
+      }
+      case Operation.Backup backup -> room(backup, worse);
+      default -> {
+        if (SnapshotRail.refusesSnapshots(step.operation())) {
+          checkSnapshots(guest, worse);
+        }
+      }
+    }
+  }
+
+  private void checkSnapshots(ObservedGuest of, List<Verdict> worse) {
+    List<Snapshot> snapshots = of.snapshots();
+    if (snapshots != null && !snapshots.isEmpty()) {
+      blocked(
+          worse,
+          of.subject()
+              + " now has the snapshot "
+              + SpelledNumbers.list(snapshots.stream().map(Snapshot::name).toList())
+              + ", so Proxmox refuses this change; remove the snapshot, then try again");
+    }
+  }
+
+  private void room(Operation.Backup backup, List<Verdict> worse) {
+    Storage storage = facts.inventory().storage(backup.storage());
+    Storage.Use use = storage == null || guest == null ? null : storage.use().get(guest.node());
+    Long available = use == null ? null : use.available();
+    long needed =
+        guest == null
+            ? 0
+            : GuestDisk.of(guest).stream()
+                .filter(GuestDisk::inBackup)
+                .mapToLong(disk -> {
+                  Long size = disk.size();
+                  return size == null ? 0 : size;
+                })
+                .sum();
+    if (available == null || available < needed) {
+      blocked(
+          worse,
+          backup.storage()
+              + " no longer has room for the backup: "
+              + SpelledNumbers.size(needed)
+              + " may be needed, "
+              + (available == null
+                  ? "free space is unknown"
+                  : SpelledNumbers.size(available) + " free"));
+    }
+  }
+
+  /** Reserves memory, taking into account what other running steps have reserved. */
+  private void memory(MemoryLedger ledger, List<Verdict> worse) {
+    MemoryEffect effect = MemoryEffect.of(step, situation);
+    Long bytes = effect.bytes();
+    if (bytes != null && bytes <= 0) {
+      return;
+    }
+    NodeMemory reading = NodeMemory.of(facts.inventory(), effect.node());
+    if (bytes == null) {
+      worse.add(
+          Verdict.blocked(
+              Rail.RAM,
+              step.id(),
+              "the memory that " + situation.subject(step) + " would need is unknown"));
+      return;
+    }
+    String refusal =
+        ledger.reserve(
+            new MemoryLedger.Claim(
+                step.id(), step.vmid(), effect.node(), bytes, Math.max(1, effect.total())),
+            reading,
+            facts.begun(),
+            reviewed.request().policy());
+    if (refusal != null) {
+      worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
+    }
+  }
+
+  private void blocked(List<Verdict> worse, String message) {
+    worse.add(Verdict.blocked(Rail.SNAPSHOT, step.id(), message));
+  }
+}

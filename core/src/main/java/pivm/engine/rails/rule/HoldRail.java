@@ -1,0 +1,53 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupPurpose;
+
+/** Blocks changes to guests that are on hold. */
+public final class HoldRail implements RailRule {
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    ReviewRequest request = before.request();
+    Hold hold = request.holds().get(step.vmid());
+    DesiredGuest entry = request.entry(step.vmid());
+    if (hold == null || entry == null || !hold.isActive(entry, request.now())) {
+      return List.of();
+    }
+    boolean proceeds =
+        hold.isManualChange()
+            && request.actor() instanceof Actor.Human
+            && (request.named().contains(step.vmid())
+                || request.overrides().reset().contains(step.vmid()));
+    // A backup doesn't change the guest.
+    if (proceeds
+        || BackupPurpose.of(step.operation()) == BackupPurpose.REQUESTED
+        || rollsBackAgain(step, hold, request)) {
+      return List.of();
+    }
+    return List.of(
+        Verdict.blocked(Rail.HOLD, step.id(), before.subject(step), hold.finding())
+            .advising(Advice.guest(". Release it: ", "release", step.vmid())));
+  }
+
+  /**
+   * A hold after a rollback keeps the manifest from being applied; it allows going further back.
+   */
+  private static boolean rollsBackAgain(Step step, Hold hold, ReviewRequest request) {
+    return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
+        && request.plan().steps().stream()
+            .anyMatch(
+                one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Rollback);
+  }
+}

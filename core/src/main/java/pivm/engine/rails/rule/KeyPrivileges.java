@@ -1,0 +1,131 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.KeyPermissions;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.KeyAuthority;
+
+/**
+ * The privileges needed to set the config keys in a step.
+ *
+ * @param requirements privileges
+ * @param rootOnly the keys that only root can set
+ */
+record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootOnly) {
+  /** The reason why only root can set a key, and what to do instead. */
+  record RootOnly(String finding, String advice) {}
+
+  static KeyPrivileges of(Step step, ProjectedCluster before) {
+    var rights = new KeyPrivileges(new ArrayList<>(), new ArrayList<>());
+    switch (step.operation()) {
+      case Operation.Create create -> {
+        boolean unprivileged =
+            !(create.parameters().get("unprivileged") instanceof Setting.Value(String text))
+                || BooleanText.isOn(text);
+        create
+            .parameters()
+            .forEach((name, setting) ->
+                rights.add(create, name, null, text(setting), unprivileged, poolOf(create)));
+      }
+      case Operation.Configure configure -> {
+        ObservedGuest guest = before.inventory().guest(configure.vmid());
+        GuestConfig config = guest == null ? null : guest.config();
+        boolean unprivileged = config == null || BooleanText.isOn(config.value("unprivileged"));
+        configure
+            .set()
+            .forEach((name, setting) ->
+                rights.add(
+                    configure, name, value(config, name), text(setting), unprivileged, null));
+        configure
+            .delete()
+            .forEach(
+                name -> rights.add(configure, name, value(config, name), null, unprivileged, null));
+        configure
+            .revert()
+            .forEach(
+                name -> rights.add(configure, name, value(config, name), null, unprivileged, null));
+      }
+      default -> {}
+    }
+    return rights;
+  }
+
+  private static @Nullable String value(@Nullable GuestConfig config, String name) {
+    return config == null ? null : config.value(name);
+  }
+
+  /** The required privileges don't depend on the value of a secret. */
+  private static @Nullable String text(Setting setting) {
+    return switch (setting) {
+      case Setting.Value(String text) -> text;
+      case Setting.Secret _ -> "secret";
+      case Setting.Unset _ -> null;
+    };
+  }
+
+  private static @Nullable String poolOf(Operation.Create create) {
+    return create.parameters().get("pool") instanceof Setting.Value(String pool) ? pool : null;
+  }
+
+  private void add(
+      Operation.Call operation,
+      String name,
+      @Nullable String from,
+      @Nullable String to,
+      boolean unprivileged,
+      @Nullable String pool) {
+    GuestKey key = GuestKeys.of(operation.type()).find(name);
+    if (key == null) {
+      return;
+    }
+    String guest = "/vms/" + operation.vmid();
+    try {
+      KeyPermissions.Requirement needed =
+          KeyPermissions.of(operation.type(), operation.vmid(), unprivileged)
+              .toChange(key, from, to);
+      if (needed.rootOnly() != null) {
+        rootOnly.add(new RootOnly(name + ": " + needed.rootOnly(), remedy(operation.type(), key)));
+      }
+      needed.needs().forEach(need -> requirements.add(requirement(need, name, guest, pool)));
+    } catch (PropertyString.Malformed malformed) {
+      requirements.add(RequiredPrivileges.on(guest, "set " + name, key.authority().privilege()));
+    }
+  }
+
+  /** To create a guest, it is also enough to have the privileges on the guest's pool. */
+  private static RequiredPrivileges requirement(
+      KeyPermissions.Need need, String name, String guest, @Nullable String pool) {
+    List<String> paths = new ArrayList<>();
+    paths.add(need.path());
+    if (pool != null && need.path().equals(guest)) {
+      paths.add("/pool/" + pool);
+    }
+    return new RequiredPrivileges(paths, need.anyOf(), "set " + name);
+  }
+
+  private static String remedy(GuestType type, GuestKey key) {
+    String shell = "run pivm as root on a node with --via cli";
+    Map<KeyAuthority, String> mappings =
+        Map.of(
+            KeyAuthority.USB, "use a USB mapping (mapping=NAME), or ",
+            KeyAuthority.PCI, "use a PCI mapping (mapping=NAME), or ");
+    if (type == GuestType.LXC && key.authority() == KeyAuthority.MOUNT) {
+      return "use a storage volume instead, or " + shell;
+    }
+    return mappings.getOrDefault(key.authority(), "") + shell;
+  }
+}

@@ -1,0 +1,85 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import pivm.engine.model.inventory.HaManager;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.proxmox.GuestType;
+
+/** Waits for a limited time if another operation has locked a guest. */
+public final class LockRail implements RailRule {
+  private final boolean waited;
+
+  /**
+   * @param waited true if the time limit has passed, so that a lock now blocks the step
+   */
+  public LockRail(boolean waited) {
+    this.waited = waited;
+  }
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    HaManager manager = before.inventory().hosting().ha();
+    if (guest != null
+        && guest.byHa()
+        && manager != null
+        && step.operation() instanceof Operation.Start) {
+      String service = OperationCalls.serviceId(guest.type(), guest.vmid());
+      if (manager.failed().contains(service)) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.LOCK,
+                    step.id(),
+                    guest.subject(),
+                    "is in HA's error state, so Proxmox refuses to start it")
+                .advising(
+                    "remove the cause, then run on a node: ha-manager set "
+                        + service
+                        + " --state disabled"));
+      }
+    }
+    String lock = guest == null ? null : guest.lock();
+    if (guest == null || lock == null) {
+      return List.of();
+    }
+    if (lock.equals("suspended")) {
+      return step.operation() instanceof Operation.Start
+          ? List.of()
+          : List.of(
+              Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), "is suspended to disk")
+                  .advising("start it, then try again"));
+    }
+    String bound = SpelledNumbers.age(before.request().policy().lockWait());
+    return List.of(
+        waited
+            ? Verdict.blocked(
+                    Rail.LOCK,
+                    step.id(),
+                    guest.subject(),
+                    "is still locked (" + lock + ") after " + bound + " and was skipped")
+                .advising("try again once it is unlocked; " + unlocking(guest))
+            : Verdict.allowed(
+                Rail.LOCK,
+                step.id(),
+                guest.subject()
+                    + " is locked ("
+                    + lock
+                    + "); waiting for up to "
+                    + bound
+                    + (lock.matches("snapshot-delete|rollback") ? "; " + unlocking(guest) : "")));
+  }
+
+  /** Says how to remove a lock that a failed task has left. */
+  public static String unlocking(ObservedGuest guest) {
+    return "if no task is running for it, run as root on %s: %s unlock %d"
+        .formatted(guest.node(), guest.type() == GuestType.QEMU ? "qm" : "pct", guest.vmid());
+  }
+}

@@ -1,0 +1,138 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.move.MoveCheck;
+import pivm.proxmox.GuestType;
+
+/** Blocks a migration if it would fail, or if the guest couldn't run on the target. */
+public final class MoveRail implements RailRule {
+
+  private final boolean atOnce;
+
+  /**
+   * @param atOnce true if the step is about to run, so that the inventory shows the effects of the
+   *     earlier steps
+   */
+  public MoveRail(boolean atOnce) {
+    this.atOnce = atOnce;
+  }
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    if (!(step.operation() instanceof Operation.Migrate move)) {
+      return List.of();
+    }
+    ObservedGuest guest = before.predicted(step.vmid());
+    if (guest == null
+        || before.inventory().guest(step.vmid()) == null
+        || before.wasDestroyed(step.vmid())) {
+      return List.of();
+    }
+    MoveCheck check = before.moves().check(guest, move.running(), move.target());
+    List<String> reasons = new ArrayList<>();
+    if (!check.possible()) {
+      reasons.add(check.reasons());
+    }
+    if (!atOnce) {
+      reasons.addAll(onlyOnTarget(step, move, guest, before));
+    }
+    if (atOnce && !check.ownSnapshots().isEmpty()) {
+      reasons.add(
+          "it now has the snapshot "
+              + SpelledNumbers.list(check.ownSnapshots())
+              + ", which Proxmox can't move; plan again");
+    }
+    List<Verdict> verdicts = new ArrayList<>();
+    for (ObservedGuest partner : check.partners()) {
+      reasons.addAll(against(partner, move.target(), before));
+      Step along = MovedPartners.step(step, partner, move.target());
+      for (RailRule rule :
+          List.of(
+              new SelfProtectionRail(), new LockRail(atOnce), new HoldRail(), new WindowRail())) {
+        verdicts.addAll(rule.check(along, before));
+      }
+    }
+    if (!reasons.isEmpty()) {
+      verdicts.addFirst(blocked(step, move, guest, String.join(". Also, ", reasons), before));
+    }
+    return verdicts;
+  }
+
+  private Verdict blocked(
+      Step step,
+      Operation.Migrate move,
+      ObservedGuest guest,
+      String reasons,
+      ProjectedCluster before) {
+    DesiredGuest entry = before.request().entry(step.vmid());
+    boolean pinned = entry != null && entry.pinned() && move.target().equals(entry.node());
+    return Verdict.blocked(
+        Rail.MOVE,
+        step.id(),
+        guest.subject(),
+        (atOnce ? "can no longer" : "can't")
+            + " be moved to "
+            + move.target()
+            + ": "
+            + reasons
+            + (pinned ? ". To leave it there: \"node\": \"" + guest.node() + "\"" : ""));
+  }
+
+  /** The obstacles of a partner that only arise because it has no steps of its own. */
+  private static List<String> against(
+      ObservedGuest partner, String target, ProjectedCluster before) {
+    List<String> reasons = new ArrayList<>();
+    String lead = "HA moves " + partner.subject() + " with it, ";
+    DesiredGuest entry = before.request().entry(partner.vmid());
+    if (entry != null && entry.pinned() && entry.node() != null && !target.equals(entry.node())) {
+      reasons.add(lead + "whose entry pins it to " + entry.node() + "; change that entry too");
+    }
+    for (String name : before.moves().check(partner, target).ownSnapshots()) {
+      reasons.add(
+          "%swhose snapshot %s can't go along; remove it first: pivm snapshot %d %s --delete"
+              .formatted(lead, name, partner.vmid(), name));
+    }
+    return reasons;
+  }
+
+  /** Disks that are changed before the move need their new storage on the guest's present node. */
+  private static List<String> onlyOnTarget(
+      Step step, Operation.Migrate move, ObservedGuest guest, ProjectedCluster before) {
+    ObservedGuest seen = Objects.requireNonNull(before.inventory().guest(step.vmid()));
+    List<String> present =
+        GuestDisk.of(seen).stream().map(GuestDisk::storage).filter(Objects::nonNull).toList();
+    return GuestDisk.of(guest).stream()
+        .map(GuestDisk::storage)
+        .filter(Objects::nonNull)
+        .distinct()
+        .filter(id -> !present.contains(id))
+        .map(before.inventory()::storage)
+        .filter(Objects::nonNull)
+        .filter(storage -> !storage.onNode(guest.node()))
+        .map(storage ->
+            "its disks would have to change their storage first, but %s has no storage %s; change both in one step, as root on %s: %s"
+                .formatted(
+                    guest.node(),
+                    storage.id(),
+                    guest.node(),
+                    (move.type() == GuestType.QEMU
+                            ? "qm migrate %d %s --targetstorage %s"
+                                + (move.running() ? " --online --with-local-disks" : "")
+                            : "pct migrate %d %s --target-storage %s"
+                                + (move.running() ? " --restart" : ""))
+                        .formatted(move.vmid(), move.target(), storage.id())))
+        .toList();
+  }
+}

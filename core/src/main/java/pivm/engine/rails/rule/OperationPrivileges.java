@@ -1,0 +1,230 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.MemoryEffect;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.backup.BackupName;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * The privileges needed for each operation, except those for config keys ({@link KeyPrivileges}).
+ * They are taken from the permissions in Proxmox VE 9.2's API schema and, where the schema only
+ * describes the permissions in prose, from qemu-server (src/PVE/API2/Qemu.pm) and pve-container
+ * (src/PVE/API2/LXC.pm, src/PVE/LXC.pm).
+ */
+final class OperationPrivileges {
+  private static final String SPACE = "Datastore.AllocateSpace";
+
+  private OperationPrivileges() {}
+
+  static List<RequiredPrivileges> of(Step step, ProjectedCluster before) {
+    List<RequiredPrivileges> all = new ArrayList<>();
+    String guest = "/vms/" + step.vmid();
+    switch (step.operation()) {
+      case Operation.Create create -> create(create, all);
+      case Operation.Clone clone -> clone(clone, before, all);
+      case Operation.Configure _ -> {}
+      case Operation.Resize _, Operation.SetDiskOptions _, Operation.DeleteVolume _ ->
+          all.add(RequiredPrivileges.on(guest, "change its disks", "VM.Config.Disk"));
+      case Operation.MoveDisk move -> {
+        all.add(RequiredPrivileges.on(guest, "move its disks", "VM.Config.Disk"));
+        all.add(RequiredPrivileges.on("/storage/" + move.storage(), "put a disk there", SPACE));
+      }
+      case Operation.HandOver handOver -> {
+        all.add(RequiredPrivileges.on(guest, "hand over its disks", "VM.Config.Disk"));
+        all.add(RequiredPrivileges.on("/vms/" + handOver.to(), "give it a disk", "VM.Config.Disk"));
+      }
+      case Operation.TakeSnapshot _, Operation.DeleteSnapshot _ ->
+          all.add(RequiredPrivileges.on(guest, "take and remove its snapshots", "VM.Snapshot"));
+      case Operation.Rollback _ ->
+          all.add(
+              RequiredPrivileges.on(guest, "roll it back", "VM.Snapshot", "VM.Snapshot.Rollback"));
+      case Operation.Backup backup -> {
+        all.add(RequiredPrivileges.on(guest, "back it up", "VM.Backup"));
+        all.add(RequiredPrivileges.on("/storage/" + backup.storage(), "put a backup there", SPACE));
+      }
+      case Operation.RemoveBackup remove -> {
+        String storage = remove.volume().substring(0, remove.volume().indexOf(':'));
+        all.add(RequiredPrivileges.on(guest, "remove its backups", "VM.Backup"));
+        all.add(RequiredPrivileges.on("/storage/" + storage, "remove a backup there", SPACE));
+      }
+      case Operation.Start _, Operation.Shutdown _, Operation.Stop _, Operation.Reboot _ ->
+          all.add(RequiredPrivileges.on(guest, "start and stop it", "VM.PowerMgmt"));
+      case Operation.Migrate _ -> all.add(RequiredPrivileges.on(guest, "move it", "VM.Migrate"));
+      case Operation.ConvertToTemplate _ ->
+          all.add(RequiredPrivileges.on(guest, "make it a template", "VM.Allocate"));
+      case Operation.Destroy _ ->
+          all.add(RequiredPrivileges.on(guest, "destroy it", "VM.Allocate"));
+      case Operation.SetPool pool -> pool(pool, guest, all);
+      case Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
+          all.add(RequiredPrivileges.on("/", "change HA resources and rules", "Sys.Console"));
+      case Operation.RegenerateCloudInit _ ->
+          all.add(
+              RequiredPrivileges.on(guest, "write its cloud-init drive", "VM.Config.Cloudinit"));
+      case Work work ->
+          all.addAll(
+              work.privileges(step.node(), before.request().actor() instanceof Actor.Commit));
+    }
+    if (!step.onGuest()) {
+      return all;
+    }
+    judging(step, before, all);
+    return all;
+  }
+
+  /**
+   * Adds privileges that the review needs; without them, Proxmox silently omits objects from lists.
+   */
+  private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
+    all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
+    MemoryEffect memory = MemoryEffect.of(step, before);
+    Long bytes = memory.bytes();
+    if (bytes == null || bytes > 0) {
+      all.add(RequiredPrivileges.on("/nodes/" + memory.node(), "see its memory", "Sys.Audit"));
+    }
+    String target = target(step, before);
+    if (target == null) {
+      return;
+    }
+    for (Storage storage : before.inventory().storages().values()) {
+      boolean guests =
+          storage.content().contains("images") || storage.content().contains("rootdir");
+      if (guests && storage.onNode(target)) {
+        all.add(
+            RequiredPrivileges.on(
+                "/storage/" + storage.id(), "see left-over volumes", "Datastore.Audit", SPACE));
+      }
+    }
+  }
+
+  /** Returns the node of a new guest; null if the step doesn't create one. */
+  private static @Nullable String target(Step step, ProjectedCluster before) {
+    return switch (step.operation()) {
+      case Operation.Create _ -> step.node();
+      case Operation.Clone clone -> clone.target() == null ? before.node(step) : clone.target();
+      default -> null;
+    };
+  }
+
+  private static void create(Operation.Create create, List<RequiredPrivileges> all) {
+    all.add(
+        allocate(
+            create.vmid(),
+            create.parameters().get("pool") instanceof Setting.Value(String pool) ? pool : null));
+    if (create.restores()) {
+      restore(Setting.values(create.parameters()), all);
+    }
+    boolean privileged =
+        create.parameters().get("unprivileged") instanceof Setting.Value(String text)
+            && !BooleanText.isOn(text);
+    if (privileged && create.type() == GuestType.LXC) {
+      all.add(RequiredPrivileges.on("/", "make a privileged container", "Sys.Modify"));
+    }
+  }
+
+  /**
+   * Reading a backup requires privileges on the guest that it belongs to (pve-storage,
+   * check_volume_access).
+   */
+  private static void restore(Map<String, String> parameters, List<RequiredPrivileges> all) {
+    String backup = parameters.getOrDefault("archive", parameters.getOrDefault("ostemplate", ""));
+    Integer owner = BackupName.owner(backup);
+    all.add(
+        RequiredPrivileges.on(
+            "/storage/" + backup.replaceFirst(":.*", ""),
+            "read a backup there",
+            owner == null ? "Datastore.Allocate" : SPACE));
+    if (owner != null) {
+      all.add(RequiredPrivileges.on("/vms/" + owner, "read its backups", "VM.Backup"));
+    }
+    if (parameters.containsKey("storage")) {
+      all.add(
+          RequiredPrivileges.on("/storage/" + parameters.get("storage"), "put disks there", SPACE));
+    }
+  }
+
+  private static RequiredPrivileges allocate(int vmid, @Nullable String pool) {
+    List<String> paths =
+        pool == null ? List.of("/vms/" + vmid) : List.of("/vms/" + vmid, "/pool/" + pool);
+    return new RequiredPrivileges(paths, List.of("VM.Allocate"), "make the guest");
+  }
+
+  private static void clone(
+      Operation.Clone clone, ProjectedCluster before, List<RequiredPrivileges> all) {
+    all.add(RequiredPrivileges.on("/vms/" + clone.source(), "copy it", "VM.Clone"));
+    all.add(allocate(clone.vmid(), clone.pool()));
+    var source = before.inventory().guest(clone.source());
+    var storages = new TreeSet<String>();
+    if (clone.storage() != null) {
+      storages.add(clone.storage());
+    } else if (source != null && source.config() != null) {
+      for (GuestDisk disk : GuestDisk.of(source.config())) {
+        String storage = disk.storage();
+        if (storage != null) {
+          storages.add(storage);
+        }
+      }
+    }
+    space(storages, all);
+    if (source != null && source.config() != null) {
+      source.config().values().forEach((key, value) -> bridge(clone.type(), key, value, all));
+    }
+  }
+
+  private static void pool(Operation.SetPool pool, String guest, List<RequiredPrivileges> all) {
+    for (String name : new String[] {pool.pool(), pool.from()}) {
+      if (name != null) {
+        all.add(RequiredPrivileges.on("/pool/" + name, "change its members", "Pool.Allocate"));
+      }
+    }
+    all.add(
+        new RequiredPrivileges(
+            List.of(guest), List.of("VM.Allocate", "Permissions.Modify"), "put it in a pool"));
+  }
+
+  private static void space(SortedSet<String> storages, List<RequiredPrivileges> all) {
+    for (String storage : storages) {
+      all.add(RequiredPrivileges.on("/storage/" + storage, "put disks there", SPACE));
+    }
+  }
+
+  /**
+   * Adds the privilege that is needed to connect a cloned guest to a bridge. For other guests, see
+   * {@link KeyPrivileges}. Bridges of a node belong to the zone localnetwork.
+   */
+  private static void bridge(
+      GuestType type, String name, String value, List<RequiredPrivileges> all) {
+    GuestKey key = GuestKeys.of(type).find(name);
+    if (key == null || !key.pattern().equals("net[n]")) {
+      return;
+    }
+    PropertyString parts = PropertyString.parseLeniently(key, value);
+    String bridge = parts.get("bridge");
+    if (bridge != null) {
+      String tag = parts.get("tag");
+      String path = "/sdn/zones/localnetwork/" + bridge;
+      all.add(
+          new RequiredPrivileges(
+              List.of(tag == null ? path : path + "/" + tag),
+              List.of("SDN.Use"),
+              "use the bridge"));
+    }
+  }
+}

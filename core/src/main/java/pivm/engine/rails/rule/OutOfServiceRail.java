@@ -1,0 +1,57 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.Verdict;
+
+/** Defers steps that would place or start a guest on a node that is out of service. */
+public final class OutOfServiceRail implements RailRule {
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    String node =
+        step.operation() instanceof Operation.Migrate migrate
+            ? migrate.target()
+            : before.node(step);
+    if (!before.inventory().cluster().isOutOfService(node) || !fills(step, before)) {
+      return List.of();
+    }
+    return List.of(
+        Verdict.blocked(
+            Rail.MAINTENANCE,
+            step.id(),
+            before.subject(step),
+            "is waiting for "
+                + node
+                + ", which is out of service. To bring it back: pivm node maintenance "
+                + node
+                + " --end"));
+  }
+
+  private static boolean fills(Step step, ProjectedCluster before) {
+    return switch (step.operation()) {
+      case Operation.Create _, Operation.Clone _, Operation.Migrate _ -> true;
+      case Operation.Start _ -> !restarts(step, before);
+      case Operation.SetHa ha -> !ha.stops();
+      // When the node was taken out of service, "Start at boot" was disabled for its stopped
+      // guests.
+      case Operation.Configure configure -> configure.set().containsKey("onboot");
+      case Work work -> work.has(WorkDescription.Trait.STARTS_GUEST);
+      default -> false;
+    };
+  }
+
+  /** True if the plan itself has stopped a guest that was allowed to keep running. */
+  private static boolean restarts(Step start, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .filter(step -> step.vmid() == start.vmid())
+        .anyMatch(step -> step.operation().stopsGuest() || step.effect() == ChangeEffect.RESTART);
+  }
+}

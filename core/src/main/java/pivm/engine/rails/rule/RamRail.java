@@ -1,0 +1,175 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.MemoryEffect;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
+
+/** Rail 2: enough memory stays free on each node. */
+public final class RamRail implements RailRule {
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    MemoryEffect effect = MemoryEffect.of(step, before);
+    Long bytes = effect.bytes();
+    if (bytes == null) {
+      return List.of(
+          Verdict.blocked(
+                  Rail.RAM,
+                  step.id(),
+                  "the memory that "
+                      + before.subject(step)
+                      + " would need on "
+                      + effect.node()
+                      + " is unknown, so PIVM can't check that it fits")
+              .advising("grant VM.Audit to read its configuration"));
+    }
+    return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect.node(), bytes, before));
+  }
+
+  /**
+   * A pending change doesn't use memory yet, but the guest must be able to start with the new
+   * amount.
+   */
+  private static List<Verdict> tooLarge(Step step, ProjectedCluster before) {
+    Long wanted = MemoryEffect.atNextStart(step, before);
+    if (wanted == null) {
+      return List.of();
+    }
+    String node = home(step, before);
+    NodeMemory.Known memory = before.memory(node).known();
+    return memory == null || wanted <= memory.total()
+        ? List.of()
+        : List.of(
+            Verdict.blocked(
+                    Rail.RAM,
+                    step.id(),
+                    "with "
+                        + SpelledNumbers.memory(wanted)
+                        + " of memory, it could not be restarted: "
+                        + node
+                        + " has "
+                        + SpelledNumbers.memory(memory.total()))
+                .advising("give the guest less memory, or move it to a larger node"));
+  }
+
+  /** Returns the node that the guest will be on after the plan has run. */
+  private static String home(Step step, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .filter(one -> one.vmid() == step.vmid())
+        .map(Step::operation)
+        .filter(Operation.Migrate.class::isInstance)
+        .map(move -> ((Operation.Migrate) move).target())
+        .findFirst()
+        .orElseGet(() -> before.node(step));
+  }
+
+  private static Verdict judge(Step step, String node, long bytes, ProjectedCluster before) {
+    return switch (before.memory(node)) {
+      case NodeMemory.Unknown unknown -> Verdict.blocked(Rail.RAM, step.id(), unknown(unknown));
+      case NodeMemory.Known memory -> {
+        RailPolicy policy = before.request().policy();
+        long promised = memory.promised(policy.ramBasis()) + before.added(node);
+        if (memory.holds(promised + bytes, policy)) {
+          yield Verdict.allowed(Rail.RAM, step.id(), left(memory, promised + bytes, policy))
+              .with(new VerdictDetail.Headroom(node));
+        }
+        long credit = credit(node, before);
+        yield memory.holds(promised - credit + bytes, policy)
+            ? Verdict.allowed(
+                    Rail.RAM,
+                    step.id(),
+                    left(memory, promised - credit + bytes, policy)
+                        + ", once "
+                        + SpelledNumbers.memory(credit)
+                        + " has been freed on that node")
+                .with(new VerdictDetail.Headroom(node))
+            : refusal(step.id(), memory, promised - credit, bytes, policy);
+      }
+    };
+  }
+
+  private static long credit(String node, ProjectedCluster before) {
+    return before.freed(node).stream().mapToLong(ProjectedCluster.Freed::bytes).sum();
+  }
+
+  /**
+   * Returns the steps that must release memory before this step can run; empty if enough memory is
+   * already free.
+   */
+  public static SortedSet<String> waitsFor(Step step, ProjectedCluster before) {
+    MemoryEffect effect = MemoryEffect.of(step, before);
+    Long bytes = effect.bytes();
+    var steps = new TreeSet<String>();
+    NodeMemory.Known memory =
+        bytes == null || bytes <= 0 ? null : before.memory(effect.node()).known();
+    if (bytes == null || memory == null) {
+      return steps;
+    }
+    RailPolicy policy = before.request().policy();
+    long promised = memory.promised(policy.ramBasis()) + before.added(effect.node());
+    if (!memory.holds(promised + bytes, policy)) {
+      before.freed(effect.node()).forEach(freed -> steps.add(freed.step()));
+    }
+    return steps;
+  }
+
+  private static String left(NodeMemory.Known memory, long promised, RailPolicy policy) {
+    return memory.node()
+        + " "
+        + Math.max(0, SpelledNumbers.percent(memory.total() - promised, memory.total()))
+        + " % free after (at least "
+        + policy.ramHeadroomPercent()
+        + " %"
+        + basis(policy)
+        + ")";
+  }
+
+  private static String basis(RailPolicy policy) {
+    return policy.ramBasis() == RailPolicy.RamBasis.USED
+        ? "; only memory in use is counted, because rails.ramBasis is set to 'used'"
+        : "";
+  }
+
+  static String unknown(NodeMemory memory) {
+    String reason = memory instanceof NodeMemory.Unknown unknown ? ": " + unknown.reason() : "";
+    return "nothing can be allocated on " + memory.node() + reason;
+  }
+
+  static Verdict refusal(
+      String step, NodeMemory.Known memory, long promised, long bytes, RailPolicy policy) {
+    long after = promised + bytes;
+    long limit = memory.total() * (100L - policy.ramHeadroomPercent()) / 100;
+    return Verdict.blocked(
+            Rail.RAM,
+            step,
+            SpelledNumbers.memory(bytes)
+                + " more would leave "
+                + memory.node()
+                + " "
+                + Math.max(0, SpelledNumbers.percent(memory.total() - after, memory.total()))
+                + " % free of "
+                + SpelledNumbers.memory(memory.total())
+                + " (at least "
+                + policy.ramHeadroomPercent()
+                + " % must stay free"
+                + basis(policy)
+                + "): "
+                + SpelledNumbers.memory(promised)
+                + " is already allocated")
+        .advising(
+            "another "
+                + SpelledNumbers.memory(after - limit)
+                + " is needed; give the guest less memory, choose another node, or stop other guests on this node");
+  }
+}

@@ -1,0 +1,182 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.restore.RightsAfterDestruction;
+
+/**
+ * Reports missing privileges before anything is changed, and shows the command that grants them.
+ */
+public final class RightsRail implements RailRule {
+
+  /**
+   * This privilege is only granted on individual storages. If it were granted on all storages, it
+   * would also allow the user to change the storage definitions.
+   */
+  private static final String ALLOCATE = "Datastore.Allocate";
+
+  private static final RequiredPrivileges VIEW_GUESTS =
+      RequiredPrivileges.on("/vms", "see which guests exist", "VM.Audit");
+
+  private final boolean readOnly;
+  private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
+
+  /**
+   * @param readOnly true if the connected token is meant to be read-only, so that missing write
+   *     privileges are not a problem
+   */
+  public RightsRail(boolean readOnly) {
+    this.readOnly = readOnly;
+  }
+
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    List<Verdict> verdicts = new ArrayList<>();
+    String node = before.node(step);
+    if (step.operation() instanceof Work work
+        && work.needsShell()
+        && !before.request().access().shells().contains(node)) {
+      verdicts.add(
+          Verdict.blocked(
+                  Rail.RIGHTS,
+                  step.id(),
+                  work.subject(),
+                  "needs a root shell on " + node + ", which isn't available from here")
+              .advising("run this as root on a node of the cluster"));
+    }
+    AccessRights seen = before.inventory().rights();
+    if (seen.everything()) {
+      return verdicts;
+    }
+    int vmid = step.vmid();
+    AccessRights rights =
+        before.wasDestroyed(vmid)
+            ? RightsAfterDestruction.of(
+                seen, vmid, RightsAfterDestruction.pool(vmid, before.plan().steps()))
+            : seen;
+    Set<RequiredPrivileges> missing = new LinkedHashSet<>();
+    KeyPrivileges keys = KeyPrivileges.of(step, before);
+    List<RequiredPrivileges> all = new ArrayList<>(OperationPrivileges.of(step, before));
+    all.addAll(keys.requirements());
+    for (RequiredPrivileges one : all) {
+      if (!one.holds(rights)
+          && (!readOnly || one.privileges().stream().anyMatch(AccessRights::isReadPrivilege))) {
+        missing.add(one);
+      }
+    }
+    for (KeyPrivileges.RootOnly key : keys.rootOnly()) {
+      verdicts.add(Verdict.blocked(Rail.RIGHTS, step.id(), key.finding()).advising(key.advice()));
+    }
+    Map<String, List<RequiredPrivileges>> byPath = new LinkedHashMap<>();
+    missing.forEach(one ->
+        byPath
+            .computeIfAbsent(rail(one, step) + one.paths().getFirst(), _ -> new ArrayList<>())
+            .add(one));
+    for (List<RequiredPrivileges> onPath : byPath.values()) {
+      Verdict verdict = blocked(rail(onPath.getFirst(), step), step.id(), onPath, before);
+      verdicts.add(verdict);
+      lacking.put(verdict, onPath);
+    }
+    return verdicts;
+  }
+
+  /**
+   * Returns a command that grants all missing privileges; empty if a single verdict already
+   * contains the command. Privileges for files are excluded, because they are granted on individual
+   * storages.
+   */
+  public String grant(Collection<Verdict> verdicts, ReviewRequest request) {
+    var missing = new TreeMap<String, SortedSet<String>>();
+    var single = new HashSet<Advice>();
+    for (Verdict verdict : verdicts) {
+      if (verdict.rail() == Rail.RIGHTS && lacking.containsKey(verdict)) {
+        for (RequiredPrivileges one : lacking.get(verdict)) {
+          String path = one.paths().getFirst();
+          missing.computeIfAbsent(path, _ -> new TreeSet<>()).add(one.privileges().getFirst());
+        }
+        single.add(verdict.advice());
+      }
+    }
+    return single.size() < 2 ? "" : request.grant().command(missing);
+  }
+
+  /** If a file can't be replaced or deleted, the rest of the plan isn't affected. */
+  private static Rail rail(RequiredPrivileges missing, Step step) {
+    return step.operation() instanceof ImageOperation && missing.privileges().contains(ALLOCATE)
+        ? Rail.FILE_RIGHTS
+        : Rail.RIGHTS;
+  }
+
+  /**
+   * If a read privilege is missing, Proxmox filters its lists instead of refusing the request. That
+   * may be why a declared object can't be planned, so reporting any other reason would be
+   * misleading.
+   */
+  @Override
+  public List<Verdict> check(ProjectedCluster start) {
+    boolean unplanned = !start.request().plan().obstacles().isEmpty() || hidden(start);
+    return unplanned && !VIEW_GUESTS.holds(start.inventory().rights())
+        ? List.of(blocked(Rail.RIGHTS, null, List.of(VIEW_GUESTS), start))
+        : List.of();
+  }
+
+  /** True if a declared guest might exist but be invisible to the user. */
+  private static boolean hidden(ProjectedCluster start) {
+    Inventory seen = start.inventory();
+    return start.request().plan().coverage().compares()
+        && start.request().desired().guests().stream()
+            .anyMatch(guest ->
+                guest.power() != DesiredGuest.Power.ABSENT
+                    && seen.guest(guest.vmid()) == null
+                    && !seen.wouldShow(guest.vmid()));
+  }
+
+  /**
+   * @param missing all missing privileges on one path
+   */
+  private static Verdict blocked(
+      Rail rail, @Nullable String step, List<RequiredPrivileges> missing, ProjectedCluster before) {
+    String path = missing.getFirst().paths().getFirst();
+    List<String> uses =
+        missing.stream()
+            .map(one ->
+                "missing "
+                    + String.join(" or ", one.privileges())
+                    + " on "
+                    + path
+                    + " to "
+                    + one.what())
+            .toList();
+    List<String> privileges =
+        missing.stream().map(one -> one.privileges().getFirst()).distinct().toList();
+    return Verdict.blocked(rail, step, String.join(", ", uses))
+        .advising(
+            Advice.grant(
+                privileges.size() == 1 ? "grant it" : "grant them",
+                before.request().grant().command(path, privileges)));
+  }
+}

@@ -1,0 +1,109 @@
+package pivm.engine.rails.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.DestructiveAction.Kind;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ProjectedGuest;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.rails.backup.WayBack;
+
+/** Finds what is lost or interrupted when a snapshot is taken or deleted. */
+final class SnapshotActions {
+
+  private SnapshotActions() {}
+
+  static List<DestructiveAction> taking(Operation.TakeSnapshot take, ProjectedCluster before) {
+    return pause("take", take.name(), take.vmid(), before);
+  }
+
+  static List<DestructiveAction> deleting(
+      Operation.DeleteSnapshot delete, ProjectedCluster before) {
+    List<DestructiveAction> actions = new ArrayList<>();
+    String loss = loss(delete, before);
+    if (!loss.isEmpty()) {
+      actions.add(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss).about(wayBack(delete, before)));
+    }
+    actions.addAll(pause("delete", delete.name(), delete.vmid(), before));
+    return actions;
+  }
+
+  /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */
+  private static String wayBack(Operation.DeleteSnapshot delete, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(delete.vmid());
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
+    return snapshot != null && OwnSnapshot.is(snapshot) ? String.valueOf(snapshot.taken()) : "";
+  }
+
+  /** Empty for a safety snapshot that has served its purpose. */
+  private static String loss(Operation.DeleteSnapshot delete, ProjectedCluster before) {
+    String words = "delete the snapshot " + delete.name();
+    ObservedGuest guest = before.inventory().guest(delete.vmid());
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    if (all == null || !OwnSnapshot.isName(delete.name())) {
+      return words;
+    }
+    Snapshot snapshot = SnapshotTree.named(delete.name(), all);
+    if (snapshot == null || isTakenByPlan(snapshot, delete.vmid(), before)) {
+      return "";
+    }
+    if (!OwnSnapshot.is(snapshot)) {
+      return words;
+    }
+    ReviewRequest request = before.request();
+    return OwnSnapshot.keptUntil(snapshot, request.policy().keepUpdateSnapshot(), request.now())
+            == null
+        ? ""
+        : words + ", the way back to " + WayBack.moment(snapshot);
+  }
+
+  /** During a run, the snapshots of its earlier steps are read like any other. */
+  private static boolean isTakenByPlan(Snapshot snapshot, int vmid, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .anyMatch(step ->
+            step.operation() instanceof Operation.TakeSnapshot take
+                && take.vmid() == vmid
+                && take.name().equals(snapshot.name())
+                && snapshot.description().startsWith(take.description()));
+  }
+
+  private static List<DestructiveAction> pause(
+      String verb, String name, int vmid, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(vmid);
+    ProjectedGuest then = before.guest(vmid);
+    List<GuestDisk> disks =
+        guest == null || then == null || !then.running()
+            ? List.of()
+            : SnapshotAbility.pausing(guest, before.inventory());
+    if (disks.isEmpty()) {
+      return List.of();
+    }
+    long size = disks.stream().mapToLong(disk -> Objects.requireNonNullElse(disk.size(), 0L)).sum();
+    List<String> storages =
+        disks.stream().map(disk -> String.valueOf(disk.storage())).distinct().toList();
+    return List.of(
+        new DestructiveAction(
+                Kind.PAUSE,
+                "pause to "
+                    + verb
+                    + " the snapshot "
+                    + name
+                    + " ("
+                    + SpelledNumbers.size(size)
+                    + " of qcow2 on "
+                    + SpelledNumbers.list(storages)
+                    + ", which can take minutes)")
+            .about(size, storages));
+  }
+}

@@ -1,0 +1,76 @@
+package pivm.engine.report;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Formats times for display in the user's time zone. Dates are absolute, since output is often
+ * copied into tickets.
+ *
+ * @param zone the user's time zone
+ * @param now the current time, which determines "today"
+ * @param exact true for output read by programs: includes the year, seconds and time zone
+ */
+public record DateText(ZoneId zone, Instant now, boolean exact) {
+  private static final Pattern INSTANT =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
+  private static final DateTimeFormatter DAY = pattern("d MMM");
+  private static final DateTimeFormatter DAY_OF_YEAR = pattern("d MMM yyyy");
+  private static final DateTimeFormatter HOUR = pattern("HH:mm");
+  private static final DateTimeFormatter WEEKDAY = pattern("EEEE");
+  private static final DateTimeFormatter EXACT = pattern("yyyy-MM-dd'T'HH:mm:ssXXX");
+  private static final int EVENING = 18;
+
+  private static DateTimeFormatter pattern(String pattern) {
+    return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH);
+  }
+
+  /** {@code 17 Dec 09:05}; in another year {@code 17 Dec 2025 09:05}. */
+  public String moment(Instant moment) {
+    ZonedDateTime local = moment.atZone(zone);
+    return exact ? local.format(EXACT) : day(moment) + " " + local.format(HOUR);
+  }
+
+  /** {@code 17 Dec}; in another year {@code 17 Dec 2025}. */
+  public String day(Instant moment) {
+    ZonedDateTime local = moment.atZone(zone);
+    boolean thisYear = local.getYear() == now.atZone(zone).getYear();
+    return exact ? local.toLocalDate().toString() : local.format(thisYear ? DAY : DAY_OF_YEAR);
+  }
+
+  /**
+   * The start of something ongoing: {@code 14:02}, {@code yesterday 22:14}, {@code 17 Dec 09:05}.
+   */
+  public String since(Instant moment) {
+    ZonedDateTime local = moment.atZone(zone);
+    long days = ChronoUnit.DAYS.between(local.toLocalDate(), now.atZone(zone).toLocalDate());
+    return exact || days < 0 || days > 1
+        ? moment(moment)
+        : (days == 1 ? "yesterday " : "") + local.format(HOUR);
+  }
+
+  /** A time in the future: {@code tonight 22:00}, {@code Sunday 04:00}, {@code 17 Jan 04:00}. */
+  public String next(Instant moment) {
+    if (exact) {
+      return moment(moment);
+    }
+    ZonedDateTime local = moment.atZone(zone);
+    LocalDate today = now.atZone(zone).toLocalDate();
+    long days = ChronoUnit.DAYS.between(today, local.toLocalDate());
+    if (days == 0) {
+      return (local.getHour() >= EVENING ? "tonight " : "today ") + local.format(HOUR);
+    }
+    return days > 0 && days < 7 ? local.format(WEEKDAY) + " " + local.format(HOUR) : moment(moment);
+  }
+
+  /** Reformats each ISO timestamp in a message with {@link #moment}. */
+  public String moments(String message) {
+    return INSTANT.matcher(message).replaceAll(found -> moment(Instant.parse(found.group())));
+  }
+}

@@ -1,0 +1,92 @@
+package pivm.engine.report;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanLine;
+import pivm.engine.report.plan.PlanLines;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanSubject;
+
+/** Determines the state of each guest from a plan. */
+public final class GuestStates {
+  private static final int SHOWN = 4;
+
+  /** Returns the state of each guest by VMID, omitting guests that are in sync. */
+  public static SortedMap<Integer, GuestState> of(PlanReport report, DateText dates) {
+    var states = new TreeMap<Integer, GuestState>();
+    for (PlanLine line : PlanLines.each(report, dates)) {
+      for (PlanSubject subject : line.subjects()) {
+        GuestState state = state(line.category());
+        if (subject.isGuest() && state != null) {
+          // The lines are sorted by importance, so a guest's first line determines its state.
+          states.putIfAbsent(subject.vmid(), state);
+        }
+      }
+    }
+    for (Subject foreign : report.foreign()) {
+      states.putIfAbsent(foreign.address().vmid(), GuestState.FOREIGN);
+    }
+    return Collections.unmodifiableSortedMap(states);
+  }
+
+  /** The number of guests that could not be compared even though their nodes are online. */
+  public static long unchecked(PlanReport report, Inventory seen, DateText dates) {
+    return of(report, dates).entrySet().stream()
+        .filter(one -> one.getValue() == GuestState.UNKNOWN)
+        .map(one -> seen.guest(one.getKey()))
+        .filter(guest -> guest != null && seen.online(guest.node()))
+        .count();
+  }
+
+  /** The names of the guests in each state, most important state first. */
+  public static SequencedMap<GuestState, List<String>> names(PlanReport report, DateText dates) {
+    SequencedMap<GuestState, List<String>> names = new LinkedHashMap<>();
+    for (PlanLine line : PlanLines.each(report, dates)) {
+      GuestState state = state(line.category());
+      if (state != null) {
+        line.subjects()
+            .forEach(subject ->
+                names.computeIfAbsent(state, _ -> new ArrayList<>()).add(subject.name()));
+      }
+    }
+    if (!report.foreign().isEmpty()) {
+      names.put(
+          GuestState.FOREIGN,
+          report.foreign().stream()
+              .map(Subject::name)
+              .collect(Collectors.toCollection(ArrayList::new)));
+    }
+    return names;
+  }
+
+  /** {@code web-01 to web-34, db-01 and 3 more}. */
+  public static String some(List<String> names) {
+    return NameList.some(names, SHOWN).replace(LineWrapper.TIE, ' ');
+  }
+
+  /** Returns the state for a category of changes; null if the object stays unchanged. */
+  private static @Nullable GuestState state(PlanGroup.Category category) {
+    return switch (category) {
+      case APPROVAL, TOGETHER -> GuestState.APPROVAL;
+      case BLOCKED -> GuestState.BLOCKED;
+      case APPROVED, FREE, SCHEDULED -> GuestState.DIFFERS;
+      case HELD -> GuestState.HELD;
+      case WAITING -> GuestState.PENDING;
+      case DECLINED -> GuestState.DECLINED;
+      case UNCHECKED -> GuestState.UNKNOWN;
+      case LEFT -> null;
+    };
+  }
+
+  private GuestStates() {}
+}

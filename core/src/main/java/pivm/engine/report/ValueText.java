@@ -1,0 +1,107 @@
+package pivm.engine.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.rails.Preflight;
+
+/** Summarizes the values of a change: {@code memory 1024 → 1536 MiB, cores 2 → 4}. */
+public final class ValueText {
+  private static final int LONGEST = 48;
+  private static final List<String> OF_NEW = List.of("memory", "cores");
+  private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)([MGT])");
+
+  /**
+   * @param check the guest's pre-flight check, which contains the sizes of its disks; null if not
+   *     available
+   */
+  public static String of(Change change, @Nullable Preflight check) {
+    if (change.action() == ChangeAction.DESTROY && check != null) {
+      return LineWrapper.tied(LossText.disks(check));
+    }
+    List<String> words = new ArrayList<>();
+    for (FieldChange field : inOrder(change)) {
+      if (isShown(change, field)) {
+        words.add(LineWrapper.tied(words(change, field)));
+      }
+    }
+    return String.join(", ", words);
+  }
+
+  /** Sorts the settings of a new guest by importance. */
+  private static List<FieldChange> inOrder(Change change) {
+    return change.action() == ChangeAction.CREATE
+        ? change.fields().stream()
+            .sorted(Comparator.comparing(field -> !field.path().equals("memory")))
+            .toList()
+        : change.fields();
+  }
+
+  private static boolean isShown(Change change, FieldChange field) {
+    if (Objects.equals(field.from(), field.to())) {
+      return false;
+    }
+    return switch (change.action()) {
+      case CREATE -> !change.kind().equals(ObjectKind.GUESTS) || OF_NEW.contains(field.path());
+      case START, STOP, RESTART -> !field.path().equals("power");
+      default -> true;
+    };
+  }
+
+  private static String words(Change change, FieldChange field) {
+    if (change.action() == ChangeAction.DESTROY) {
+      return field.path();
+    }
+    String from = field.from() == null ? null : PrintableText.line(field.from());
+    String to = field.to() == null ? null : PrintableText.line(field.to());
+    if (change.action() == ChangeAction.CREATE && to != null) {
+      return created(field, to);
+    }
+    if (field.effect() == ChangeEffect.REPORTED) {
+      return field.path()
+          + (from == null ? "" : " " + field.counted(from))
+          + (to == null ? "" : ", declared " + to);
+    }
+    if (change.kind().equals(HostOperation.KIND) && to != null) {
+      return to;
+    }
+    Matcher old = SIZE.matcher(from == null ? "" : from);
+    Matcher wanted = SIZE.matcher(to == null ? "" : to);
+    String path = field.path().replaceFirst("\\.size$", "");
+    if (!path.equals(field.path()) && old.matches() && wanted.matches()) {
+      String unit = " " + wanted.group(2) + "iB";
+      boolean same = old.group(2).equals(wanted.group(2));
+      String before = same ? old.group(1) : old.group(1) + " " + old.group(2) + "iB";
+      return path + " " + before + " → " + wanted.group(1) + unit;
+    }
+    String words =
+        field.path()
+            + " "
+            + (from == null ? "none" : to == null ? field.counted(from) : from)
+            + " → "
+            + (to == null ? "none" : field.counted(to));
+    return words.length() <= LONGEST
+        ? words
+        : field.path() + (to == null ? " removed" : " changes");
+  }
+
+  private static String created(FieldChange field, String to) {
+    return switch (field.path()) {
+      case "memory" -> field.counted(to);
+      case "cores" -> to + (to.equals("1") ? " core" : " cores");
+      default -> to.length() > LONGEST ? field.path() : field.path() + " " + field.counted(to);
+    };
+  }
+
+  private ValueText() {}
+}

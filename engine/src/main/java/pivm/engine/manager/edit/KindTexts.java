@@ -1,0 +1,59 @@
+package pivm.engine.manager.edit;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.edit.UpdateEditor;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.Workspace;
+
+/** Edits the manifests of resources other than guests on behalf of {@link ManifestTexts}. */
+final class KindTexts {
+  private static final String SETTINGS = "{}\n";
+
+  private final Workspace workspace;
+  private final EditedTexts texts;
+
+  KindTexts(Workspace workspace, EditedTexts texts) {
+    this.workspace = workspace;
+    this.texts = texts;
+  }
+
+  void image(UnaryOperator<String> edit) throws IOException {
+    edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
+  }
+
+  Path folder() {
+    String named = workspace.settings().text(SettingKeys.MANIFEST);
+    Path place = named == null ? null : workspace.directory().resolve(named);
+    if (place != null && Files.isDirectory(place)) {
+      return place;
+    }
+    Path tree = workspace.tree();
+    return tree == null ? workspace.directory() : tree;
+  }
+
+  void updates(boolean nodes, List<String> fields) throws IOException {
+    edit(
+        nodes ? ResourceKinds.HOST_UPDATES : ResourceKinds.CONTAINER_UPDATES,
+        SETTINGS,
+        text -> UpdateEditor.set(text, nodes, fields));
+  }
+
+  /** Edits the manifest for one kind of resource other than guests. */
+  void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
+    Path found = ManifestFile.of(workspace, kind).file();
+    texts.edit(
+        found == null ? folder().resolve(kind.path()) : found,
+        empty,
+        edit,
+        (name, _, after) ->
+            kind.format().read(name, after).findings().stream().filter(Finding::isError).toList());
+  }
+}

@@ -1,0 +1,88 @@
+package pivm.engine.manager.edit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.network.RequestedNetwork;
+import pivm.engine.manager.DeclaredResources;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Finds the fields in which two versions of the manifests differ. It compares what the manifests
+ * declare, not their text, so a change to a profile counts for every guest that uses the profile.
+ */
+public final class ManifestDifference {
+
+  private ManifestDifference() {}
+
+  /**
+   * Returns what has to be applied to get from one version to the other. If a manifest of the
+   * earlier version has errors, everything that the later one declares counts as new.
+   *
+   * @throws PivmException if the later manifests have errors
+   */
+  public static RequestedFields between(Workspace earlier, Workspace later) {
+    DesiredState was = before(new DeclaredResources(earlier), ResourceKinds.GUESTS);
+    return between(earlier, was, later, new DeclaredResources(later).guests());
+  }
+
+  /** This variant is for callers that have already read the guests. */
+  public static RequestedFields between(
+      Workspace earlier, DesiredState was, Workspace later, DesiredState now) {
+    var before = new DeclaredResources(earlier);
+    var after = new DeclaredResources(later);
+    RequestedFields fields = GuestValues.between(was, now);
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
+      fields = fields.and(RequestedObjects.between(row, before(before, kind), after.of(kind)));
+    }
+    return fields
+        .and(memberships(was, now))
+        .and(
+            RequestedNetwork.between(
+                before(before, ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))
+        .and(
+            before(before, ResourceKinds.IMAGES).declaresAs(after.of(ResourceKinds.IMAGES))
+                ? RequestedFields.NONE
+                : RequestedFields.allOf(ImageOperation.KIND));
+  }
+
+  private static <T> T before(DeclaredResources before, ResourceKind<T> kind) {
+    try {
+      return before.of(kind);
+    } catch (PivmException unreadable) {
+      return kind.format().none().get();
+    }
+  }
+
+  /** A guest's {@code backup_job} is a field of the job that it joins and of the one it leaves. */
+  private static RequestedFields memberships(DesiredState before, DesiredState after) {
+    Map<String, FieldSelection> jobs = new TreeMap<>();
+    for (DesiredGuest now : after.guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      String left =
+          was == null || was.power() == DesiredGuest.Power.ABSENT ? "" : was.backupJob().id();
+      if (!left.equals(now.backupJob().id())) {
+        var member = FieldSelection.of(List.of("vmid." + now.vmid(), "exclude." + now.vmid()));
+        Stream.of(left, now.backupJob().id())
+            .filter(id -> !id.isEmpty())
+            .forEach(id -> jobs.merge(id, member, FieldSelection::and));
+      }
+    }
+    return RequestedFields.of(ClusterCollections.BACKUP_JOBS.kind(), jobs);
+  }
+}

@@ -1,0 +1,89 @@
+package pivm.engine.manager.edit;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.OpenUndo;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.settings.GitKeys;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
+
+/** Updates the manifests after an action, so that applying them doesn't revert the action. */
+public final class ManifestEdits {
+  private final Workspace workspace;
+  private final Store store;
+
+  public ManifestEdits(Workspace workspace, Store store) {
+    this.workspace = workspace;
+    this.store = store;
+  }
+
+  /**
+   * Edits a guest's manifest entry only if all of the guest's steps succeeded.
+   *
+   * @param result null if nothing had to be run
+   */
+  public void follow(PreparedPlan applied, @Nullable RunResult result) {
+    SortedSet<Integer> left = left(applied, result);
+    // When a commit is applied, the manifests are only a copy, so any edit must be proposed in git.
+    boolean ofCommit = workspace.settings().text(GitKeys.URL) != null;
+    List<EntryEdit> edits =
+        applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
+    List<ManifestChange> changes = new ArrayList<>(List.of(new ManifestChange.EditEntries(edits)));
+    if (!ofCommit) {
+      changes.addAll(applied.objectEdits(result));
+    }
+    try {
+      ManifestTexts.write(workspace, changes)
+          .files()
+          .forEach(file ->
+              workspace.remark(
+                  workspace.relative(file)
+                      + " was reverted too. Commit it, or the next run from git will repeat"
+                      + " the change."));
+      if (applied.request() instanceof Request.Undo) {
+        new OpenUndo(store).end();
+      }
+    } catch (IOException unwritable) {
+      throw new PivmException(
+          ExitCode.PARTLY_DONE,
+          List.of(
+              "The guests were changed, but a manifest can't be written: "
+                  + SafeFile.why(unwritable)
+                  + ". The next apply would repeat the changes that were just undone.",
+              "Once the manifest is writable, run the same command again to update it."),
+          unwritable);
+    }
+  }
+
+  private static SortedSet<Integer> left(PreparedPlan applied, @Nullable RunResult result) {
+    var left = new TreeSet<Integer>();
+    applied.planned().plan().obstacles().stream()
+        .map(Obstacle::vmid)
+        .filter(Objects::nonNull)
+        .forEach(left::add);
+    if (result != null) {
+      Map<String, Integer> guests = new HashMap<>();
+      applied.planned().plan().steps().forEach(step -> guests.put(step.id(), step.vmid()));
+      result.steps().stream()
+          .filter(step -> !step.done())
+          .forEach(step -> left.add(guests.getOrDefault(step.step(), 0)));
+    }
+    return left;
+  }
+}

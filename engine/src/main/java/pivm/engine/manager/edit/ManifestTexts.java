@@ -1,0 +1,366 @@
+package pivm.engine.manager.edit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionEditor;
+import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.guest.adopt.EntryUpdate;
+import pivm.engine.kinds.guest.adopt.GuestAdoption;
+import pivm.engine.kinds.guest.adopt.GuestImport;
+import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.GuestLikeness;
+import pivm.engine.model.manifest.edit.ImageEditor;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.manifest.edit.ManifestEditor;
+import pivm.engine.model.manifest.edit.NetworkEditor;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
+import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.json.Json;
+
+/**
+ * The text of the manifests in a folder, with edits applied. All other text is preserved, and
+ * nothing is written until {@link #write} is called.
+ *
+ * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder
+ * itself, to the copy that a plan is made from, or to the manifests of a commit.
+ */
+public final class ManifestTexts {
+  private static final String NETWORKS = "{ \"nodes\": {} }\n";
+
+  private static final ScopedValue<BiConsumer<DesiredState, DesiredState>> WATCHER =
+      ScopedValue.newInstance();
+
+  private final Workspace workspace;
+  private final KnownKeys keys;
+  private final GuestManifests guests;
+  private final Function<ObservationRequest, Inventory> cluster;
+  private final EditedTexts texts;
+  private final GuestTexts entries;
+  private final KindTexts kinds;
+  private final SortedMap<Integer, EntryUpdate.Result> updates = new TreeMap<>();
+  private @Nullable GuestAdoption adoption;
+
+  /**
+   * Opens the manifests of a workspace.
+   *
+   * @param cluster observes guests, for {@link ManifestChange.AsItRuns}
+   */
+  public ManifestTexts(Workspace workspace, Function<ObservationRequest, Inventory> cluster)
+      throws IOException {
+    this.workspace = workspace;
+    this.cluster = cluster;
+    this.keys = NewerKeys.of(workspace);
+    this.guests = GuestManifests.of(workspace);
+    this.texts = new EditedTexts(workspace);
+    this.entries = new GuestTexts(workspace, guests, keys, texts);
+    this.kinds = new KindTexts(workspace, texts);
+  }
+
+  /** Opens the manifests of a workspace for changes that don't need a connection to the cluster. */
+  public ManifestTexts(Workspace workspace) throws IOException {
+    this(
+        workspace,
+        _ -> {
+          throw new IllegalStateException("this change needs a connection to the cluster");
+        });
+  }
+
+  /**
+   * Applies changes to the manifest folder and writes them, making sure that no other process edits
+   * the folder at the same time.
+   *
+   * @return the files that were written
+   * @throws PivmException if a change is refused, in which case nothing is written
+   */
+  public static FileEdits write(Workspace workspace, Collection<? extends ManifestChange> changes)
+      throws IOException {
+    return ManifestEditLock.withLock(
+        workspace, () -> new ManifestTexts(workspace).apply(changes).write());
+  }
+
+  /**
+   * Returns a scope in which a watcher sees the old and new guest entries just before each write.
+   */
+  public static ScopedValue.Carrier watchedBy(BiConsumer<DesiredState, DesiredState> watcher) {
+    return ScopedValue.where(WATCHER, watcher);
+  }
+
+  /** Applies changes in their order. */
+  public ManifestTexts apply(Collection<? extends ManifestChange> changes) throws IOException {
+    for (ManifestChange change : changes) {
+      apply(change);
+    }
+    entries.requireNeeded();
+    return this;
+  }
+
+  /**
+   * Applies a change.
+   *
+   * @throws PivmException if it can't be applied
+   */
+  public void apply(ManifestChange change) throws IOException {
+    try {
+      switch (change) {
+        case ManifestChange.SetFields(var vmids, var fields, boolean repeatable) ->
+            set(vmids, withKeys(fields), repeatable);
+        case ManifestChange.AddGuest added -> add(added);
+        case ManifestChange.RemoveGuests(var vmids) -> remove(vmids);
+        case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
+        case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
+        case ManifestChange.EditEntries(var edits) -> edit(edits);
+        case ManifestChange.AddImage(String os, var fields) ->
+            kinds.image(text -> ImageEditor.add(text, os, fields));
+        case ManifestChange.SetImage(String os, var fields) ->
+            kinds.image(text -> ImageEditor.set(text, os, fields));
+        case ManifestChange.RemoveImage(String os) ->
+            kinds.image(text -> ImageEditor.remove(text, os));
+        case ManifestChange.SetNetwork(String id, var fields) ->
+            kinds.edit(
+                ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
+        case ManifestChange.SetObject(String word, String id, var fields) -> {
+          ClusterCollection row = ClusterCollections.get(word);
+          kinds.edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionEditor.set(row, text, id, fields));
+        }
+        case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
+        case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
+          ClusterCollection row = ClusterCollections.get(word);
+          kinds.edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionImport.into(row, text, objects, update));
+        }
+      }
+    } catch (IllegalArgumentException wrong) {
+      throw refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");
+    }
+  }
+
+  static PivmException refused(ExitCode exit, String why, String next) {
+    String first = why + " Nothing was changed.";
+    return new PivmException(exit, next.isEmpty() ? List.of(first) : List.of(first, next), null);
+  }
+
+  private void set(SortedSet<Integer> vmids, List<String> fields, boolean repeatable)
+      throws IOException {
+    for (var place : declared(vmids).entrySet()) {
+      if (repeatable) {
+        EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
+      }
+      entries.edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
+    }
+  }
+
+  /** Returns the guests, grouped by the file that declares them. */
+  private SortedMap<Path, SortedSet<Integer>> declared(SortedSet<Integer> vmids)
+      throws IOException {
+    SortedMap<Path, SortedSet<Integer>> places = new TreeMap<>();
+    SortedMap<Integer, Path> declaring = entries.declaring(vmids);
+    for (int vmid : vmids) {
+      Path file = declaring.get(vmid);
+      if (file == null) {
+        throw refused(
+            // Selecting several guests counts as a usage error if one of them isn't declared.
+            vmids.size() > 1 ? ExitCode.WRONG_USAGE : ExitCode.FAILED,
+            "Guest " + vmid + " is not in any manifest.",
+            "Import it first: pivm import "
+                + vmid
+                + "; or, to make a one-off change: pivm guest set "
+                + vmid
+                + " FIELD=VALUE --direct");
+      }
+      places.computeIfAbsent(file, _ -> new TreeSet<>()).add(vmid);
+    }
+    return places;
+  }
+
+  private void add(ManifestChange.AddGuest added) throws IOException {
+    int vmid = added.vmid();
+    Path declaring = declaring(vmid);
+    if (declaring != null) {
+      throw refused(
+          ExitCode.FAILED,
+          "Guest " + vmid + " is already in " + workspace.relative(declaring) + ".",
+          "Change it with: pivm guest set " + vmid + " FIELD=VALUE");
+    }
+    try {
+      EntryFields.requireAbsolute(added.fields());
+    } catch (IllegalArgumentException signed) {
+      throw refused(ExitCode.BAD_MANIFEST, signed.getMessage() + ".", "");
+    }
+    List<String> fields = withKeys(added.fields());
+    DesiredGuest source = source(added);
+    entries.edit(
+        guests.main(),
+        text -> {
+          List<String> kept =
+              source == null ? List.of() : NewGuestDefaults.in(text).keeping(source);
+          return EntryFields.set(
+              ManifestEditor.add(text, added.entry()),
+              vmid,
+              Stream.concat(kept.stream(), fields.stream()).toList());
+        });
+  }
+
+  /** Returns the entry of the guest that a new guest is cloned from; null if there is none. */
+  private @Nullable DesiredGuest source(ManifestChange.AddGuest added) throws IOException {
+    String template =
+        added.fields().stream()
+            .filter(field -> field.startsWith("template="))
+            .map(field -> field.substring("template=".length()))
+            .findFirst()
+            .orElse(added.entry().text("template", ""));
+    return NewGuestDefaults.isClone(template)
+        ? entries.desired().guest(Integer.parseInt(template))
+        : null;
+  }
+
+  private List<String> withKeys(List<String> fields) throws IOException {
+    List<String> expanded = new ArrayList<>();
+    for (String field : fields) {
+      expanded.add(
+          GuestLikeness.takesKeys(field)
+              ? GuestLikeness.withKeys(field, entries.desired())
+              : field);
+    }
+    return expanded;
+  }
+
+  private void remove(SortedSet<Integer> vmids) throws IOException {
+    for (int vmid : vmids) {
+      Path file = declaring(vmid);
+      if (file != null) {
+        entries.restate(file, text -> ManifestEditor.remove(text, vmid));
+      }
+    }
+  }
+
+  private void asItRuns(SortedSet<Integer> vmids, boolean minimal) throws IOException {
+    SortedMap<Integer, Path> places = entries.declaring(vmids);
+    boolean declared = places.keySet().containsAll(vmids);
+    Inventory inventory =
+        cluster.apply(declared ? ObservationRequest.of(vmids) : ObservationRequest.everything());
+    var adopted = new ArrayList<ObservedGuest>();
+    for (int vmid : vmids) {
+      ObservedGuest guest = inventory.guest(vmid);
+      if (guest == null || guest.config() == null || guest.isBeingCreated()) {
+        throw refused(
+            ExitCode.WRONG_USAGE,
+            guest == null ? NamedGuest.missing(vmid) : guest.subject() + " can't be read now.",
+            "");
+      }
+      Path declaring = places.get(vmid);
+      if (declaring == null) {
+        adopted.add(guest);
+      } else {
+        EntryUpdate.Result result =
+            new EntryUpdate(guest, inventory, keys).in(texts.text(declaring));
+        updates.put(vmid, result);
+        entries.restate(declaring, _ -> result.text());
+      }
+    }
+    if (!adopted.isEmpty()) {
+      var taken =
+          new GuestAdoption(
+              adopted, inventory, minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
+      entries.restate(guests.first(), text -> taken.into(text, keys));
+      adoption = taken;
+    }
+  }
+
+  private void ignore(SortedSet<Integer> vmids, List<String> fields) throws IOException {
+    DesiredState desired = entries.desired();
+    var edits = new ArrayList<EntryEdit>();
+    for (int vmid : vmids) {
+      DesiredGuest guest = desired.guest(vmid);
+      if (guest == null) {
+        throw refused(
+            ExitCode.WRONG_USAGE,
+            "Guest " + vmid + " is not in any manifest, so there is nothing to compare it with.",
+            "");
+      }
+      var ignored = new TreeSet<>(guest.ignored());
+      fields.forEach(field -> ignored.add(EntryFieldNames.ofDrift(field)));
+      edits.add(
+          new EntryEdit(
+              vmid, List.of("ignore"), Json.array(ignored.stream().<Json>map(Json::of).toList())));
+    }
+    edit(edits);
+  }
+
+  private void edit(List<EntryEdit> edits) throws IOException {
+    for (Path file : entries.files()) {
+      entries.restate(file, text -> EntryEdit.apply(text, edits));
+    }
+  }
+
+  /** Returns the file that declares a guest; null if there is none. */
+  public @Nullable Path declaring(int vmid) throws IOException {
+    return entries.declaring(new TreeSet<>(List.of(vmid))).get(vmid);
+  }
+
+  /** Returns the updated entries by VMID. */
+  public SortedMap<Integer, EntryUpdate.Result> updates() {
+    return updates;
+  }
+
+  /** Returns the adopted guests; null if there are none. */
+  public @Nullable GuestAdoption adoption() {
+    return adoption;
+  }
+
+  /**
+   * Returns the changed texts, keyed by path within the workspace's folder.
+   *
+   * @throws PivmException if one of them has an error
+   */
+  public SortedMap<String, String> changed() {
+    return texts.changed();
+  }
+
+  /**
+   * Writes each edited text to its file, unless the file already has that content.
+   *
+   * @throws PivmException if any text has an error, in which case nothing is written
+   */
+  public FileEdits write() throws IOException {
+    if (adoption != null) {
+      guests.main(); // Prevents writing to PIVM's own sources.
+    }
+    if (WATCHER.isBound() && !changed().isEmpty()) {
+      WATCHER.get().accept(guests.read(keys).value(), entries.desired());
+    }
+    return texts.write();
+  }
+}

@@ -1,0 +1,5 @@
+/** Edits and compares the texts of manifests. */
+@NullMarked
+package pivm.engine.manager.edit;
+
+import org.jspecify.annotations.NullMarked;

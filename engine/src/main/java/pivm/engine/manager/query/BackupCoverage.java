@@ -1,0 +1,94 @@
+package pivm.engine.manager.query;
+
+import java.time.Instant;
+import java.util.List;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.notice.BackupNotices;
+import pivm.engine.notice.Notice;
+import pivm.engine.notice.NoticeSender;
+import pivm.engine.observe.BackupReader;
+import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.store.Store;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * Combines backup jobs, backups and rehearsals into one status that all of PIVM's interfaces show.
+ */
+public final class BackupCoverage {
+
+  /**
+   * Reads the state of all backups. The state is unknown if no API is available, for example when
+   * PIVM reads a copy of the cluster's files.
+   */
+  public static BackupStatus read(
+      ClusterConnection connection, Store store, Inventory seen, Instant now) {
+    // A guest's addresses show whether it serves the storage of its own backups.
+    boolean remote =
+        seen.storages().values().stream()
+            .anyMatch(one ->
+                BackupStatus.holdsBackups(one) && !Dependencies.of(seen).hostsOf(one).isEmpty());
+    return read(
+        connection, store, remote ? connection.observer().withAddresses(seen) : seen, now, false);
+  }
+
+  /**
+   * Like {@link #read}, for frequent questions: a recent listing of a backup server is used again.
+   */
+  public static BackupStatus recent(ClusterManager manager, Inventory seen) {
+    return read(
+        manager.connection(),
+        manager.context().store(),
+        seen,
+        manager.context().time().now(),
+        true);
+  }
+
+  private static BackupStatus read(
+      ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse) {
+    Proxmox proxmox = connection.proxmox();
+    BackupStatus status;
+    try {
+      status =
+          new BackupReader(proxmox)
+              .read(seen, now, new RecentListings(connection, store, seen, now, reuse));
+    } catch (ProxmoxException.Unreachable away) {
+      status =
+          BackupStatus.of(
+              seen,
+              null,
+              List.of(),
+              List.of(new UnreadPart("backups", String.valueOf(away.getMessage()))),
+              now);
+    }
+    return status.with(
+        new RehearsalRecords(store)
+            .of(seen.guests().keySet(), seen, connection.observer(), proxmox));
+  }
+
+  public static BackupStatus read(ClusterManager manager, Inventory seen) {
+    return read(
+        manager.connection(), manager.context().store(), seen, manager.context().time().now());
+  }
+
+  /**
+   * Sends a notification for each kind of gap in the backup coverage. The backups aren't read if no
+   * notification would be sent.
+   */
+  public static void notify(
+      ClusterManager manager, Inventory seen, NoticeSender sender, String pages)
+      throws InterruptedException {
+    if (sender.sends(Notice.Event.BACKUP)) {
+      for (Notice notice : BackupNotices.of(recent(manager, seen))) {
+        sender.sendOnce(notice.on(pages), manager.context().time().now());
+      }
+    }
+  }
+
+  private BackupCoverage() {}
+}

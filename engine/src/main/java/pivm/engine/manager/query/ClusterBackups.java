@@ -1,0 +1,34 @@
+package pivm.engine.manager.query;
+
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.RestorePlanner;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.SavedConfig;
+import pivm.engine.rails.restore.IntendedRestore;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
+
+/** Asks the cluster for what a planner only needs once it has chosen a backup. */
+public record ClusterBackups(Proxmox proxmox) implements RestorePlanner.BackupConfigReader {
+  @Override
+  public @Nullable GuestConfig in(String backup, GuestType type, String node) {
+    return SavedConfig.in(proxmox, backup, type, node);
+  }
+
+  @Override
+  public Inventory withHosting(Inventory inventory, IntendedRestore restore) {
+    return SavedConfig.withHosting(proxmox, inventory, restore.needs(), restore.node());
+  }
+
+  @Override
+  public String refusal(String backup, GuestType type, String node) {
+    try {
+      var _ = SavedConfig.read(proxmox, backup, type, node);
+      return "";
+    } catch (ProxmoxException refused) {
+      return ". Proxmox says: " + String.valueOf(refused.getMessage()).strip();
+    }
+  }
+}

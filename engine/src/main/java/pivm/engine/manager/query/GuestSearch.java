@@ -1,0 +1,111 @@
+package pivm.engine.manager.query;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkQuery;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.AddressReader;
+import pivm.engine.observe.GuestFinder;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.report.DateText;
+import pivm.engine.report.GuestAspect;
+import pivm.proxmox.Proxmox;
+
+/**
+ * Searches the guests of a cluster, to produce the guest lists for the command line and for
+ * assistants.
+ */
+public record GuestSearch(ClusterManager manager) {
+  /**
+   * The guests that were found.
+   *
+   * @param aspect null if no aspect was requested and no search term refers to a network
+   */
+  public record Listing(GuestFinder.Result found, @Nullable GuestAspect aspect) {
+    /** Returns the guests, sorted as defined by the selected {@link GuestAspect}. */
+    public List<ObservedGuest> guests() {
+      return aspect == null
+          ? found.guests()
+          : found.guests().stream().sorted(aspect.order()).toList();
+    }
+  }
+
+  /**
+   * Finds the guests that match all search terms.
+   *
+   * @param show one of {@link GuestAspect#WORDS}; empty for none
+   */
+  public Listing list(Inventory listed, List<String> words, String show) {
+    boolean networks = words.stream().anyMatch(word -> NetworkQuery.of(word) != null);
+    String aspect = show.isEmpty() && networks ? "network" : show;
+    Proxmox proxmox = manager.connection().proxmox();
+    GuestFinder.Result result =
+        new GuestFinder(proxmox, manager.connection().observer())
+            .find(listed, words, aspect.equals("network") || aspect.equals("start"));
+    return new Listing(
+        result,
+        switch (aspect) {
+          case "network" ->
+              new GuestAspect.Network(new AddressReader(proxmox).read(result.guests()));
+          case "load" -> new GuestAspect.Load(new LoadReader(proxmox).cpus());
+          case "weeks" -> new GuestAspect.Weeks(new LoadReader(proxmox).weeks(result.guests()));
+          case "start" -> new GuestAspect.Start();
+          case "snapshots" -> snapshots(listed, result.guests());
+          default -> null;
+        });
+  }
+
+  private GuestAspect snapshots(Inventory listed, List<ObservedGuest> guests) {
+    var vmids = new TreeSet<>(guests.stream().map(ObservedGuest::vmid).toList());
+    return new GuestAspect.Snapshots(
+        manager.connection().observer().details(listed, PlanningNeeds.snapshotsOf(vmids)),
+        new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));
+  }
+
+  /**
+   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches; returns other
+   * search terms unchanged.
+   *
+   * @throws PivmException if it matches no guest
+   */
+  public Stream<String> resolved(String word) {
+    if (NetworkQuery.of(word) == null) {
+      return Stream.of(word);
+    }
+    Observer observer = manager.connection().observer();
+    GuestFinder.Result result =
+        new GuestFinder(manager.connection().proxmox(), observer)
+            .find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
+    result
+        .unread()
+        .forEach(part ->
+            manager
+                .workspace()
+                .remark(
+                    "warning: incomplete search for "
+                        + word
+                        + ": "
+                        + part.subject()
+                        + ", "
+                        + part.reason()));
+    if (result.guests().isEmpty()) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no guest " + word + ". Nothing was changed.",
+              "To list all guests: pivm guest list --show network"),
+          null);
+    }
+    return result.guests().stream().map(guest -> String.valueOf(guest.vmid()));
+  }
+}

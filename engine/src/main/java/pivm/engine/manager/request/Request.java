@@ -1,0 +1,431 @@
+package pivm.engine.manager.request;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RunOptions;
+import pivm.engine.procedures.power.ShutdownOptions;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Describes what the manager is asked to do. A request can be planned again, to check whether its
+ * plan is still current or whether any work remains after the run.
+ */
+public sealed interface Request {
+
+  /**
+   * True if the request can be planned again after its run to find out what remains to be done. A
+   * one-off action is not repeated.
+   */
+  default boolean isRepeatable() {
+    return switch (this) {
+      case Reconcile reconcile -> !reconcile.network().stageOnly();
+      case ChangeOnce _, Undo _ -> true;
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns a copy of this request with the given run options.
+   *
+   * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
+   */
+  default Request in(RunOptions runOptions) {
+    if (runOptions.equals(RunOptions.USUAL)) {
+      return this;
+    }
+    if (this
+        instanceof
+        Reconcile(var resources, var guests, var network, boolean reset, _, var only, var asks)) {
+      return new Reconcile(resources, guests, network, reset, runOptions, only, asks);
+    }
+    if (this instanceof Act(var vmids, var action, _)) {
+      return new Act(vmids, action, runOptions);
+    }
+    throw new IllegalArgumentException(
+        "guests can only be handled one by one when they are changed, started, stopped or moved");
+  }
+
+  /** True if this request takes precedence over other runs and can run without quorum. */
+  default boolean urgent() {
+    return this instanceof ShutDownCluster down && down.options().unattended();
+  }
+
+  /** True if the request must be carried out completely or not at all. */
+  default boolean atomic() {
+    return switch (this) {
+      case Recreate _,
+          Restore _,
+          Resume _,
+          RevertNetwork _,
+          Maintenance _,
+          RebootNode _,
+          DeleteVolumes _ ->
+          true;
+      default -> false;
+    };
+  }
+
+  /**
+   * Applies the manifests.
+   *
+   * @param guests selected guests; empty for all
+   * @param reset true to also revert power states that users changed manually
+   * @param manner null for the usual one
+   * @param fields the only fields to change; null for all that the manifests declare
+   * @param asksRestarts true to ask for a restart that a new value needs, instead of leaving the
+   *     value pending, if the guest's entry doesn't allow restarts; otherwise null
+   */
+  record Reconcile(
+      SortedSet<ResourceKind<?>> resources,
+      SortedSet<Integer> guests,
+      NetworkOptions network,
+      boolean reset,
+      @Nullable RunOptions manner,
+      @Nullable RequestedFields fields,
+      @Nullable Boolean asksRestarts)
+      implements Request {
+    public Reconcile(
+        SortedSet<ResourceKind<?>> resources,
+        SortedSet<Integer> guests,
+        NetworkOptions network,
+        boolean reset) {
+      this(resources, guests, network, reset, null, null, null);
+    }
+
+    /** Returns a copy that leaves all other fields as they are; see {@link ManifestDifference}. */
+    public Reconcile only(RequestedFields only) {
+      return new Reconcile(resources, guests, network, reset, manner, only, asksRestarts);
+    }
+
+    /** Returns a copy for other guests. */
+    public Reconcile on(SortedSet<Integer> others) {
+      return new Reconcile(resources, others, network, reset, manner, fields, asksRestarts);
+    }
+
+    public Reconcile askingRestarts() {
+      return new Reconcile(resources, guests, network, reset, manner, fields, true);
+    }
+
+    public RequestedFields requested() {
+      return fields == null ? RequestedFields.ALL : fields;
+    }
+
+    public Reconcile {
+      guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
+      resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
+    }
+
+    /**
+     * True if the request covers just one kind of resource, and that kind isn't applied by default.
+     * In this case {@code --manifest} names the manifest of that kind, and guests are not read.
+     */
+    public boolean isSingleKind() {
+      return resources.size() == 1 && resources.first().apply() == ResourceKind.Apply.IF_NAMED;
+    }
+
+    public Reconcile(
+        SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, NetworkOptions network) {
+      this(resources, guests, network, false);
+    }
+
+    public Reconcile(SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests) {
+      this(resources, guests, NetworkOptions.DEFAULT);
+    }
+
+    /** Reverts manual changes to guests. */
+    public static Reconcile reset(SortedSet<Integer> guests) {
+      return new Reconcile(
+          new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)),
+          guests,
+          NetworkOptions.DEFAULT,
+          true);
+    }
+
+    public static Reconcile of(ResourceKind<?>... resources) {
+      return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(resources)), new TreeSet<>());
+    }
+
+    /** Applies the manifests of every resource kind that is included by default. */
+    public static Reconcile usual() {
+      return new Reconcile(new TreeSet<>(ResourceKinds.applied()), new TreeSet<>());
+    }
+
+    /** This variant is for callers that can't confirm a network change. */
+    public static Reconcile unattended(
+        SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Workspace settings) {
+      return new Reconcile(resources, guests, NetworkOptions.unattended(settings.settings()));
+    }
+  }
+
+  /**
+   * Performs an action on guests.
+   *
+   * @param manner null for the usual one
+   */
+  record Act(SortedSet<Integer> vmids, GuestActionPlanner action, @Nullable RunOptions manner)
+      implements Request {
+    public Act(SortedSet<Integer> vmids, GuestActionPlanner action) {
+      this(vmids, action, null);
+    }
+
+    public Act {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+
+    public Act(int vmid, GuestActionPlanner action) {
+      this(new TreeSet<>(List.of(vmid)), action);
+    }
+  }
+
+  /**
+   * Changes a guest that isn't in any manifest.
+   *
+   * @param fields the fields, written as in a manifest entry: {@code memory=2048}
+   */
+  record ChangeOnce(int vmid, List<String> fields) implements Request {
+    public ChangeOnce {
+      fields = List.copyOf(fields);
+    }
+  }
+
+  /**
+   * Deletes disks, backups or images that nothing uses.
+   *
+   * @param volumes in the form of {@link pivm.engine.model.inventory.VolumeName}
+   */
+  record DeleteVolumes(List<String> volumes) implements Request {
+    public DeleteVolumes {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
+  /** Re-creates a guest from its entry and keeps its data disks. */
+  record Recreate(int vmid) implements Request {}
+
+  /** Restores a guest from a backup, either replacing the existing guest or creating a new one. */
+  record Restore(int vmid, RestoreOptions options) implements Request {}
+
+  /** Finishes the restore or re-creation of a guest that was interrupted or has failed. */
+  record Resume(int vmid) implements Request {}
+
+  /**
+   * Backs up guests now.
+   *
+   * @param storage null to let PIVM choose
+   */
+  record BackUp(SortedSet<Integer> vmids, @Nullable String storage) implements Request {
+    public BackUp {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Tests backups by restoring them as temporary copies, and removes any copies that earlier runs
+   * left behind.
+   *
+   * @param vmids selected guests; empty for all
+   * @param share the percentage of these guests to test, starting with those that have waited
+   *     longest
+   * @param storage the storage for the copies; null for the usual one
+   */
+  record Rehearse(SortedSet<Integer> vmids, int share, @Nullable String storage)
+      implements Request {
+    public Rehearse {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Restores copies of the guests from backups, and tests the manifests' changes on those copies.
+   *
+   * @param vmids selected guests; empty for all
+   * @param upgrades true to upgrade the packages of containers too
+   */
+  record TryOut(SortedSet<Integer> vmids, boolean upgrades) implements Request {
+    public TryOut {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+
+    /** Returns the request that produces the changes to be tested. */
+    public Reconcile changes() {
+      return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)), vmids);
+    }
+  }
+
+  /**
+   * Undoes the changes that a run made, including its edits to manifests.
+   *
+   * @param run the run's full name
+   * @param guests selected guests; empty for all that it changed
+   */
+  record Undo(String run, SortedSet<Integer> guests) implements Request {
+    public Undo {
+      guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
+    }
+  }
+
+  /**
+   * Installs updates in containers.
+   *
+   * @param vmids selected containers; empty for all that the manifest selects
+   */
+  record UpdateContainers(SortedSet<Integer> vmids) implements Request {
+    public UpdateContainers {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Installs updates in VMs.
+   *
+   * @param vmids selected VMs; empty for all that the manifest selects
+   */
+  record UpdateVms(SortedSet<Integer> vmids) implements Request {
+    public UpdateVms {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Updates containers, VMs and nodes in one run.
+   *
+   * @param goesOn true to finish what the previous update left undone
+   * @param staying choices for guests that can't move; null for none
+   * @param allVms true to include the running VMs that the manifest leaves out; otherwise null
+   */
+  record UpdateAll(boolean goesOn, @Nullable StayingGuests staying, @Nullable Boolean allVms)
+      implements Request {
+    public UpdateAll {
+      staying = StayingGuests.NONE.equals(staying) ? null : staying;
+      allVms = Boolean.TRUE.equals(allVms) ? allVms : null;
+    }
+  }
+
+  /** Shuts down all guests and nodes. */
+  record ShutDownCluster(ShutdownOptions options) implements Request {}
+
+  /**
+   * Reverses a cluster shutdown.
+   *
+   * @param forget true if no guests should be started
+   */
+  record StartCluster(boolean forget) implements Request {}
+
+  /**
+   * Updates nodes, one after the other.
+   *
+   * @param nodes selected nodes; empty for all
+   * @param goesOn true to continue an update that was interrupted by a restart
+   * @param staying choices for guests that can't move; null for none
+   */
+  record UpdateHosts(List<String> nodes, boolean goesOn, @Nullable StayingGuests staying)
+      implements Request {
+    public UpdateHosts {
+      nodes = List.copyOf(nodes);
+      staying = StayingGuests.NONE.equals(staying) ? null : staying;
+    }
+
+    public UpdateHosts(List<String> nodes, boolean goesOn) {
+      this(nodes, goesOn, null);
+    }
+  }
+
+  /**
+   * Takes a node out of service, or returns it to service.
+   *
+   * @param end true to bring it back
+   * @param reason an explanation for other users; may be empty
+   * @param staying guests that aren't moved; when maintenance ends, guests that aren't moved back
+   * @param window true if it may only start in the maintenance window
+   * @param stopped true to move stopped guests too; otherwise null, so that the field isn't stored
+   */
+  record Maintenance(
+      String node,
+      boolean end,
+      String reason,
+      StayingGuests staying,
+      boolean window,
+      @Nullable Boolean stopped)
+      implements Request {
+    private static final int LONGEST_REASON = 200;
+
+    public Maintenance(
+        String node, boolean end, String reason, StayingGuests staying, boolean window) {
+      this(node, end, reason, staying, window, null);
+    }
+
+    /**
+     * @throws IllegalArgumentException if a detail is wrong
+     */
+    public Maintenance {
+      stopped = (Boolean.TRUE.equals(stopped) && !end) ? Boolean.TRUE : null;
+      reason = reason.strip().replaceAll("\\s+", " ");
+      checkNodeName(node);
+      if (reason.length() > LONGEST_REASON) {
+        throw new IllegalArgumentException(
+            "the reason can be at most " + LONGEST_REASON + " characters long");
+      }
+      if (end && !staying.shutDown().isEmpty()) {
+        throw new IllegalArgumentException(
+            "a request that ends maintenance can't also shut down guests");
+      }
+    }
+
+    public Maintenance inWindow() {
+      return new Maintenance(node, end, reason, staying, true, stopped);
+    }
+
+    /** Returns a copy that moves the node's stopped guests too. */
+    public Maintenance withStopped() {
+      return new Maintenance(node, end, reason, staying, window, true);
+    }
+
+    public Maintenance with(StayingGuests choices) {
+      return new Maintenance(node, end, reason, choices, window, stopped);
+    }
+  }
+
+  /** Restores a node's network configuration to its state before the last confirmed change. */
+  record RevertNetwork(String node, NetworkOptions network) implements Request {
+    public RevertNetwork(String node) {
+      this(node, NetworkOptions.DEFAULT);
+    }
+
+    /** This variant is for callers that can't confirm a network change. */
+    public static RevertNetwork unattended(String node, Workspace settings) {
+      return new RevertNetwork(node, NetworkOptions.unattended(settings.settings()));
+    }
+  }
+
+  /**
+   * Empties a node, reboots it and brings its guests back. A node that is already out of service
+   * stays so. If an interrupted run has rebooted the node, only its guests are brought back.
+   *
+   * @param staying the guests to shut down instead of moving them
+   * @param goesOn true to only bring back the guests of an interrupted reboot, and never to reboot
+   */
+  record RebootNode(String node, StayingGuests staying, boolean goesOn) implements Request {
+    /**
+     * @throws IllegalArgumentException if the name can't be that of a node
+     */
+    public RebootNode {
+      checkNodeName(node);
+    }
+  }
+
+  private static void checkNodeName(String node) {
+    if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
+      throw new IllegalArgumentException("a node name may only contain letters, digits and -");
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package pivm.engine.progress;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.run.progress.StepResult;
+
+/**
+ * The last words about an object whose steps were only partly done: what has happened to it, and
+ * the one command that leads back.
+ *
+ * @param done the operations that succeeded
+ * @param destroying true if a step has begun to destroy or overwrite the guest
+ * @param backup the backup that the run has made; null for none
+ */
+record PartialResult(
+    String name, List<Operation> done, boolean destroying, @Nullable String backup) {
+
+  /** False for operations that only save or test something. */
+  static boolean changes(Operation operation) {
+    return !(operation instanceof Operation.Backup
+        || operation instanceof Operation.TakeSnapshot
+        || operation instanceof HealthOperation
+        || (operation instanceof DrainOperation part && part.description().done().isEmpty())
+        || (operation instanceof Work work && work.has(WorkDescription.Trait.ONLY_TESTS)));
+  }
+
+  /**
+   * @param results the results of the object's steps
+   */
+  List<RunSummary.Line> lines(List<StepResult> results) {
+    List<RunSummary.Line> lines = new ArrayList<>();
+    List<String> facts =
+        done.stream().filter(PartialResult::changes).map(PartialResult::fact).distinct().toList();
+    if (!facts.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "done so far", String.join(", ", facts)));
+    }
+    String state = state();
+    if (!state.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "now", state));
+    }
+    if (backup != null) {
+      lines.add(RunSummary.Line.bad(name, "safety backup", backup));
+    }
+    String back =
+        results.stream().anyMatch(result -> result.status() == StepStatus.UNSETTLED)
+            ? ""
+            : wayBack(results);
+    if (!back.isEmpty()) {
+      lines.add(RunSummary.Line.bad(name, "to go back", back));
+    }
+    return lines;
+  }
+
+  private static String fact(Operation operation) {
+    return switch (operation) {
+      case Operation.Create create when create.restores() -> "restored";
+      case Operation.DeleteSnapshot delete -> "deleted the snapshot " + delete.name();
+      case Operation.DeleteVolume delete -> "deleted the volume " + delete.key();
+      case Operation.RemoveBackup remove ->
+          (remove.release() ? "unprotected " : "deleted ") + remove.volume();
+      case Operation.HandOver disk -> "moved " + disk.disk() + " to guest " + disk.to();
+      case Operation.MoveDisk move -> "moved " + move.disk() + " to " + move.storage();
+      case Operation.Resize resize -> "enlarged " + resize.disk();
+      case Work work when work.description().done().isEmpty() ->
+          "finished " + work.description().running();
+      default -> ResultText.word(List.of(operation));
+    };
+  }
+
+  private String state() {
+    if (last(Operation::makesGuest) < last(Operation::destroysGuest)) {
+      return "it no longer exists";
+    }
+    return isStopped() && !destroying ? "it is stopped" : "";
+  }
+
+  private boolean isStopped() {
+    return last(Operation::stopsGuest) > last(Operation.Start.class::isInstance);
+  }
+
+  private int last(Predicate<Operation> wanted) {
+    int at = done.size() - 1;
+    while (at >= 0 && !wanted.test(done.get(at))) {
+      at--;
+    }
+    return at;
+  }
+
+  /** Returns the command; empty if there is none. */
+  private String wayBack(List<StepResult> results) {
+    List<Operation> calls = done.stream().filter(Operation.Call.class::isInstance).toList();
+    if (calls.isEmpty()) {
+      return "";
+    }
+    int vmid = calls.getFirst().vmid();
+    if (destroying) {
+      // The safety backup most likely holds the same device nodes.
+      boolean devices =
+          results.stream()
+              .flatMap(result -> result.log().stream())
+              .anyMatch(line -> line.contains("Cannot mknod"));
+      return backup == null
+          ? ""
+          : "pivm guest restore "
+              + vmid
+              + " --backup "
+              + backup
+              + (devices ? " --ignore-unpack-errors" : "");
+    }
+    // Undo can't bring back a snapshot, a backup or the data of a rollback.
+    List<Operation> undoable =
+        calls.stream()
+            .filter(PartialResult::changes)
+            .filter(one ->
+                !(one instanceof Operation.DeleteSnapshot
+                    || one instanceof Operation.RemoveBackup
+                    || one instanceof Operation.Rollback))
+            .toList();
+    if (undoable.isEmpty()) {
+      return "";
+    }
+    return undoable.stream().allMatch(Operation::stopsGuest)
+        ? "pivm guest start " + vmid
+        : "pivm undo " + vmid;
+  }
+
+  /** Returns the commands that continue or end a maintenance which was stopped. */
+  static List<RunSummary.Line> ofMaintenance(String node, List<Step> steps) {
+    String command = "pivm node maintenance " + node;
+    List<RunSummary.Line> lines = new ArrayList<>();
+    if (!steps.isEmpty() && steps.getFirst().operation() instanceof MaintenanceOperation first) {
+      if (first instanceof MaintenanceOperation.Empty) {
+        lines.add(RunSummary.Line.bad(node, "to go on", command));
+      }
+      lines.add(RunSummary.Line.bad(node, "to bring its guests back", command + " --end"));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,66 @@
+package pivm.engine.secret;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Adapter;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/**
+ * A secret that is stored encrypted in a manifest, together with the guests and the config key that
+ * it is meant for.
+ *
+ * @param vmids guests that may use it
+ * @param key the configuration key
+ */
+public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
+  /** Only a JSON number counts as a VMID; any other element grants nothing. */
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          Adapter.TEXT_OR_EMPTY,
+          new Adapter<>(Integer.class, vmid -> Json.of(vmid), SealedSecret::vmid));
+
+  public SealedSecret {
+    vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+  }
+
+  /**
+   * Encrypts the secret.
+   *
+   * @throws IllegalArgumentException if a recipient is invalid
+   */
+  public SecretReference seal(List<String> recipients) {
+    byte[] content = JsonText.write(CODEC.write(this)).getBytes(StandardCharsets.UTF_8);
+    return new SecretReference(
+        SecretReference.Source.AGE,
+        Base64.getEncoder().encodeToString(AgeFile.encrypt(content, recipients)));
+  }
+
+  /**
+   * Decrypts a secret.
+   *
+   * @throws IllegalArgumentException if this fails; the message is a sentence fragment
+   */
+  static SealedSecret open(SecretReference sealed, AgeKey key) {
+    byte[] content = AgeFile.decrypt(Base64.getDecoder().decode(sealed.locator()), key);
+    Json.Obj form;
+    try {
+      form = JsonText.read(new String(content, StandardCharsets.UTF_8)).asObject();
+    } catch (JsonText.Malformed other) {
+      throw new IllegalArgumentException(
+          "it doesn't specify the guests and the field that it was encrypted for");
+    }
+    return CODEC.read(SealedSecret.class, form);
+  }
+
+  private static @Nullable Integer vmid(Json json) {
+    return json instanceof Json.Num(String digits) ? Integer.valueOf(digits) : null;
+  }
+}

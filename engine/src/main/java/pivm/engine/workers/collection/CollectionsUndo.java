@@ -1,0 +1,117 @@
+package pivm.engine.workers.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionPlanner;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.collection.ObjectUndo;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.json.Json;
+
+/**
+ * The plan that reverts a run's changes to the objects of collections.
+ *
+ * @param plan includes the undo of the guests
+ * @param edits the edits to the objects' entries
+ */
+public record CollectionsUndo(
+    Plan plan, List<UndoRemainder> remains, List<ManifestChange.SetObject> edits) {
+  private static final DesiredState NO_GUESTS = new DesiredState(List.of());
+
+  /**
+   * Reads the objects and plans how to undo the changes to them.
+   *
+   * @param guests plans the undo for the guests; that undo may move guests into or out of a pool or
+   *     storage
+   */
+  public static CollectionsUndo of(
+      List<ObjectRunChanges> done,
+      Function<Inventory, Plan> guests,
+      Inventory inventory,
+      Proxmox proxmox,
+      Function<ClusterCollection, DesiredObjects> declared,
+      DesiredState entries) {
+    List<UndoRemainder> remains = new ArrayList<>();
+    List<ManifestChange.SetObject> edits = new ArrayList<>();
+    List<CollectionPlanner> planners = new ArrayList<>();
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      List<ObjectRunChanges> own = done.stream().filter(one -> one.row().equals(row)).toList();
+      if (own.isEmpty()) {
+        continue;
+      }
+      var reading = new CollectionReading(row, proxmox);
+      SortedMap<String, Json.Obj> objects = reading.objects();
+      var wanted = new TreeMap<String, DesiredObject>();
+      for (ObjectRunChanges one : own) {
+        var undo = new ObjectUndo(one, objects.get(one.id()), declared.apply(row), entries);
+        remains.addAll(undo.remains());
+        Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
+        Optional.ofNullable(undo.edit()).ifPresent(edits::add);
+      }
+      planners.add(
+          CollectionKind.planner(
+              reading,
+              new DesiredObjects(wanted, DesiredGuest.Others.IGNORE),
+              NO_GUESTS,
+              inventory,
+              objects,
+              RequestedFields.ALL));
+    }
+    Inventory then = inventory;
+    for (CollectionPlanner planner : planners) {
+      then = planner.provide(then);
+    }
+    Plan ofGuests = guests.apply(then);
+    return new CollectionsUndo(
+        planners.isEmpty() ? ofGuests : together(ofGuests, planners, then), remains, edits);
+  }
+
+  /**
+   * Merges the plans. Each collection is listed after the collections it refers to, because an
+   * object can only be removed once the objects that refer to it have been dealt with.
+   */
+  private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
+    List<Change> changes = new ArrayList<>(guests.changes());
+    List<Step> steps = new ArrayList<>(guests.steps());
+    List<Obstacle> obstacles = new ArrayList<>(guests.obstacles());
+    List<UnreadPart> unknown = new ArrayList<>(guests.unknown());
+    for (CollectionPlanner planner : planners.reversed()) {
+      KindPlanner.Fragment own = planner.among(then, List.copyOf(steps));
+      steps.replaceAll(other -> {
+        var after = new TreeSet<>(other.after());
+        own.steps().stream()
+            .filter(first -> planner.precedes(first, other))
+            .forEach(first -> after.add(first.id()));
+        return other.withAfter(after);
+      });
+      changes.addAll(own.changes());
+      steps.addAll(own.steps());
+      obstacles.addAll(own.obstacles());
+      unknown.addAll(own.unknown());
+    }
+    return Planner.assemble(
+        changes, steps, obstacles, unknown, guests.basis(), List.of(guests.id()));
+  }
+}

@@ -1,0 +1,174 @@
+package pivm.engine.workers.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.collection.ShownSecret;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.SecretReader;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.run.work.WorkEnd;
+import pivm.engine.secret.SecretUnavailable;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/**
+ * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker
+ * reads the object and reviews the change again right before the call.
+ */
+public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
+
+  @Override
+  public WorkEnd work(Step step, WorkContext context) {
+    var write = (ObjectOperation) step.operation();
+    Inventory inventory = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    var reading = new CollectionReading(row, context.proxmox());
+    SortedMap<String, Json.Obj> objects = reading.objects();
+    Json.Obj seen = objects.get(write.id());
+    if (isDone(write, seen) && write.action() != ChangeAction.CREATE) {
+      return WorkEnd.done(write.subject() + " is already as declared");
+    }
+    if (!isUntouched(write, seen)) {
+      return overtaken(write);
+    }
+    ObjectDifference change = difference(write, seen);
+    ObjectReview review =
+        ObjectReview.of(row, change, reading.facts(inventory, objects, List.of(change)));
+    if (!review.obstacles().isEmpty()) {
+      return WorkEnd.refused(
+          write.subject() + " was left unchanged: " + String.join("; ", review.obstacles()));
+    }
+    if (!write.risks().containsAll(review.risks())) {
+      return WorkEnd.refused(
+          write.subject()
+              + " was left unchanged: the change would now be more destructive than the plan"
+              + " showed; plan again");
+    }
+    try {
+      String unusable = unusableSecret(write);
+      if (unusable != null) {
+        return WorkEnd.refused(write.subject() + " was left unchanged: " + unusable);
+      }
+      ApiCall call = call(write, seen);
+      context.changing(ObjectRunChanges.fields(change));
+      context.proxmox().call(call);
+      return WorkEnd.done(write.subject() + " " + write.description().done());
+    } catch (SecretUnavailable missing) {
+      return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());
+    } catch (ProxmoxException.DigestMismatch changed) {
+      return overtaken(write);
+    } catch (ProxmoxException.InvalidParameters
+        | ProxmoxException.NotFound
+        | ProxmoxException.Refused refused) {
+      // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same
+      // run.
+      if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
+        return WorkEnd.done(write.subject() + " is already removed");
+      }
+      throw refused;
+    }
+  }
+
+  private static WorkEnd overtaken(ObjectOperation write) {
+    return WorkEnd.refused(
+        write.subject() + " was changed by someone else after the plan was made; plan again");
+  }
+
+  private @Nullable String unusableSecret(ObjectOperation write) {
+    for (var value : write.values().entrySet()) {
+      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
+        ShownSecret kind = ShownSecret.of(value.getKey());
+        String problem = kind == null ? null : kind.problem(secrets.read(reference));
+        if (problem != null) {
+          return "the secret " + reference.shown() + " " + problem;
+        }
+      }
+    }
+    return null;
+  }
+
+  private ApiCall call(ObjectOperation write, Json.@Nullable Obj seen) {
+    ApiCall call = write.call();
+    for (var value : write.values().entrySet()) {
+      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
+        String secret = secrets.read(reference);
+        ShownSecret kind = ShownSecret.of(value.getKey());
+        call = call.with(value.getKey(), kind == null ? secret : kind.sent(secret));
+      }
+    }
+    String digest = seen == null ? null : seen.text("digest");
+    return digest != null && row.parameters(call.method()).containsKey("digest")
+        ? call.with("digest", digest)
+        : call;
+  }
+
+  private ObjectDifference difference(ObjectOperation write, Json.@Nullable Obj seen) {
+    return new ObjectDifference(
+        write.id(),
+        write.action(),
+        seen == null ? new TreeMap<>() : row.values(seen),
+        write.values());
+  }
+
+  private boolean isUntouched(ObjectOperation write, Json.@Nullable Obj seen) {
+    return (seen == null) == (write.action() == ChangeAction.CREATE)
+        && difference(write, seen).basis().equals(write.basis());
+  }
+
+  private boolean isDone(ObjectOperation write, Json.@Nullable Obj seen) {
+    return write.action() == ChangeAction.DESTROY
+        ? seen == null
+        : seen != null && difference(write, seen).isApplied(row) && hasSecrets(write, seen);
+  }
+
+  /**
+   * A secret that can't be compared only counts as sent if the object has changed since the plan.
+   */
+  private boolean hasSecrets(ObjectOperation write, Json.Obj seen) {
+    List<String> uncompared = new ArrayList<>();
+    var comparison = new SecretComparison(row, secrets, uncompared::add);
+    return write.values().entrySet().stream()
+            .filter(one ->
+                one.getValue() instanceof Setting.Secret && ShownSecret.of(one.getKey()) != null)
+            .allMatch(one -> comparison.isMet(write.id(), one.getKey(), one.getValue(), seen))
+        && (uncompared.isEmpty() || !isUntouched(write, seen));
+  }
+
+  @Override
+  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+    var write = (ObjectOperation) cutOff.work();
+    Json.Obj seen;
+    try {
+      seen = new CollectionReading(row, context.proxmox()).objects().get(write.id());
+    } catch (ProxmoxException unread) {
+      return new CallSettlement.OutOfReach(
+          write.subject() + " can't be read: " + unread.getMessage());
+    }
+    if (isDone(write, seen)) {
+      return new CallSettlement.Done(write.subject() + " is as declared", List.of());
+    }
+    // A retry reads the object first, and is refused if the object has changed.
+    return new CallSettlement.NotDone(
+        write.subject()
+            + (isUntouched(write, seen)
+                ? " is unchanged"
+                : " doesn't match the manifest; plan again"));
+  }
+}

@@ -1,0 +1,115 @@
+package pivm.engine.workers.network;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.network.NetworkRollback;
+import pivm.engine.kinds.network.NodeNetwork;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.JsonText;
+
+/** Controls the automatic rollback on a node through a root shell. */
+public final class NodeRollback {
+  private static final Duration SHORT = Duration.ofSeconds(20);
+  private static final Duration RELOAD = Duration.ofMinutes(3);
+
+  private final NodeShell shell;
+
+  public NodeRollback(NodeShell shell) {
+    this.shell = shell;
+  }
+
+  /** Thrown if a command of the rollback script fails; the message contains the reason. */
+  public static final class CommandFailedException extends Exception {
+    CommandFailedException(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /**
+   * Saves the interfaces and starts the timer.
+   *
+   * @throws CommandFailedException if the rollback could not be armed; in that case, nothing is
+   *     left behind on the node
+   */
+  public NetworkRollback.Status arm(String node, int seconds, String id)
+      throws CommandFailedException, InterruptedException {
+    return NetworkRollback.status(run(node, NetworkRollback.arm(seconds, id), SHORT));
+  }
+
+  /**
+   * @throws CommandFailedException if the state can't be read
+   */
+  public NetworkRollback.Status status(String node)
+      throws CommandFailedException, InterruptedException {
+    return NetworkRollback.status(run(node, NetworkRollback.command("status"), SHORT));
+  }
+
+  /**
+   * Confirms the change.
+   *
+   * @throws CommandFailedException if it was already reverted, or another change is waiting
+   */
+  public void confirm(String node, String id) throws CommandFailedException, InterruptedException {
+    run(node, NetworkRollback.command("confirm", id), SHORT);
+  }
+
+  /**
+   * Reverts the change immediately; does nothing if none is waiting.
+   *
+   * @throws CommandFailedException if that fails
+   */
+  public void back(String node) throws CommandFailedException, InterruptedException {
+    run(node, NetworkRollback.command("now"), RELOAD);
+  }
+
+  /**
+   * Returns the interfaces from before the last confirmed change, in Proxmox's format. Read-only.
+   *
+   * @throws CommandFailedException if no earlier interfaces are stored, changes are pending, or the
+   *     earlier interfaces are already active
+   */
+  NodeNetwork earlier(String node) throws CommandFailedException, InterruptedException {
+    String listed = run(node, NetworkRollback.command("earlier"), SHORT);
+    try {
+      return NodeNetwork.of(JsonText.read(listed), null);
+    } catch (JsonText.Malformed unreadable) {
+      throw new CommandFailedException(
+          "its previous interfaces can't be read: " + listed.strip(), unreadable);
+    }
+  }
+
+  /**
+   * Writes the interfaces from before the last confirmed change as pending changes.
+   *
+   * @throws CommandFailedException if no earlier interfaces are stored, or changes are pending
+   */
+  void restage(String node) throws CommandFailedException, InterruptedException {
+    run(node, NetworkRollback.command("restage"), SHORT);
+  }
+
+  /**
+   * Reverts the changes written by {@link #restage}; other pending changes are kept.
+   *
+   * @throws CommandFailedException if that fails
+   */
+  void unstage(String node) throws CommandFailedException, InterruptedException {
+    run(node, NetworkRollback.command("unstage"), SHORT);
+  }
+
+  private String run(String node, List<String> command, Duration limit)
+      throws CommandFailedException, InterruptedException {
+    try {
+      NodeShell.Result result =
+          shell.run(node, new NodeShell.Task(command, NetworkRollback.script(), limit));
+      if (!result.ok()) {
+        String output = result.errors().isBlank() ? result.output() : result.errors();
+        throw new CommandFailedException(output.strip().replace("\n", "; "), null);
+      }
+      return result.output();
+    } catch (IOException noShell) {
+      throw new CommandFailedException(String.valueOf(noShell.getMessage()), noShell);
+    }
+  }
+}

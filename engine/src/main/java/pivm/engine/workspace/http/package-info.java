@@ -1,5 +1,0 @@
-/** Outgoing HTTP connections to servers other than Proxmox VE. */
-@NullMarked
-package pivm.engine.workspace.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package pivm.engine.kinds.firstboot;
-
-import org.jspecify.annotations.NullMarked;

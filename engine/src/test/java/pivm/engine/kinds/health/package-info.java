@@ -1,4 +1,0 @@
-@NullMarked
-package pivm.engine.kinds.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package pivm.engine.kinds.script;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package pivm.engine.report.notice;
-
-import org.jspecify.annotations.NullMarked;

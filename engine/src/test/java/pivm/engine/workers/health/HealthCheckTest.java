@@ -1,0 +1,116 @@
+package pivm.engine.workers.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.SimulatedTime;
+
+/** Every type of health check reports the reason for a failure. */
+class HealthCheckTest {
+  private final SimulatedCluster cluster =
+      SimulatedCluster.builder()
+          .seed(1)
+          .time(SimulatedTime.manual(Instant.parse("2026-11-24T12:00:00Z")))
+          .nodes("pve-01")
+          .hardware(16, 64L << 30)
+          .token("root@pam!pivm", "secret")
+          .guest(
+              Kind.LXC,
+              102,
+              "pve-01",
+              "hostname: web\nmemory: 512\nnet0: name=eth0,bridge=vmbr0,ip=dhcp\n",
+              true)
+          .build();
+
+  private final SimulatedProxmox proxmox = new SimulatedProxmox(cluster, "root@pam!pivm=secret");
+  private String asked = "";
+
+  /** Port 443 is open, and a web server on port 8080 has a single page. */
+  private final GuestReach network =
+      new GuestReach() {
+        @Override
+        public void connect(String address, int port) throws IOException {
+          asked = address;
+          if (port != 443) {
+            throw new IOException("Connection refused");
+          }
+        }
+
+        @Override
+        public int get(String address, int port, String path) throws IOException {
+          if (path.contains("%")) {
+            return GuestReach.real().get(address, port, path);
+          }
+          connect(address, port == 8080 ? 443 : port);
+          return path.equals("/status") ? 200 : 503;
+        }
+      };
+
+  private @Nullable String fault(
+      @Nullable Integer tcp, @Nullable String http, @Nullable String command) throws Exception {
+    cluster.advance(Duration.ofMinutes(2));
+    ObservedGuest guest =
+        Observer.over(proxmox).observe(ObservationRequest.of(new TreeSet<>())).guest(102);
+    assertThat(guest).isNotNull();
+    var check =
+        new HealthCheck(
+            proxmox,
+            (_, _, script) -> {
+              if (!script.equals("true")) {
+                throw new IOException("pct exec failed: exit 1");
+              }
+              return "";
+            },
+            proxmox,
+            _ -> network);
+    if (guest == null) {
+      return "gone";
+    }
+    HealthDiagnosis found =
+        check.diagnose(guest, new GuestHealth(tcp, http, false, command, Duration.ZERO));
+    return found.works() ? null : found.reason();
+  }
+
+  @Test
+  void aPortAPageAndACommand() throws Exception {
+    assertThat(fault(443, ":8080/status", "true")).isNull();
+    assertThat(asked).startsWith("10.");
+    assertThat(fault(80, null, null)).isEqualTo("port 80 doesn't answer: Connection refused");
+    assertThat(fault(443, ":8080/other", null)).isEqualTo(":8080/other answers with 503");
+    assertThat(fault(null, "/status", null)).isEqualTo("Connection refused");
+    assertThat(fault(null, "/100%", null)).startsWith("Malformed");
+    assertThat(fault(null, null, "false")).isEqualTo("pct exec failed: exit 1");
+  }
+
+  @Test
+  void whatAGuestSaysOfItselfLeadsNobodyToThisMachine() throws Exception {
+    List<String> own =
+        NetworkInterface.networkInterfaces()
+            .flatMap(NetworkInterface::inetAddresses)
+            .map(InetAddress::getHostAddress)
+            .toList();
+    for (String address :
+        Stream.concat(Stream.of("127.0.0.1", "::1", "0.0.0.0", "::ffff:127.0.0.1"), own.stream())
+            .toList()) {
+      assertThatThrownBy(() -> GuestReach.real().connect(address, 22))
+          .hasMessageContaining("is not a guest's address");
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package pivm.server.manager.assistant;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.PlanTopic;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.store.Store;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.Overview;
+import pivm.server.service.Overview.PendingPlan;
+import pivm.server.service.RequestResult;
+
+/** Manages the policy and the emergency stop for AI assistants. */
+public final class Assistants {
+  private static final String PATH = "/nodes";
+  private static final String PRIVILEGE = "Sys.Modify";
+
+  /** Returns null if no AI assistant has planned anything yet, and nobody has scheduled a plan. */
+  public static Overview.@Nullable Assistants of(Store store, AccessRights rights) {
+    AssistantPolicy policy = AssistantPolicy.of(store);
+    List<PlanRecord> plans = new PlanRecords(store).reviewable();
+    if (!policy.stopped() && plans.isEmpty()) {
+      return null;
+    }
+    String may =
+        switch (policy.mode()) {
+          case OBSERVE -> "Assistants have read-only access.";
+          case PROPOSE -> "Assistants may create plans, but a person must approve each one.";
+          case OPERATE -> "Assistants may apply changes that need no approval.";
+        };
+    List<PendingPlan> asked =
+        plans.stream()
+            .filter(one -> one.waitsForPerson() && AssistantPlans.sees(rights, one))
+            .map(Assistants::line)
+            .toList();
+    List<PendingPlan> scheduled =
+        plans.stream()
+            .filter(one -> one.isScheduled() && AssistantPlans.sees(rights, one))
+            .map(Assistants::line)
+            .toList();
+    return new Overview.Assistants(
+        policy.stopped()
+            ? "All are stopped."
+            : plans.stream().anyMatch(PlanRecord::ofAssistant) ? may : "",
+        policy.stopped(),
+        asked,
+        scheduled);
+  }
+
+  private static PendingPlan line(PlanRecord plan) {
+    return new PendingPlan(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan.words()));
+  }
+
+  /**
+   * Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions
+   * as a run.
+   */
+  public static RequestResult stop(Store store, AccessRights rights, boolean stopped) {
+    if (!stopped && !rights.has(PATH, PRIVILEGE)) {
+      throw new AccessRefused(
+          false,
+          "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
+    }
+    AssistantPolicy.stop(store, stopped);
+    return new RequestResult(
+        true, stopped ? "All assistants are stopped." : "Assistants can continue.");
+  }
+
+  private Assistants() {}
+}

@@ -1,0 +1,422 @@
+package pivm.server.manager.cache;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.HealthLimits;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.EarlierObservation;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.DateText;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.history.DriftLog;
+import pivm.engine.store.Store;
+import pivm.gitops.agent.AgentState;
+import pivm.proxmox.TimeSource;
+import pivm.server.manager.ManagerFactory;
+import pivm.server.manager.plan.NextChanges;
+import pivm.server.service.ChangeCounter;
+import pivm.server.service.PastMoment;
+
+/**
+ * Caches the latest readings of the cluster, in particular the plan for all declarations. All pages
+ * share the cache, so the number of open pages doesn't affect the load on the cluster.
+ */
+public final class ClusterCache {
+  public static final Duration FRESH = Duration.ofSeconds(20);
+
+  /** This interval is longer because each reading also queries the images' download sources. */
+  private static final Duration FRESH_VIEW = Duration.ofMinutes(1);
+
+  /** The maximum age of the data when a user is waiting for an immediate reply. */
+  public static final Duration AT_ONCE = Duration.ofSeconds(2);
+
+  /** The maximum age of data that is expensive to read because it needs one request per guest. */
+  public static final Duration SLOWLY = Duration.ofMinutes(10);
+
+  /**
+   * While the cluster is being reread, pages show the last observation, provided that it isn't
+   * older than this.
+   */
+  private static final Duration USABLE = Duration.ofMinutes(5);
+
+  /** How long a page waits for a new reading before it shows the previous one. */
+  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * How long a page waits for data from a large cluster. The limit leaves enough time to build the
+   * page within one second.
+   */
+  private static final Duration SOON = Duration.ofMillis(400);
+
+  /**
+   * If the cluster has more guests than this, PIVM only rereads the guests that seem to have
+   * changed, because reading all of them takes seconds.
+   */
+  static final int MANY = 1000;
+
+  private static final int MOST = 300;
+
+  /**
+   * Each plan holds a whole observation of the cluster, and clients can request any number of
+   * different plans.
+   */
+  private static final int MOST_PLANS = 20;
+
+  /** As with {@code pivm apply}, networks are only changed when explicitly requested. */
+  public static final Request.Reconcile ALL = Request.Reconcile.usual();
+
+  private final ManagerFactory managers;
+  private final TimeSource time;
+  private final ChangeCounter changes;
+  private final ClusterProbe pulse;
+  private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
+
+  /** The manifests used for the last plan. They are only reread if they have changed. */
+  private volatile @Nullable DeclaredResources declared;
+
+  /** The guests affected by recent runs, each with the time at which its run ended. */
+  private final Map<Integer, Instant> touched = new ConcurrentHashMap<>();
+
+  /**
+   * An observation of the cluster with its plan.
+   *
+   * @param commit the commit whose manifests were used; empty if the cluster follows no repository
+   * @param place the cluster's address
+   * @param next the changes to be made next
+   * @param fullObservation the last observation that read every guest; later observations only read
+   *     what has changed since then
+   */
+  public record View(
+      PreparedPlan prepared,
+      PlanReport report,
+      Store store,
+      DateText dates,
+      String commit,
+      String place,
+      NextChanges next,
+      FullObservation fullObservation,
+      HealthLimits limits,
+      boolean growsFileSystems) {
+    public PlanningResult planned() {
+      return prepared.planned();
+    }
+  }
+
+  /** Reads some data from the cluster. */
+  public interface Reading<T> {
+    T read(ClusterManager manager) throws InterruptedException;
+  }
+
+  public ClusterCache(ManagerFactory managers, TimeSource time, ChangeCounter changes) {
+    this.managers = managers;
+    this.time = time;
+    this.changes = changes;
+    this.pulse = new ClusterProbe(managers, time, this::outdate);
+  }
+
+  /**
+   * Compares all declarations with the cluster. In a large cluster this takes seconds, so the
+   * comparison runs less often: it takes up at most 5% of the time during which pages are open.
+   */
+  public View view() {
+    pulse.feel();
+    CachedReading<View> cached = all();
+    View seen = cached.value();
+    if (seen == null) {
+      return cached.soon(REFRESH_TIMEOUT, this::readAll);
+    }
+    if (isCurrent(cached, seen, rest(seen))) {
+      return seen;
+    }
+    if (pulse.away() != null || isCurrent(cached, seen, USABLE)) {
+      cached.renew(this::readAll);
+      return seen;
+    }
+    // For a large cluster, the page waits only briefly and then shows the last result with its age.
+    boolean slow =
+        seen.planned().inventory().guests().size() >= MANY
+            || seen.fullObservation().took().compareTo(REFRESH_TIMEOUT) > 0;
+    Duration most = earlier(cached, seen) != null ? SOON : Duration.ZERO;
+    return cached.soon(slow ? most : REFRESH_TIMEOUT, this::readAll);
+  }
+
+  private static Duration rest(View seen) {
+    return seen.fullObservation().rest(FRESH_VIEW, USABLE);
+  }
+
+  /** True if all guests were read within the given time and PIVM knows of no changes since then. */
+  private boolean isCurrent(CachedReading<View> cached, View seen, Duration fresh) {
+    return cached.isFresh(fresh)
+        && isWithin(seen, fresh)
+        && seen.commit().equals(commit(seen.store()));
+  }
+
+  private boolean isWithin(View seen, Duration fresh) {
+    return time.now()
+        .isBefore(seen.fullObservation().began().plus(seen.fullObservation().took()).plus(fresh));
+  }
+
+  /** True if the cluster is known to be unreachable. */
+  public boolean isAway() {
+    pulse.feel();
+    return pulse.away() != null;
+  }
+
+  /** Returns when the data in {@link #view} was read, or null if the data is up to date. */
+  public @Nullable PastMoment asOf() {
+    CachedReading<View> cached = all();
+    View seen = cached.value();
+    ClusterProbe.ClusterOutage outage = pulse.away();
+    if (seen == null) {
+      return null;
+    }
+    if (outage == null && isCurrent(cached, seen, USABLE)) {
+      return null;
+    }
+    Instant at = seen.dates().now();
+    return outage == null
+        ? new PastMoment(at, null, "")
+        : new PastMoment(at, outage.since(), outage.why());
+  }
+
+  /** Returns an observation that may be some minutes old, for clients that poll. */
+  public View calmly() {
+    return all().now(SLOWLY, this::readAll);
+  }
+
+  public View plan(Request request) {
+    return request.equals(ALL) ? view() : keep(request, FRESH, () -> planned(request, null, null));
+  }
+
+  /**
+   * Returns the cached value if it is recent enough; otherwise reads it now.
+   *
+   * @param key identifies the reading
+   * @throws Unavailable if the cluster can't be reached
+   */
+  public <T> T get(Object key, Duration fresh, Reading<T> reading) {
+    pulse.feel();
+    ClusterProbe.ClusterOutage outage = pulse.away();
+    if (outage != null && !get(key).isFresh(fresh)) {
+      throw outage.unavailable();
+    }
+    return keep(key, fresh, () -> read(reading));
+  }
+
+  /** Reads now, without the cache. */
+  public <T> T read(Reading<T> reading) throws InterruptedException {
+    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+      return reading.read(manager);
+    }
+  }
+
+  /** Caches a value that can be read without a new observation of the cluster. */
+  public <T> T keep(Object key, Duration fresh, CachedReading.Source<T> source) {
+    if (readings.size() > MOST) {
+      readings.keySet().removeIf(one -> !one.equals(ALL));
+    }
+    if (readings.keySet().stream().filter(Request.class::isInstance).count() > MOST_PLANS) {
+      readings.keySet().removeIf(one -> one instanceof Request && !one.equals(ALL));
+    }
+    CachedReading<T> cached = get(key);
+    return cached.now(fresh, source);
+  }
+
+  /**
+   * Returns the current value; null if there is none yet. An outdated value is refreshed in the
+   * background, after which open pages are updated.
+   */
+  public <T> @Nullable T getAndRefresh(Object key, Duration fresh, Reading<T> reading) {
+    CachedReading<T> cached = get(key);
+    if (!cached.isFresh(fresh)) {
+      var _ = cached.renew(() -> read(reading)).end().thenRun(changes::note);
+    }
+    return cached.value();
+  }
+
+  /** Like {@link #getAndRefresh}, but waits briefly if there is no value yet. */
+  public <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
+    T known = getAndRefresh(key, fresh, reading);
+    return known != null ? known : this.<T>get(key).awaited(AT_ONCE);
+  }
+
+  /** Returns a cached value that rarely changes; only the first caller has to wait. */
+  public <T> T lasting(Object key, Reading<T> reading) {
+    T known = getAndRefresh(key, SLOWLY, reading);
+    return known != null ? known : get(key, SLOWLY, reading);
+  }
+
+  @SuppressWarnings("unchecked") // each key always has the same type of reading
+  private <T> CachedReading<T> get(Object key) {
+    return (CachedReading<T>) readings.computeIfAbsent(key, _ -> new CachedReading<T>(time));
+  }
+
+  private CachedReading<View> all() {
+    return get(ALL);
+  }
+
+  /** Reads and plans all declarations, and updates open pages if the result has changed. */
+  private View readAll() throws InterruptedException {
+    CachedReading<View> cached = all();
+    View before = cached.value();
+    boolean old = !cached.isFresh(USABLE);
+    View view = planned(ALL, before, before == null ? null : earlier(cached, before));
+    if (before != null
+        && (old
+            || !before.report().id().equals(view.report().id())
+            || !before.next().declines().equals(view.next().declines()))) {
+      changes.note();
+    }
+    return view;
+  }
+
+  /**
+   * Returns the last observation if it can be updated incrementally, or null if all guests must be
+   * read again.
+   */
+  private @Nullable EarlierObservation earlier(CachedReading<View> cached, View before) {
+    Inventory inventory = before.planned().inventory();
+    boolean changed = !isCurrent(cached, before, USABLE);
+    if (inventory.guests().size() < MANY || !isWithin(before, changed ? USABLE : rest(before))) {
+      return null;
+    }
+    Instant began = before.dates().now();
+    // Guests that differed from git are read again, because they may have just been reset.
+    SortedSet<Integer> guests = NextChanges.guests(before.planned().request().plan());
+    touched.forEach((vmid, at) -> {
+      if (!at.isBefore(began)) {
+        guests.add(vmid);
+      }
+    });
+    return new EarlierObservation(inventory, Duration.between(began, time.now()), guests);
+  }
+
+  private View planned(Request request, @Nullable View before, @Nullable EarlierObservation earlier)
+      throws InterruptedException {
+    Instant now = time.now();
+    // The request is reviewed on behalf of the user, just as it will be when it is applied.
+    Actor actor = request.equals(ALL) ? new Actor.Timer("page") : new Actor.Human("page");
+    try (ClusterManager manager = managers.open(actor)) {
+      DeclaredResources known = declared;
+      if (known != null) {
+        manager.declared().startFrom(known);
+      }
+      Store store = manager.context().store();
+      String commit = commit(store);
+      PreparedPlan prepared = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
+      PlanningResult planned = prepared.planned();
+      declared = manager.declared();
+      if (request.equals(ALL)) {
+        findAuthors(manager, planned, now);
+      }
+      NextChanges next =
+          request.equals(ALL)
+              ? NextChanges.of(planned, manager)
+              : new NextChanges(
+                  planned, NextChanges.report(planned), new TreeSet<>(), List.of(), null);
+      var dates = new DateText(ZoneId.systemDefault(), now, false);
+      return new View(
+          prepared,
+          NextChanges.report(planned),
+          store,
+          dates,
+          commit,
+          manager.connection().place(),
+          next,
+          earlier == null || before == null
+              ? new FullObservation(now, Duration.between(now, time.now()))
+              : before.fullObservation(),
+          manager.workspace().settings().healthLimits(),
+          manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS));
+    }
+  }
+
+  /** Looks up who made new manual changes, so that pages name the same users as the commands. */
+  private static void findAuthors(ClusterManager manager, PlanningResult planned, Instant now)
+      throws InterruptedException {
+    try {
+      var log = new DriftLog(manager.context().store());
+      log.seen(planned.plan(), planned.inventory(), now);
+      if (log.hasUnasked()) {
+        manager.authors(planned.inventory());
+      }
+    } catch (UncheckedIOException unwritable) {
+      // Without a store, nobody is named.
+    }
+  }
+
+  private static String commit(Store store) {
+    return Objects.requireNonNullElse(AgentState.of(store).applied(), "");
+  }
+
+  /**
+   * Returns the last observation regardless of its age, or null if there is none yet. The
+   * observation is refreshed in the background.
+   */
+  public @Nullable View last() {
+    pulse.feel();
+    CachedReading<View> cached = all();
+    if (!cached.isFresh(FRESH_VIEW)) {
+      cached.renew(this::readAll);
+    }
+    return cached.value();
+  }
+
+  /** Refreshes the observation if it is old, so that open pages show manual changes. */
+  public void keepUp() {
+    pulse.feel();
+    CachedReading<View> cached = all();
+    View seen = cached.value();
+    if (seen != null && !isCurrent(cached, seen, USABLE)) {
+      cached.renew(this::readAll);
+    }
+  }
+
+  /** Starts the first observation. Callers block until it has finished. */
+  public void begin() {
+    all().renew(this::readAll);
+  }
+
+  /** Discards one reading. */
+  public void drop(Object key) {
+    readings.remove(key);
+  }
+
+  /** Discards all readings after a run. */
+  public void forget(Collection<Integer> guests) {
+    Instant now = time.now();
+    touched.values().removeIf(at -> at.isBefore(now.minus(SLOWLY)));
+    guests.forEach(vmid -> touched.put(vmid, now));
+    forget();
+  }
+
+  /** Discards all readings after a change. */
+  public void forget() {
+    CachedReading<View> old = all();
+    readings.clear();
+    readings.put(ALL, old.outdated());
+    changes.note();
+  }
+
+  /** Marks the data as outdated, because the cluster or one of its nodes went down or came back. */
+  private void outdate() {
+    readings.computeIfPresent(ALL, (_, old) -> old.outdated());
+    changes.note();
+  }
+}

@@ -1,0 +1,78 @@
+package pivm.server.manager.cache;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import pivm.server.manager.GuestOverview;
+import pivm.server.manager.run.RunTracker;
+import pivm.server.service.PastMoment;
+
+/** The guests, commits and past runs of a cluster, prepared once for all pages. */
+public final class ClusterIndex {
+  /** The maximum time between the end of a run and the agent recording its commit as applied. */
+  private static final Duration RECORDING = Duration.ofSeconds(30);
+
+  private final ClusterCache cache;
+  private final RunTracker tracker;
+  private final Map<Integer, String> names = new ConcurrentHashMap<>();
+  private final BackgroundReadings side;
+  private final CommitIndex commits;
+  private volatile @Nullable GuestOverview guests;
+  private volatile RunIndex runs = RunIndex.NONE;
+
+  public ClusterIndex(ClusterCache cache, BackgroundReadings side, RunTracker tracker) {
+    this.cache = cache;
+    this.tracker = tracker;
+    this.side = side;
+    this.commits = new CommitIndex(side);
+  }
+
+  public BackgroundReadings side() {
+    return side;
+  }
+
+  public GuestOverview guests() {
+    GuestOverview known = compared();
+    return isAhead(known.view()) ? known.changing(tracker.started(), tracker.isRunning()) : known;
+  }
+
+  /**
+   * True if the last run applies a newer commit than the one that the guests were compared with.
+   * The run's changes would then look like manual changes.
+   */
+  private boolean isAhead(ClusterCache.View view) {
+    String commit = tracker.isRecent(RECORDING) ? tracker.commit(view.store()) : "";
+    return !view.commit().startsWith(commit) && !commits.descends(view.commit(), commit);
+  }
+
+  private GuestOverview compared() {
+    ClusterCache.View view = cache.view();
+    GuestOverview known = guests;
+    if (known == null || !known.view().dates().equals(view.dates())) {
+      known = GuestOverview.of(view, known);
+      known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
+      guests = known;
+    }
+    PastMoment past = cache.asOf();
+    return past == null || past.away() == null ? known : known.unseen(past.away());
+  }
+
+  public CommitIndex commits() {
+    return commits;
+  }
+
+  public RunIndex runs() {
+    ClusterCache.View view = cache.view();
+    RunIndex known = runs;
+    RunIndex now = cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
+    runs = now;
+    return now;
+  }
+
+  /** Also finds the names of guests that have been destroyed. */
+  public String name(int vmid) {
+    compared();
+    return names.getOrDefault(vmid, "guest " + vmid);
+  }
+}

@@ -1,0 +1,170 @@
+package pivm.server.manager.cache;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.progress.CompletedWork;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.PastChanges;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.Store;
+import pivm.server.manager.run.PastRuns;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunLine.Result;
+
+/** Past runs, the newest first. */
+public record RunIndex(List<Entry> entries) {
+  private static final int MOST = 300;
+  public static final RunIndex NONE = new RunIndex(List.of());
+
+  /**
+   * A run.
+   *
+   * @param objects the objects that it worked on
+   * @param tasks the Proxmox tasks that it started
+   * @param over true if its record is complete
+   */
+  private record Entry(RunLine run, Set<Address> objects, Set<String> tasks, boolean over) {}
+
+  /**
+   * @param before the previous index, so that finished runs aren't read again
+   */
+  static RunIndex of(Store store, RunIndex before) {
+    Map<String, Entry> known = new HashMap<>();
+    before.entries().stream().filter(Entry::over).forEach(one -> known.put(one.run().id(), one));
+    var history = new History(store);
+    List<Entry> past = new ArrayList<>();
+    for (String name : history.names()) {
+      Entry one = known.get(name);
+      Entry read = one == null ? entry(history.named(name), 0) : one;
+      if (read != null) {
+        past.add(read);
+      }
+      if (past.size() == MOST) {
+        break;
+      }
+    }
+    return new RunIndex(List.copyOf(past));
+  }
+
+  /** Returns the changes of one guest. */
+  public static RunIndex forGuest(Store store, int vmid, int most) {
+    List<Entry> past = new ArrayList<>();
+    for (Run run : new History(store).runsAffecting(vmid)) {
+      Entry read = entry(run, vmid);
+      if (read != null) {
+        past.add(read);
+      }
+      if (past.size() == most) {
+        break;
+      }
+    }
+    return new RunIndex(List.copyOf(past));
+  }
+
+  /** Returns null if the record is damaged, or the run didn't change that guest. */
+  private static @Nullable Entry entry(Run run, int vmid) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null) {
+      return null;
+    }
+    List<ChangeSummary> changes =
+        run.changes().stream().filter(one -> vmid == 0 || one.vmid() == vmid).toList();
+    if (vmid != 0 && changes.isEmpty()) {
+      return null;
+    }
+    var vmids = new HashSet<Integer>();
+    changes.forEach(one -> vmids.add(one.vmid()));
+    var tasks = new HashSet<String>();
+    run.steps().forEach(step -> tasks.addAll(step.upids()));
+    return new Entry(
+        run(run, start, changes, vmids),
+        vmid == 0 ? PastRuns.objects(run) : Set.of(Address.guest(vmid)),
+        tasks,
+        run.ended() != null);
+  }
+
+  /** True if PIVM started this Proxmox task. */
+  public boolean startedTask(String task) {
+    return !task.isEmpty() && entries.stream().anyMatch(one -> one.tasks().contains(task));
+  }
+
+  private static RunLine run(
+      Run run, JournalRecord.RunStarted start, List<ChangeSummary> changes, Set<Integer> vmids) {
+    return new RunLine(
+        run.id(),
+        start.at(),
+        Actor.parse(start.actor()).people(),
+        CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : result(run, vmids),
+        summary(run, changes),
+        (int) vmids.stream().filter(vmid -> vmid != 0).count());
+  }
+
+  /**
+   * Summarizes a run. If the run hasn't ended, the summary lists all changes that aren't skipped.
+   */
+  public static String summary(Run run, List<ChangeSummary> changes) {
+    if (run.ended() != null) {
+      return CompletedWork.of(run, changes);
+    }
+    Set<Integer> leftOut =
+        run.steps().stream()
+            .filter(step -> step.vmid() != 0 && step.intents().isEmpty() && step.outcome() != null)
+            .map(Run.StepRecord::vmid)
+            .collect(Collectors.toSet());
+    return PastChanges.of(changes.stream().filter(one -> !leftOut.contains(one.vmid())).toList());
+  }
+
+  /**
+   * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests
+   * were skipped.
+   */
+  private static Result result(Run run, Set<Integer> vmids) {
+    Result all = result(run.ended());
+    List<Run.StepRecord> open =
+        run.steps().stream()
+            .filter(step ->
+                step.outcome() == null || !step.outcome().result().equals(StepStatus.DONE.word()))
+            .toList();
+    boolean others =
+        !open.isEmpty()
+            && open.stream().allMatch(step -> step.vmid() != 0 && !vmids.contains(step.vmid()));
+    Set<Integer> worked =
+        run.steps().stream().map(Run.StepRecord::vmid).collect(Collectors.toSet());
+    return all == Result.PARTLY && others && worked.containsAll(vmids) ? Result.DONE : all;
+  }
+
+  /** Returns the recorded result of a run. */
+  public static Result result(JournalRecord.@Nullable RunEnded end) {
+    String word = end == null ? "" : end.result();
+    return Stream.of(Result.values())
+        .filter(one -> one.name().equalsIgnoreCase(word))
+        .findFirst()
+        .orElse(Result.NOT_ENDED);
+  }
+
+  /** Returns the runs in which the user may see every affected object. */
+  public List<RunLine> seenBy(AccessRights rights) {
+    return entries.stream()
+        .filter(entry -> entry.objects().stream().allMatch(new Visibility(rights)::sees))
+        .map(Entry::run)
+        .toList();
+  }
+
+  public @Nullable RunLine last(AccessRights rights) {
+    return seenBy(rights).stream().findFirst().orElse(null);
+  }
+}

@@ -1,0 +1,127 @@
+package pivm.server.manager.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.Rails;
+import pivm.engine.report.plan.PlanReport;
+import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.CommitWork;
+
+/**
+ * Selects the differences to apply next. If the cluster follows git, these are the changes
+ * requested by the current commit. Manual changes are kept until someone decides what to do with
+ * them.
+ *
+ * @param manual guests that were changed manually, by VMID
+ * @param declines declined questions
+ * @param request the request that applies what is left of the commit; null if nothing is
+ */
+public record NextChanges(
+    PlanningResult planned,
+    PlanReport report,
+    SortedSet<Integer> manual,
+    List<Answer> declines,
+    Request.@Nullable Reconcile request) {
+
+  public NextChanges {
+    manual = Collections.unmodifiableSortedSet(new TreeSet<>(manual));
+    declines = List.copyOf(declines);
+  }
+
+  public static NextChanges of(PlanningResult all, ClusterManager manager)
+      throws InterruptedException {
+    List<Answer> declines = manager.answers().declines();
+    if (AgentState.of(manager.context().store()).applied() == null) {
+      return new NextChanges(all, report(all), new TreeSet<>(), declines, null);
+    }
+    Plan whole = all.request().plan();
+    SortedSet<Integer> manual = guests(whole);
+    PlanningResult still = all.without(whole.steps().stream().map(Step::id).toList(), manual);
+    PreparedPlan open = CommitWork.open(manager);
+    if (open == null) {
+      return new NextChanges(still, report(still), manual, declines, null);
+    }
+    Plan asked = open.planned().request().plan();
+    manual.removeAll(guests(asked));
+    ReviewRequest both = open.planned().request().withPlan(joined(asked, still.request().plan()));
+    PlanningResult planned = open.planned().withReview(both, Rails.review(both));
+    return new NextChanges(
+        planned, report(planned), manual, declines, (Request.Reconcile) open.request());
+  }
+
+  /** Adds what is known about the rest of the cluster to the plan of a commit. */
+  private static Plan joined(Plan asked, Plan still) {
+    List<Change> changes = new ArrayList<>(asked.changes());
+    changes.removeIf(change -> change.action() == ChangeAction.REPORT);
+    Set<String> known = changes.stream().map(Change::subject).collect(Collectors.toSet());
+    still.changes().stream().filter(one -> !known.contains(one.subject())).forEach(changes::add);
+    return new Plan(
+        asked.id(),
+        changes,
+        asked.steps(),
+        Stream.concat(asked.obstacles().stream(), still.obstacles().stream()).distinct().toList(),
+        still.foreign(),
+        still.unknown(),
+        still.coverage(),
+        asked.basis());
+  }
+
+  /** Returns the answer that declined a guest's change; null if there is none. */
+  public @Nullable Answer decline(int vmid) {
+    return planned.reviewed().declined().stream()
+        .filter(one -> UserPlan.vmid(one.question()) == vmid)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** True if the applied commit has changes left for a guest. */
+  public boolean isRequested(int vmid) {
+    return request != null
+        && request.guests().contains(vmid)
+        && planned.plan().changes().stream()
+            .noneMatch(
+                one -> Objects.equals(one.vmid(), vmid) && one.action() == ChangeAction.PENDING)
+        && !manual.contains(vmid);
+  }
+
+  public static PlanReport report(PlanningResult planned) {
+    return PlanReport.of(
+        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
+  }
+
+  /** Returns the guests with differences that need a decision. */
+  public static SortedSet<Integer> guests(Plan plan) {
+    var guests = new TreeSet<Integer>();
+    plan.steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
+    for (Change change : plan.changes()) {
+      if (change.vmid() != null && change.action() == ChangeAction.GONE) {
+        guests.add(change.vmid());
+      }
+    }
+    for (Obstacle obstacle : plan.obstacles()) {
+      if (obstacle.vmid() != null) {
+        guests.add(obstacle.vmid());
+      }
+    }
+    return guests;
+  }
+}

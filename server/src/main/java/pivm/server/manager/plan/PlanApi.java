@@ -1,0 +1,360 @@
+package pivm.server.manager.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanApprovals;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.PermissionCheck;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.Verdict;
+import pivm.proxmox.TimeSource;
+import pivm.server.manager.ManagerFactory;
+import pivm.server.manager.UserLookup;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.CommitIndex;
+import pivm.server.manager.run.PastRuns;
+import pivm.server.manager.run.RunStarter;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService;
+import pivm.server.service.PlanService.Submission;
+import pivm.server.service.PlanView;
+import pivm.server.service.PlanView.Part;
+import pivm.server.service.RequestResult;
+
+/** Shows plans, and runs them once users have answered their questions. */
+public final class PlanApi implements PlanService {
+  private static final String CHANGED =
+      "The plan has changed since it was shown. Nothing was done; review it again.";
+
+  private final ManagerFactory managers;
+  private final UserLookup visitors;
+  private final ClusterCache cache;
+  private final CommitIndex commits;
+  private final RunStarter starter;
+  private final TimeSource time;
+
+  public PlanApi(
+      ManagerFactory managers,
+      UserLookup visitors,
+      ClusterCache cache,
+      CommitIndex commits,
+      RunStarter starter,
+      TimeSource time) {
+    this.managers = managers;
+    this.visitors = visitors;
+    this.cache = cache;
+    this.commits = commits;
+    this.starter = starter;
+    this.time = time;
+  }
+
+  /** Returns the unanswered questions in the full plan, omitting any that the user may not see. */
+  public static List<Question> questions(ClusterCache.View view, AccessRights rights) {
+    return UserPlan.questions(view.next(), view.next().planned()).stream()
+        .filter(new Visibility(rights)::sees)
+        .toList();
+  }
+
+  /** Counts the changes that the questions cover. Each guest counts once, as on the map. */
+  public static int changes(List<Question> questions) {
+    return (int)
+        questions.stream()
+            .map(one -> UserPlan.vmid(one) == 0 ? one.key() : "" + UserPlan.vmid(one))
+            .distinct()
+            .count();
+  }
+
+  /** Returns the questions that the user may answer. */
+  public static List<Question> answerable(ClusterCache.View view, AccessRights rights) {
+    List<Question> seen = questions(view, rights);
+    if (rights.everything() || seen.isEmpty()) {
+      return seen;
+    }
+    PlanningResult planned = view.next().planned();
+    var permissionCheck = PermissionCheck.of(planned.request(), rights);
+    return seen.stream()
+        .filter(
+            one -> permissionCheck.against(PermissionCheck.steps(planned.plan(), one)).isEmpty())
+        .toList();
+  }
+
+  @Override
+  public PlanView plan(LoggedInUser visitor, PageRequest request) {
+    AccessRights rights = visitors.rights(visitor);
+    check(request, rights);
+    ClusterCache.View view = cache.plan(PageRequests.request(request));
+    if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
+      PageRequests.until(request.detail(), time.now());
+    }
+    return new PlanViews(request, view, new UserPlan(request, view, rights), rights).view(commits);
+  }
+
+  @Override
+  public RequestResult apply(
+      LoggedInUser visitor,
+      PageRequest request,
+      String plan,
+      List<Submission> answers,
+      boolean rest) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    check(request, rights);
+    ClusterCache.View view = cache.plan(PageRequests.request(request));
+    var userPlan = new UserPlan(request, view, rights);
+    // If the request is about a single object, the user only selects questions; all other changes
+    // are always included.
+    boolean all = rest || !request.isAll();
+    PlanSelection choice = userPlan.choice(answers, all).orElse(null);
+    String wrong = wrong(userPlan, choice, plan, answers, all);
+    if (choice != null && wrong.isEmpty()) {
+      wrong = refusalReason(userPlan, choice);
+    }
+    if (choice == null || !wrong.isEmpty()) {
+      return new RequestResult(false, wrong);
+    }
+    PlanningResult chosen = userPlan.planned().without(choice.leftOut(userPlan.planned()));
+    return starter.start(
+        new RunStarter.RunOrder(
+            visitor,
+            request(request, choice, view.next()),
+            choice,
+            hold(visitor, request, view),
+            again -> against(visitor, again)),
+        NextChanges.report(chosen),
+        view.dates());
+  }
+
+  private void check(PageRequest request, AccessRights rights) {
+    PageRequests.check(request, rights);
+    if (request.action() == Action.UNDO) {
+      PastRuns.checkUndo(cache.view().store(), request.object(), rights);
+    }
+  }
+
+  /** Restricts an "apply all" request to the selected guests. */
+  private static Request request(PageRequest request, PlanSelection choice, NextChanges next) {
+    Request.Reconcile commit = next.request();
+    if (commit != null) {
+      return commit;
+    }
+    if (!request.isAll() || !choice.steps().isEmpty()) {
+      return PageRequests.request(request);
+    }
+    return new Request.Reconcile(
+        new TreeSet<>(ResourceKinds.applied()), new TreeSet<>(choice.done().keySet()));
+  }
+
+  @Override
+  public RequestResult approve(
+      LoggedInUser visitor, PageRequest request, String plan, List<Submission> given) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    check(request, rights);
+    // All approved changes, including restarts, are made during the maintenance window.
+    List<Submission> answers =
+        given.stream()
+            .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
+            .toList();
+    var userPlan = new UserPlan(request, cache.plan(PageRequests.request(request)), rights);
+    PlanSelection choice = userPlan.choice(answers, false).orElse(null);
+    String wrong = wrong(userPlan, choice, plan, answers, false);
+    if (choice != null && wrong.isEmpty()) {
+      // While the maintenance window is closed, no step counts as runnable, so the permissions are
+      // checked for all steps instead.
+      PlanningResult chosen = answered(userPlan, choice);
+      wrong = against(userPlan.permissionCheck(chosen), chosen.plan().steps());
+    }
+    if (!wrong.isEmpty()) {
+      return new RequestResult(false, wrong);
+    }
+    var person = new Actor.Human(visitor.user());
+    List<Question> approved = new ArrayList<>();
+    List<Answer> approvals = new ArrayList<>();
+    for (Submission submission : answers) {
+      for (Question one : userPlan.asked().getOrDefault(submission.question(), List.of())) {
+        approved.add(one);
+        approvals.add(
+            Answer.typed(one, Answer.When.WINDOW, submission.typed())
+                .withBackup(submission.backup()));
+      }
+    }
+    return keep(person, all -> all.approve(approved, approvals, time.now()), "Approved.");
+  }
+
+  @Override
+  public RequestResult decline(LoggedInUser visitor, List<String> questions) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    var userPlan = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var person = new Actor.Human(visitor.user());
+    List<Question> declined = new ArrayList<>();
+    for (Part part : userPlan.parts()) {
+      for (PlanView.Row row : part.rows()) {
+        PlanView.Question asked = row.question();
+        if (asked != null && (questions.isEmpty() || questions.contains(asked.id()))) {
+          if (!asked.why().isEmpty() && !questions.isEmpty()) {
+            return new RequestResult(false, asked.why() + " Nothing was declined.");
+          }
+          if (asked.why().isEmpty()) {
+            declined.addAll(userPlan.asked().getOrDefault(asked.id(), List.of()));
+          }
+        }
+      }
+    }
+    return declined.isEmpty()
+        ? new RequestResult(false, CHANGED)
+        : keep(person, approvals -> approvals.decline(declined), "Declined.");
+  }
+
+  @Override
+  public RequestResult withdraw(LoggedInUser visitor, String question) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    var userPlan = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var person = new Actor.Human(visitor.user());
+    List<Question> answered = new ArrayList<>();
+    userPlan.planned().request().approvals().stream()
+        .filter(Answer::isApproval)
+        .forEach(one -> answered.add(one.question()));
+    cache.view().next().declines().forEach(one -> answered.add(one.question()));
+    answered.removeIf(one -> !one.key().equals(question) || !new Visibility(rights).sees(one));
+    if (answered.isEmpty()) {
+      return new RequestResult(
+          false, "This change no longer has an approval or refusal to withdraw.");
+    }
+    String against =
+        userPlan
+            .permissionCheck()
+            .against(PermissionCheck.steps(userPlan.planned().plan(), answered.getFirst()));
+    return against.isEmpty()
+        ? keep(person, approvals -> approvals.withdraw(answered), "Withdrawn.")
+        : new RequestResult(false, against + " Nothing was withdrawn.");
+  }
+
+  private RequestResult keep(Actor person, Consumer<PlanApprovals> action, String done) {
+    try (ClusterManager manager = managers.open(person)) {
+      action.accept(manager.approvals());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", interrupted);
+    }
+    cache.forget();
+    return new RequestResult(true, done);
+  }
+
+  /** Returns the reason for rejecting the answers, or an empty string if they are valid. */
+  private static String wrong(
+      UserPlan userPlan,
+      @Nullable PlanSelection choice,
+      String plan,
+      List<Submission> answers,
+      boolean rest) {
+    if (choice == null || (rest && !userPlan.report().id().equals(plan))) {
+      return CHANGED;
+    }
+    for (Submission submission : answers) {
+      for (Question asked : userPlan.asked().getOrDefault(submission.question(), List.of())) {
+        if (!isGiven(submission, asked)) {
+          return "What you typed doesn't match the name " + asked.name() + ". Nothing was done.";
+        }
+      }
+    }
+    if (choice.isEmpty()) {
+      List<Step> seen = userPlan.planned().plan().steps();
+      if (rest && seen.isEmpty()) {
+        return "You no longer have permission to see or change these guests. Nothing was done.";
+      }
+      String against = rest ? against(userPlan.permissionCheck(), seen) : "";
+      return against.isEmpty()
+          ? "You didn't select any changes to approve. Nothing was done."
+          : against;
+    }
+    return "";
+  }
+
+  /**
+   * True if the submitted form gives the approval that the question asks for. If a guest would lose
+   * data, the user must have typed its name.
+   */
+  private static boolean isGiven(Submission submission, Question asked) {
+    return !asked.takesName() || asked.isApprovedBy(submission.typed());
+  }
+
+  /** Returns the selected part of a plan, with the user's answers applied. */
+  private static PlanningResult answered(UserPlan userPlan, PlanSelection choice) {
+    PlanningResult chosen = userPlan.planned().without(choice.leftOut(userPlan.planned()));
+    return chosen.answering(choice.given(chosen));
+  }
+
+  /**
+   * Explains why none of the selected changes can be made now. Returns an empty string if at least
+   * one can be made.
+   */
+  private static String refusalReason(UserPlan userPlan, PlanSelection choice) {
+    PlanningResult answered = answered(userPlan, choice);
+    List<Step> steps = answered.reviewed().runnable();
+    return steps.isEmpty()
+        ? userPlan.filter().text(obstacle(answered)) + " Nothing was done."
+        : against(userPlan.permissionCheck(answered), steps);
+  }
+
+  private static String obstacle(PlanningResult planned) {
+    return planned.reviewed().verdicts().stream()
+        .filter(Verdict::isBlocked)
+        .map(one -> "It is blocked: " + one.message() + ".")
+        .findFirst()
+        .orElse("Nothing was approved.");
+  }
+
+  /**
+   * Checks the user's permissions for all steps. This includes backups, which require their own
+   * privileges.
+   */
+  private static String against(PermissionCheck permissionCheck, List<Step> steps) {
+    String against = permissionCheck.against(steps.stream().map(Step::id).toList());
+    return against.isEmpty() ? "" : against + " Nothing was done.";
+  }
+
+  /** Checks the permissions again, since some may have been revoked in the meantime. */
+  private String against(LoggedInUser visitor, PlanningResult answered) {
+    try {
+      return PermissionCheck.of(answered.request(), visitors.rightsNow(visitor))
+          .against(answered.reviewed().runnable().stream().map(Step::id).toList());
+    } catch (AccessRefused ended) {
+      return ended.sentence();
+    }
+  }
+
+  private @Nullable Hold hold(LoggedInUser visitor, PageRequest request, ClusterCache.View view) {
+    int vmid = PageRequests.vmid(request);
+    DesiredGuest entry = view.planned().desired().guest(vmid);
+    if (entry == null || !PageRequests.against(request, entry)) {
+      return null;
+    }
+    String done =
+        switch (request.action()) {
+          case START -> "started by ";
+          case POWER_OFF -> "powered off by ";
+          default -> "shut down by ";
+        };
+    return new Hold(
+        vmid,
+        time.now(),
+        Hold.Cause.SWITCHED,
+        done + visitor.user(),
+        Hold.entry(entry),
+        PageRequests.until(request.detail(), time.now()));
+  }
+}

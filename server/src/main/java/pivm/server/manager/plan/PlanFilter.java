@@ -1,0 +1,248 @@
+package pivm.server.manager.plan;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.Rails;
+import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.server.service.AccessRefused;
+
+/**
+ * Applies a user's {@link Visibility} to plans and errors. Whatever is about a hidden object is
+ * left out. A message about a visible object may still mention a hidden guest, such as one that
+ * needs it, so those mentions are replaced.
+ */
+public final class PlanFilter {
+  private static final String OTHER = "another guest";
+
+  private static final String HIDDEN_ERROR =
+      "The manifests have an error. Only users who may see the whole cluster can see the details.";
+
+  /**
+   * Matches {@code lxc 104 db-01}, {@code /vms/104}, {@code 104/create}, {@code vm-104-disk-0}, a
+   * number that isn't a quantity, and words that may be names.
+   */
+  private static final Pattern WORD =
+      Pattern.compile(
+          "(?:vm|lxc|guest|VMID|VM|CT) (?<vmid>\\d{3,9})(?: (?<name>[\\p{L}\\d][\\p{L}\\d._-]*))?"
+              + "|(?:vm|ct|subvol|base|basevol|vzdump-lxc|vzdump-qemu)[-:](?<volume>\\d{3,9})\\b[\\w-]*"
+              + "|(?<!→ |[=.:])(?:/vms/)?(?<number>\\d{3,9})(?:/[a-z-]+)?"
+              + "(?![\\p{L}\\d_-]|\\.\\d| (?:→|%|[KMGT]iB|s\\b))"
+              + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
+
+  /** How many guests are hidden is hidden too. */
+  private static final Pattern SEVERAL = Pattern.compile(OTHER + "(?:(?:,| and) " + OTHER + ")+");
+
+  private final Visibility visibility;
+  private final Set<Integer> hidden = new HashSet<>();
+  private final Set<String> names = new HashSet<>();
+  private final Map<String, Address> steps = new HashMap<>();
+
+  public PlanFilter(PlanningResult plan, AccessRights rights) {
+    this.visibility = new Visibility(rights);
+    if (!rights.everything()) {
+      Set<String> known = new HashSet<>();
+      plan.inventory().guests().values().forEach(guest -> note(guest.vmid(), guest.name(), known));
+      for (DesiredGuest entry : plan.desired().guests()) {
+        note(entry.vmid(), Objects.requireNonNullElse(entry.hostname(), ""), known);
+      }
+      names.removeAll(known);
+      names.remove("");
+      plan.plan().steps().forEach(step -> steps.put(step.id(), step.operation().address()));
+    }
+  }
+
+  private void note(int vmid, String name, Set<String> known) {
+    if (sees(vmid)) {
+      known.add(name);
+    } else {
+      hidden.add(vmid);
+      names.add(name);
+    }
+  }
+
+  /** True if nothing is hidden from the user. */
+  public boolean seesAll() {
+    return visibility.seesEverything()
+        && hidden.isEmpty()
+        && steps.values().stream().allMatch(visibility::sees);
+  }
+
+  public boolean sees(int vmid) {
+    return visibility.seesGuest(vmid);
+  }
+
+  /** Returns the plan without the objects that are hidden from the user. */
+  public PlanningResult of(PlanningResult unfiltered) {
+    if (visibility.rights().everything()) {
+      return unfiltered;
+    }
+    Plan plan = unfiltered.request().plan();
+    Plan visible = plan.only(visibility::sees);
+    if (visible.equals(plan)) {
+      return unfiltered;
+    }
+    ReviewRequest rest = unfiltered.request().withPlan(visible);
+    return unfiltered.withReview(rest, Rails.review(rest));
+  }
+
+  /**
+   * @param vmid the guest that the request names
+   * @throws AccessRefused if the plan reads a backup that Proxmox wouldn't list for the user
+   */
+  void checkBackups(Plan plan, int vmid) {
+    for (Step step : plan.steps()) {
+      boolean listed =
+          switch (step.operation()) {
+            case Operation.Create create when create.restores() && vmid != 0 ->
+                visibility.seesBackup(vmid, create.backup());
+            case RehearsalOperation.Rehearse rehearsal ->
+                rehearsal.members().stream()
+                    .allMatch(one -> visibility.seesBackup(one.vmid(), one.backup()));
+            default -> true;
+          };
+      if (!listed) {
+        throw new AccessRefused(
+            false,
+            "You don't have permission to read the backups: this requires Datastore.AllocateSpace on their storage.");
+      }
+    }
+  }
+
+  /** Filters the groups of a whole plan, including all of their text. */
+  public List<PlanGroup> of(List<PlanGroup> groups) {
+    return masked(
+        groups.stream()
+            .map(group ->
+                new PlanGroup(group.category(), group.lines().stream().filter(this::sees).toList()))
+            .filter(group -> !group.lines().isEmpty())
+            .toList());
+  }
+
+  private boolean sees(PlanGroup.Line line) {
+    return !line.vmids().isEmpty()
+        ? line.vmids().stream().allMatch(this::sees)
+        : visibility.seesEverything()
+            || (!line.steps().isEmpty()
+                && line.steps().stream()
+                    .allMatch(step -> visibility.sees(steps.getOrDefault(step, Address.NONE))));
+  }
+
+  /** Filters the text in the groups of a plan that {@link #of(PlanningResult)} returned. */
+  public List<PlanGroup> masked(List<PlanGroup> groups) {
+    return groups.stream()
+        .map(group ->
+            new PlanGroup(
+                group.category(),
+                group.lines().stream()
+                    .map(line -> line.withNotes(texts(line.pageNotes())))
+                    .toList()))
+        .toList();
+  }
+
+  /** Returns the consequences for the guests that the user may see. */
+  public List<ConsequenceLine> consequences(PlanningResult planned) {
+    return ConsequenceLine.of(planned.reviewed().consequences(), this::sees).stream()
+        .map(line -> new ConsequenceLine(line.direction(), line.names(), text(line.text())))
+        .toList();
+  }
+
+  /** Returns the line with the note added, unless the note is empty. */
+  PlanGroup.Line noting(PlanGroup.Line line, String note) {
+    return note.isEmpty()
+        ? line
+        : line.withNotes(Stream.concat(line.notes().stream(), Stream.of(note)).toList());
+  }
+
+  /** Returns text that may be about anything, such as a commit's title; empty if it is hidden. */
+  public String unaddressed(String text) {
+    return visibility.seesEverything() ? text : "";
+  }
+
+  /**
+   * Returns what the user may read of an error. Errors in the manifests are only shown for the
+   * user's own entries.
+   *
+   * @param known the last plan; null if there is none, so that no name could be replaced
+   */
+  public static String error(
+      PivmException error, @Nullable PlanningResult known, AccessRights rights) {
+    var visibility = new Visibility(rights);
+    String all = String.join(" ", error.lines());
+    if (visibility.seesEverything()) {
+      return all;
+    }
+    if (known == null) {
+      return error.exit() == ExitCode.BAD_MANIFEST ? HIDDEN_ERROR : all;
+    }
+    var filter = new PlanFilter(known, rights);
+    if (error.exit() != ExitCode.BAD_MANIFEST) {
+      return filter.text(all);
+    }
+    List<String> lines = new ArrayList<>();
+    for (Finding one : error.findings()) {
+      if (visibility.sees(one.address())) {
+        lines.add(filter.text(Place.removeFrom(one.toString())));
+      }
+    }
+    if (lines.isEmpty() || lines.size() < error.findings().size()) {
+      lines.add(HIDDEN_ERROR);
+    }
+    return String.join(" ", lines);
+  }
+
+  public List<String> texts(List<String> sentences) {
+    return sentences.stream().map(this::text).toList();
+  }
+
+  /** Removes the guests that the user may not see from a message about a visible object. */
+  public String text(String sentence) {
+    return hidden.isEmpty()
+        ? sentence
+        : SEVERAL
+            .matcher(
+                WORD.matcher(sentence).replaceAll(found -> Matcher.quoteReplacement(word(found))))
+            .replaceAll("other guests");
+  }
+
+  private String word(MatchResult found) {
+    String vmid = found.group("vmid");
+    String name = found.group("name");
+    if (vmid != null) {
+      if (!hidden.contains(Integer.valueOf(vmid))) {
+        return found.group();
+      }
+      boolean own = name == null || names.contains(name.replaceFirst("[._-]+$", ""));
+      return own ? OTHER : OTHER + " " + name;
+    }
+    String number = found.group("volume") == null ? found.group("number") : found.group("volume");
+    boolean isHidden =
+        names.contains(found.group())
+            || (number != null && hidden.contains(Integer.valueOf(number)));
+    return isHidden ? OTHER : found.group();
+  }
+}

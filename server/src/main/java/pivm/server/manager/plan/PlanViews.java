@@ -1,0 +1,247 @@
+package pivm.server.manager.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.procedures.rehearsal.Trials;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.review.RailCheck;
+import pivm.engine.rails.review.RailChecks;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanReport.StepState;
+import pivm.server.manager.OtherNodes;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.CommitIndex;
+import pivm.server.manager.run.PastRuns;
+import pivm.server.service.PageRequest;
+import pivm.server.service.PlanView;
+import pivm.server.service.PlanView.Kind;
+
+/**
+ * Builds all the content of a plan's page, including its title and the results of the safety rails.
+ */
+public record PlanViews(
+    PageRequest request, ClusterCache.View seen, UserPlan userPlan, AccessRights rights) {
+  /** If there are more changes than this, the title only gives their number. */
+  private static final int MOST_NAMES = 3;
+
+  PlanView view(CommitIndex commits) {
+    boolean runs = runs();
+    boolean asks = userPlan.parts().stream().anyMatch(part -> part.kind() == Kind.ASKS);
+    boolean blocked = userPlan.report().summary().blocked() > 0;
+    return new PlanView(
+        request,
+        runs ? userPlan.report().id() : "",
+        title(runs),
+        request.isAll() && !seen.commit().isEmpty()
+            ? commits.line(seen.commit(), userPlan.filter())
+            : null,
+        userPlan.parts(),
+        request.isAll() ? requested(commits) : List.of(),
+        new OtherNodes(userPlan, rights).moves(!seen.commit().isEmpty()),
+        PendingRestarts.of(seen, rights),
+        userPlan.rooms(),
+        userPlan.filter().consequences(userPlan.planned()),
+        noteSections(),
+        rails(),
+        emptyReason(),
+        runs && !asks && !blocked,
+        request.isAll() ? ScheduledChanges.of(seen).opens() : "",
+        request.isAll()
+            && PageRequests.may(PageRequest.TRY_ALL, rights)
+            && !Trials.of(userPlan.planned().plan(), userPlan.planned().inventory(), Set.of())
+                .byGuest()
+                .isEmpty());
+  }
+
+  private List<PlanView.Requested> requested(CommitIndex commits) {
+    return commits.requesting(seen).entrySet().stream()
+        .filter(guest -> userPlan.filter().sees(guest.getKey()))
+        .map(guest ->
+            new PlanView.Requested(
+                guest.getKey(),
+                guest.getValue().stream()
+                    .map(one -> commits.line(one, userPlan.filter()))
+                    .toList()))
+        .toList();
+  }
+
+  /** Describes how an undo affects the manifests, and which changes it can't revert. */
+  private List<PlanView.NoteSection> noteSections() {
+    List<String> remains =
+        seen.prepared().remains().stream()
+            .map(one ->
+                userPlan
+                    .filter()
+                    .text(
+                        one.subject()
+                            + ": "
+                            + one.what()
+                            + "."
+                            + (one.way().isEmpty() ? "" : " " + one.way())))
+            .toList();
+    List<String> edits =
+        Stream.concat(
+                seen.prepared().edits().stream()
+                    .filter(edit -> userPlan.filter().sees(edit.vmid()))
+                    .map(edit -> name(edit.vmid()) + ": " + edit.words()),
+                seen.prepared().objectEdits().stream().map(PreparedPlan::words))
+            .toList();
+    return Stream.of(
+            new PlanView.NoteSection("Can’t be undone", remains),
+            new PlanView.NoteSection(
+                seen.commit().isEmpty()
+                    ? "The manifest is reverted too"
+                    : "Proposed in git afterwards",
+                edits))
+        .filter(one -> !one.lines().isEmpty())
+        .toList();
+  }
+
+  private String name(int vmid) {
+    ObservedGuest guest = seen.planned().inventory().guest(vmid);
+    return guest == null || guest.name().isEmpty() ? "guest " + vmid : guest.name();
+  }
+
+  /** Returns the results of the safety rails, along with the approvals that the user may give. */
+  private List<RailCheck> rails() {
+    List<RailCheck> rails =
+        RailChecks.of(
+            userPlan.planned().reviewed(),
+            userPlan.filter()::sees,
+            node -> rights.has("/nodes/" + node, "Sys.Audit"));
+    List<PlanView.Question> asked =
+        userPlan.parts().stream()
+            .flatMap(part -> part.rows().stream())
+            .map(PlanView.Row::question)
+            .filter(Objects::nonNull)
+            .toList();
+    long may = asked.stream().filter(question -> question.why().isEmpty()).count();
+    boolean all = may == asked.size();
+    var person =
+        new RailCheck(
+            Rail.RIGHTS,
+            all ? RailCheck.State.PASSED : RailCheck.State.FORBIDS,
+            "you can give " + (all ? "all" : may + " of " + asked.size()) + " required approvals");
+    return rails.stream()
+        .map(one -> one.rail() == Rail.RIGHTS && !asked.isEmpty() ? one.and(person) : one)
+        .map(one ->
+            one.rail() == Rail.BLAST_RADIUS
+                ? new RailCheck(
+                    one.rail(),
+                    RailCheck.State.PASSED,
+                    "only the changes that you select are counted")
+                : new RailCheck(one.rail(), one.state(), userPlan.filter().text(one.text())))
+        .sorted(Comparator.comparing(RailCheck::state))
+        .toList();
+  }
+
+  /**
+   * True if at least part of the plan can be applied. A network change can only be applied as a
+   * whole.
+   */
+  private boolean runs() {
+    List<PlanReport.StepLine> steps = userPlan.report().steps();
+    long blocked = steps.stream().filter(one -> one.state() == StepState.BLOCKED).count();
+    return request.action() == Action.APPLY_NETWORK
+        ? blocked == 0 && !steps.isEmpty()
+        : blocked < steps.size();
+  }
+
+  /** {@code 2 changes need your approval}. */
+  public static String asks(int answerable, int seen) {
+    return answerable > 0
+        ? CountedNouns.of(answerable, "change needs", "changes need") + " your approval"
+        : CountedNouns.of(seen, "change needs", "changes need") + " somebody else’s approval";
+  }
+
+  private String title(boolean runs) {
+    if (request.action() == Action.UNDO) {
+      return request.heading(
+          seen.dates().moment(PastRuns.start(PastRuns.find(seen.store(), request.object())).at()));
+    }
+    List<PlanView.Row> asked =
+        userPlan.parts().stream()
+            .filter(part -> part.kind() == Kind.ASKS)
+            .flatMap(part -> part.rows().stream())
+            .toList();
+    int may =
+        asked.stream()
+            .filter(row -> row.question() != null && row.question().why().isEmpty())
+            .mapToInt(PlanView.Row::size)
+            .sum();
+    int declined =
+        userPlan.parts().stream()
+            .filter(part -> part.kind() == Kind.DECLINED)
+            .mapToInt(PlanView.Part::size)
+            .sum();
+    String answer =
+        asked.isEmpty() && declined > 0
+            ? CountedNouns.of(declined, "change was", "changes were") + " declined"
+            : !asked.isEmpty()
+                ? asks(may, userPlan.open())
+                    + names(asked.stream().map(PlanView.Row::line).toList())
+                : runs
+                    ? "Nothing needs your approval"
+                    : userPlan.report().summary().blocked() > 0
+                        ? "All changes are blocked"
+                        : userPlan.report().held() > 0
+                            ? CountedNouns.of(userPlan.report().held(), "guest is", "guests are")
+                                + " held"
+                            : userPlan.report().waiting().isEmpty()
+                                ? "There is nothing to do"
+                                : CountedNouns.of(
+                                        userPlan.report().waiting().size(),
+                                        "change waits",
+                                        "changes wait")
+                                    + " for a restart";
+    int vmid = PageRequests.vmid(request);
+    return request.isAll()
+        ? answer
+        : PageRequests.title(
+            request, userPlan.filter().sees(vmid) ? seen.planned().inventory().guest(vmid) : null);
+  }
+
+  /** {@code : jenkins-old is destroyed, db-01 restarts}. */
+  public static String names(List<PlanGroup.Line> asked) {
+    if (asked.isEmpty()
+        || asked.size() > MOST_NAMES
+        || asked.stream().anyMatch(line -> line.word().isEmpty())) {
+      return "";
+    }
+    return ": "
+        + asked.stream()
+            .map(line -> line.names() + " " + line.predicate())
+            .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Returns the reason why there is nothing to do: everything is in sync, or nothing can be
+   * changed.
+   */
+  private String emptyReason() {
+    if (request.action() == Action.UNDO && userPlan.report().isEmpty()) {
+      return "This run has no changes left to undo on the cluster.";
+    }
+    List<String> sentences = new ArrayList<>(seen.prepared().settled());
+    userPlan.report().obstacles().forEach(one -> sentences.add(one.sentence()));
+    String all = sentences.isEmpty() ? "" : String.join(". ", sentences) + ".";
+    return !all.isEmpty()
+        ? userPlan.filter().text(all)
+        : !userPlan.filter().seesAll()
+            ? "There is nothing to do for the guests that you can see."
+            : !seen.next().manual().isEmpty()
+                ? "Manual changes are kept until someone decides what to do with them."
+                : userPlan.report().status();
+  }
+}

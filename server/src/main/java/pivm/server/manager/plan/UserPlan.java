@@ -1,0 +1,380 @@
+package pivm.server.manager.plan;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.PermissionCheck;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.WindowState;
+import pivm.engine.rails.backup.BackupFirst;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanGroup.Category;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanSign;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService.Submission;
+import pivm.server.service.PlanView;
+import pivm.server.service.PlanView.GivenAnswer;
+import pivm.server.service.PlanView.Kind;
+import pivm.server.service.PlanView.Lost;
+import pivm.server.service.PlanView.Part;
+import pivm.server.service.PlanView.Room;
+import pivm.server.service.PlanView.Row;
+
+/** A plan as shown to one user, with the questions that this user can answer. */
+public final class UserPlan {
+  private static final int DIGITS = 8;
+
+  private final ClusterCache.View view;
+  private final AccessRights rights;
+  private final ScheduledChanges next;
+  private final PlanningResult planned;
+  private final PlanReport report;
+  private final PlanFilter filter;
+  private final PermissionCheck permissionCheck;
+
+  /**
+   * The questions, keyed by their ids on the page. Each question belongs to one line of the plan.
+   */
+  private final SortedMap<String, List<Question>> asked = new TreeMap<>();
+
+  private final List<Part> parts = new ArrayList<>();
+
+  UserPlan(PageRequest request, ClusterCache.View view, AccessRights rights) {
+    this.view = view;
+    this.rights = rights;
+    this.next = request.isAll() ? ScheduledChanges.of(view) : ScheduledChanges.NOTHING;
+    this.filter = new PlanFilter(view.planned(), rights);
+    this.planned = filter.of(view.next().planned());
+    if (!request.isAll()) {
+      filter.checkBackups(planned.plan(), PageRequests.vmid(request));
+    }
+    this.report =
+        planned.plan().equals(view.next().planned().plan())
+            ? view.next().report()
+            : NextChanges.report(planned);
+    this.permissionCheck = PermissionCheck.of(planned.request(), rights);
+    build();
+  }
+
+  /** Returns the open questions that were not declined. */
+  static List<Question> questions(NextChanges next, PlanningResult planned) {
+    return planned.reviewed().choices().stream().filter(one -> decline(next, one) == null).toList();
+  }
+
+  private static @Nullable Answer decline(NextChanges next, Question question) {
+    return next.declines().stream().filter(one -> one.answers(question)).findFirst().orElse(null);
+  }
+
+  public PlanningResult planned() {
+    return planned;
+  }
+
+  public PlanReport report() {
+    return report;
+  }
+
+  PlanFilter filter() {
+    return filter;
+  }
+
+  PermissionCheck permissionCheck() {
+    return permissionCheck;
+  }
+
+  /**
+   * Checks the permissions with the user's answers taken into account, because a requested backup
+   * also requires a privilege.
+   */
+  PermissionCheck permissionCheck(PlanningResult answered) {
+    return PermissionCheck.of(answered.request(), rights);
+  }
+
+  public List<Part> parts() {
+    return parts;
+  }
+
+  SortedMap<String, List<Question>> asked() {
+    return asked;
+  }
+
+  private void build() {
+    List<Question> open = questions(view.next(), planned);
+    var placed = new HashSet<Question>();
+    SortedMap<Kind, Map<Category, List<Row>>> all = new TreeMap<>();
+    for (PlanGroup group :
+        next.splitScheduled(filter.masked(PlanGroup.toAnswer(report, view.dates())))) {
+      for (PlanGroup.Line line : group.lines()) {
+        List<Question> lineQuestions = questionsFor(open, line);
+        placed.addAll(lineQuestions);
+        GivenAnswer approved = lineQuestions.isEmpty() ? approved(line) : null;
+        GivenAnswer declined = lineQuestions.isEmpty() && approved == null ? declined(line) : null;
+        PlanView.Question question = lineQuestions.isEmpty() ? null : question(line, lineQuestions);
+        Kind kind =
+            question != null
+                ? Kind.ASKS
+                : approved != null
+                    ? Kind.APPROVED
+                    : declined != null ? Kind.DECLINED : kind(group, line);
+        add(
+            all,
+            kind,
+            category(kind, group),
+            new Row(
+                kind == Kind.OTHER
+                    ? filter.noting(line, permissionCheck.against(steps(line)))
+                    : line,
+                question,
+                approved == null ? declined : approved,
+                // The reason for a block has its own figures, which include the other changes.
+                kind == Kind.BLOCKED ? List.of() : rooms(Set.copyOf(line.steps()))));
+      }
+    }
+    // Questions that don't belong to any line of the plan get a line of their own.
+    for (Question one : open) {
+      if (!placed.contains(one)) {
+        var line =
+            new PlanGroup.Line(
+                PlanSign.DISTURBS,
+                null,
+                null,
+                filter.text(one.question()),
+                "",
+                "",
+                List.of(),
+                List.of(),
+                vmid(one) == 0 ? List.of() : List.of(vmid(one)),
+                List.copyOf(one.steps()));
+        PlanView.Question question = question(line, List.of(one));
+        add(all, Kind.ASKS, Category.APPROVAL, new Row(line, question, null, List.of()));
+      }
+    }
+    all.forEach((kind, categories) ->
+        categories.forEach((category, rows) -> parts.add(new Part(category, kind, rows))));
+  }
+
+  private static void add(
+      SortedMap<Kind, Map<Category, List<Row>>> all, Kind kind, Category category, Row row) {
+    all.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
+        .computeIfAbsent(category, _ -> new ArrayList<>())
+        .add(row);
+  }
+
+  private Kind kind(PlanGroup group, PlanGroup.Line line) {
+    return switch (group.category()) {
+      case BLOCKED -> Kind.BLOCKED;
+      case FREE, SCHEDULED, APPROVED ->
+          permissionCheck.against(steps(line)).isEmpty() ? Kind.FREE : Kind.OTHER;
+      case APPROVAL, TOGETHER, DECLINED, WAITING, HELD, LEFT, UNCHECKED -> Kind.OTHER;
+    };
+  }
+
+  /**
+   * Returns the category under which a part of the plan is listed. Approved or declined changes are
+   * listed together, regardless of their group.
+   */
+  private static Category category(Kind kind, PlanGroup group) {
+    return switch (kind) {
+      case ASKS, APPROVED, DECLINED -> Category.APPROVAL;
+      case FREE, BLOCKED, OTHER -> group.category();
+    };
+  }
+
+  /** Returns the steps for one line of the plan, plus all other steps for the same guests. */
+  private Set<String> steps(PlanGroup.Line line) {
+    var steps = new TreeSet<>(line.steps());
+    for (Step step : planned.plan().steps()) {
+      if (line.vmids().contains(step.vmid())) {
+        steps.add(step.id());
+      }
+    }
+    return steps;
+  }
+
+  private static List<Question> questionsFor(List<Question> all, PlanGroup.Line line) {
+    return all.stream()
+        .filter(one -> one.steps().stream().anyMatch(line.steps()::contains))
+        .toList();
+  }
+
+  private @Nullable GivenAnswer approved(PlanGroup.Line line) {
+    return planned.request().approvals().stream()
+        .filter(one -> one.isValid(planned.request().now()))
+        .filter(one -> one.question().steps().stream().anyMatch(line.steps()::contains))
+        .map(UserPlan::givenAnswer)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static GivenAnswer givenAnswer(Answer one) {
+    return new GivenAnswer(one.question().key(), one.by(), one.at(), one.inWindow());
+  }
+
+  private @Nullable GivenAnswer declined(PlanGroup.Line line) {
+    return questionsFor(planned.reviewed().choices(), line).stream()
+        .map(one -> decline(view.next(), one))
+        .filter(Objects::nonNull)
+        .map(one -> new GivenAnswer(one.question().key(), one.by(), one.at(), false))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private PlanView.Question question(PlanGroup.Line line, List<Question> lineQuestions) {
+    List<String> keys = lineQuestions.stream().map(Question::key).sorted().toList();
+    String id = keys.size() == 1 ? keys.getFirst() : TextDigest.of(keys.toString(), DIGITS);
+    asked.put(id, lineQuestions);
+    Question first = lineQuestions.getFirst();
+    // If all changes wait for the maintenance window, there is no separate choice for the restart.
+    boolean waits =
+        first.restart()
+            && lineQuestions.size() == 1
+            && next.isEmpty()
+            && view.prepared().request() instanceof Request.Reconcile;
+    return new PlanView.Question(
+        id,
+        lineQuestions.size() == 1 ? filter.text(first.question()) : "change " + line.names(),
+        permissionCheck.against(steps(line)),
+        waits,
+        lineQuestions.stream()
+            .filter(Question::takesName)
+            .map(Question::name)
+            .findFirst()
+            .orElse(""),
+        lost(lineQuestions),
+        waits ? window() : "",
+        lineQuestions.size() == 1 ? BackupFirst.offer(first, planned.request()) : null);
+  }
+
+  private Lost lost(List<Question> lineQuestions) {
+    var steps = new HashSet<String>();
+    lineQuestions.stream().filter(Question::takesName).forEach(one -> steps.addAll(one.steps()));
+    if (steps.isEmpty()) {
+      return Lost.NONE;
+    }
+    Lost lost = Lost.DISKS;
+    for (Step step : planned.plan().steps()) {
+      if (steps.contains(step.id())) {
+        switch (step.operation()) {
+          case Operation.Destroy _ -> {
+            return Lost.GUEST;
+          }
+          case Operation.Create create when create.overwrites() -> {
+            return Lost.GUEST;
+          }
+          case Operation.Rollback _ -> lost = Lost.NEWER_THAN_SNAPSHOT;
+          default -> {
+            // The other kinds of change can delete disks, but never a whole guest.
+          }
+        }
+      }
+    }
+    return lost;
+  }
+
+  private String window() {
+    WindowState window = planned.request().window();
+    return window.open() || window.opens() == null ? "" : view.dates().next(window.opens());
+  }
+
+  /** Returns how the changes affect the nodes' memory, ignoring blocked and declined changes. */
+  List<Room> rooms() {
+    Set<String> steps = new HashSet<>();
+    for (Part part : parts) {
+      if (part.kind() != Kind.BLOCKED
+          && part.kind() != Kind.DECLINED
+          && part.category() != Category.HELD) {
+        part.rows().forEach(row -> steps.addAll(row.line().steps()));
+      }
+    }
+    return rooms(steps);
+  }
+
+  /**
+   * Returns how much memory the steps take up or release on each node. Differences that are too
+   * small to display are omitted.
+   */
+  private List<Room> rooms(Set<String> steps) {
+    SortedMap<String, Long> more = new TreeMap<>();
+    for (Step step : planned.plan().steps()) {
+      if (step.memory() != 0 && steps.contains(step.id())) {
+        more.merge(step.node(), step.memory(), Long::sum);
+      }
+    }
+    List<Room> rooms = new ArrayList<>();
+    more.forEach((node, bytes) -> {
+      NodeMemory.Known known =
+          rights.has("/nodes/" + node, "Sys.Audit")
+              ? NodeMemory.of(planned.inventory(), node).known()
+              : null;
+      if (known != null) {
+        long free = known.total() - known.promised(planned.request().policy().ramBasis());
+        int before = (int) Math.max(0, SpelledNumbers.percent(free, known.total()));
+        int after = (int) Math.max(0, SpelledNumbers.percent(free - bytes, known.total()));
+        if (before != after) {
+          rooms.add(new Room(node, before, after));
+        }
+      }
+    });
+    return rooms;
+  }
+
+  public static int vmid(Question question) {
+    return question.guests().isEmpty() ? 0 : question.guests().first();
+  }
+
+  /** Returns the number of changes that the user can approve or decline. */
+  int open() {
+    return parts.stream().filter(part -> part.kind() == Kind.ASKS).mapToInt(Part::size).sum();
+  }
+
+  /**
+   * Converts answers to a selection.
+   *
+   * @param rest true if changes that need no approval are applied as well
+   * @return empty if an answered question is no longer part of the plan
+   */
+  Optional<PlanSelection> choice(List<Submission> answers, boolean rest) {
+    SortedMap<String, Submission> given = new TreeMap<>();
+    SortedSet<String> steps = new TreeSet<>();
+    for (Submission answer : answers) {
+      List<Question> lineQuestions = asked.get(answer.question());
+      if (lineQuestions == null
+          || (answer.when() != Answer.When.NOW && !lineQuestions.getFirst().restart())) {
+        return Optional.empty();
+      }
+      for (Question one : lineQuestions) {
+        steps.addAll(one.steps());
+        if (planned.reviewed().openConfirmations().contains(one)) {
+          given.put(one.key(), answer);
+        }
+      }
+    }
+    if (rest) {
+      parts.stream()
+          .filter(part -> part.kind() == Kind.FREE)
+          .flatMap(part -> part.rows().stream())
+          .forEach(row -> steps.addAll(row.line().steps()));
+    }
+    return Optional.of(PlanSelection.of(planned, steps, given));
+  }
+}

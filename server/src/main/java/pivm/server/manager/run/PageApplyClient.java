@@ -1,0 +1,94 @@
+package pivm.server.manager.run;
+
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Function;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.rails.Answer;
+import pivm.engine.report.DateText;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+import pivm.server.manager.plan.NextChanges;
+import pivm.server.manager.plan.PlanSelection;
+
+/**
+ * Applies the changes that a user has selected on the web page.
+ *
+ * @param against called when the run starts; returns the reason why the user is no longer permitted
+ *     to apply the selection, or empty if they still are
+ * @param afterwards runs after a successful run, before another one may start
+ */
+record PageApplyClient(
+    PlanSelection choice,
+    RunTracker tracker,
+    Function<PlanningResult, String> against,
+    Runnable afterwards)
+    implements ApplyClient {
+
+  @Override
+  public void settled(List<RunResumer.Report> reports) {
+    // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's
+    // history.
+  }
+
+  /** The user only approved what was shown. */
+  @Override
+  public PlanDecision decide(PreparedPlan prepared) {
+    PlanningResult planned = prepared.planned();
+    if (!choice.fits(planned)) {
+      return refused("The plan for your selection changed before the run could start.");
+    }
+    SortedSet<String> leftOut = choice.leftOut(planned);
+    PlanningResult chosen = planned.without(leftOut);
+    List<Answer> given = choice.given(chosen);
+    PlanningResult answered = chosen.answering(given);
+    if (!answered.reviewed().openConfirmations().isEmpty()) {
+      return refused("The plan would now destroy more data than you approved.");
+    }
+    String reason = against.apply(answered);
+    List<Answer> answers = new ArrayList<>(given);
+    answers.addAll(choice.forWindow(planned));
+    return reason.isEmpty() ? new PlanDecision.Run(answers, leftOut) : refused(reason);
+  }
+
+  private PlanDecision refused(String why) {
+    tracker.refused(why + " Nothing was done.");
+    return new PlanDecision.Cancel();
+  }
+
+  /** Reports the changes that will only take effect when the guest restarts. */
+  @Override
+  public void begins(PreparedPlan answered) {
+    PlanningResult planned = answered.planned();
+    tracker.announce(
+        NextChanges.report(planned),
+        new DateText(ZoneId.systemDefault(), planned.request().now(), false));
+  }
+
+  @Override
+  public ProgressListener follow(StopSignal stop) {
+    tracker.begin(stop);
+    return new ProgressListener() {
+      private boolean well;
+
+      @Override
+      public void on(RunEvent event) {
+        tracker.on(event);
+        well = event instanceof RunEvent.RunEnded end && end.result().succeeded();
+      }
+
+      @Override
+      public void close() {
+        if (well) {
+          afterwards.run();
+        }
+      }
+    };
+  }
+}

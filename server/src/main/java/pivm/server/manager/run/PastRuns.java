@@ -1,0 +1,258 @@
+package pivm.server.manager.run;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepIds;
+import pivm.engine.model.plan.StepOmission;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.progress.CurrentAction;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Verdict;
+import pivm.engine.report.PastChanges;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.run.history.RunChanges;
+import pivm.engine.store.Store;
+import pivm.server.manager.ProposalApi;
+import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.PageRequests;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.PageRequest;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunView;
+import pivm.server.service.RunView.Note;
+import pivm.server.service.RunView.StepView;
+
+/** Reads past runs from their journals. */
+public final class PastRuns {
+
+  /**
+   * @throws AccessRefused if the run doesn't exist
+   */
+  public static Run find(Store store, String id) {
+    return new History(store)
+        .run(id)
+        .orElseThrow(() -> new AccessRefused(false, "Run " + id + " no longer exists."));
+  }
+
+  public static JournalRecord.RunStarted start(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null) {
+      throw new AccessRefused(false, "The record of run " + run.id() + " is damaged.");
+    }
+    return start;
+  }
+
+  /**
+   * Returns the objects that a run's record tells of. A record without any may be about anything.
+   */
+  public static Set<Address> objects(Run run) {
+    var objects = new HashSet<Address>();
+    JournalRecord.RunStarted start = run.started();
+    if (start != null) {
+      start.summaries().forEach(change -> objects.add(change.about().address()));
+    }
+    run.steps().forEach(step -> objects.add(step.id().address()));
+    return objects.isEmpty() ? Set.of(Address.NONE) : objects;
+  }
+
+  /**
+   * An undo also changes the guests' manifest entries, so it requires permission to propose such
+   * changes.
+   */
+  static boolean mayUndo(Run run, AccessRights rights) {
+    RunChanges changes = RunChanges.of(run);
+    return run.ended() != null
+        && changes.canBeUndone()
+        && changes.objects().stream()
+            .allMatch(one ->
+                one.row().toSee(one.id()).holds(rights)
+                    && one.row().toChange(one.id()).holds(rights))
+        && objects(run).stream().allMatch(new Visibility(rights)::sees)
+        && changes.guests().keySet().stream().allMatch(vmid -> ProposalApi.may(rights, vmid));
+  }
+
+  /**
+   * @throws AccessRefused unless the user may undo the run
+   */
+  public static void checkUndo(Store store, String id, AccessRights rights) {
+    if (new History(store)
+        .run(id)
+        .filter(run -> run.id().equals(id) && mayUndo(run, rights))
+        .isEmpty()) {
+      throw new AccessRefused(
+          false,
+          "There is no such run to undo, or you don't have permission to undo it: this requires VM.Config.* on all guests in the run.");
+    }
+  }
+
+  /**
+   * @param names returns the name of a guest by VMID
+   */
+  static RunView view(Run run, IntFunction<String> names) {
+    JournalRecord.RunStarted start = start(run);
+    JournalRecord.RunEnded end = run.ended();
+    Instant last = run.records().getLast().at();
+    List<StepView> steps = new ArrayList<>();
+    for (Run.StepRecord one : run.steps()) {
+      JournalRecord.Outcome outcome = one.outcome();
+      if (!one.intents().isEmpty()) {
+        steps.add(step(one, start, last, names));
+      } else if (outcome != null) {
+        steps.add(unsent(one.id(), outcome, start, names));
+      }
+    }
+    RunLine.Result result = RunIndex.result(end);
+    String summary = RunIndex.summary(run, run.changes());
+    // For a partly completed run, the summary counts the remaining changes.
+    String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
+    return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
+  }
+
+  /** Returns the notes that a run recorded about its guests. */
+  static List<Note> notes(Run run, IntFunction<String> names) {
+    List<Note> notes = new ArrayList<>();
+    StepIds ids = run.stepIds();
+    for (JournalRecord.Remark remark : run.remarks()) {
+      int vmid = remark.step() == null ? 0 : ids.of(remark.step()).vmid();
+      if (vmid != 0) {
+        notes.add(new Note(vmid, names.apply(vmid), remark.text()));
+      }
+    }
+    return notes;
+  }
+
+  private static StepView step(
+      Run.StepRecord step,
+      JournalRecord.RunStarted start,
+      Instant last,
+      IntFunction<String> names) {
+    Instant began = start.at();
+    JournalRecord.Intent first = step.intents().getFirst();
+    JournalRecord.Outcome outcome = step.outcome();
+    Instant end = outcome == null ? last : outcome.at();
+    boolean done = outcome != null && outcome.result().equals(StepStatus.DONE.word());
+    int vmid = step.vmid();
+    String took = String.format(Locale.ROOT, "%.1f s", since(first.at(), end) / 1000.0);
+    return new StepView(
+        vmid,
+        vmid == 0 ? step.id().object() : names.apply(vmid),
+        CurrentAction.of(first.operation()),
+        vmid == 0 ? "" : aim(start.summaries(), vmid),
+        first.node(),
+        done ? StepStatus.DONE : StepStatus.FAILED,
+        StepOmission.NONE,
+        done || outcome == null ? took : outcome.message(),
+        since(began, first.at()),
+        since(began, end),
+        done || outcome == null ? List.of() : outcome.log());
+  }
+
+  /** Returns the view of a step that was never sent to Proxmox or that needed no request. */
+  private static StepView unsent(
+      StepId id,
+      JournalRecord.Outcome outcome,
+      JournalRecord.RunStarted start,
+      IntFunction<String> names) {
+    int vmid = id.vmid();
+    StepStatus status =
+        Stream.of(StepStatus.values())
+            .filter(one -> one.word().equals(outcome.result()))
+            .findFirst()
+            .orElse(StepStatus.SKIPPED);
+    long at = since(start.at(), outcome.at());
+    return new StepView(
+        vmid,
+        vmid == 0 ? id.object() : names.apply(vmid),
+        id.action(),
+        vmid == 0 ? "" : aim(start.summaries(), vmid),
+        "",
+        status,
+        status == StepStatus.SKIPPED
+            ? omission(outcome.step(), start.verdicts())
+            : StepOmission.NONE,
+        outcome.message(),
+        at,
+        at,
+        List.of());
+  }
+
+  private static StepOmission omission(String step, List<Verdict> verdicts) {
+    StepOmission omission = StepOmission.DEPENDENT;
+    for (Verdict one : verdicts) {
+      boolean applies = one.step() == null || one.step().equals(step);
+      if (applies && (one.isBlocked() || one.isDeclined())) {
+        return StepOmission.NONE;
+      }
+      if (applies && one.result() == Verdict.Result.CONFIRM) {
+        omission = StepOmission.UNAPPROVED;
+      }
+    }
+    return omission;
+  }
+
+  /** Describes a change to a guest, omitting the guest's name at the start. */
+  private static String aim(List<ChangeSummary> changes, int vmid) {
+    return changes.stream()
+        .filter(one -> one.vmid() == vmid)
+        .findFirst()
+        .map(PastChanges::unnamed)
+        .orElse("");
+  }
+
+  private static long since(Instant begin, Instant moment) {
+    return Math.max(0, Duration.between(begin, moment).toMillis());
+  }
+
+  /** Returns the commit that a run applies; null if there is none. */
+  static @Nullable String commit(JournalRecord.RunStarted start) {
+    // Earlier releases only recorded the commit if the git agent had started the run.
+    return start.commit() == null && Actor.parse(start.actor()) instanceof Actor.Commit own
+        ? own.id()
+        : start.commit();
+  }
+
+  private PastRuns() {}
+
+  /**
+   * Returns the maintenance that a run didn't finish, if its node is still out of service and the
+   * user may go on with it.
+   */
+  static RunView.@Nullable OpenDrain openDrain(Run run, Inventory seen, AccessRights rights) {
+    boolean finished =
+        run.ended() != null
+            && run.steps().stream().allMatch(step -> step.ended(StepStatus.DONE.word()));
+    return finished
+        ? null
+        : run.steps().stream()
+            .flatMap(step -> step.intents().stream())
+            .map(JournalRecord.Intent::operation)
+            .filter(MaintenanceOperation.class::isInstance)
+            .map(MaintenanceOperation.class::cast)
+            .findFirst()
+            .filter(first ->
+                seen.cluster().isOutOfService(first.node())
+                    && PageRequests.may(
+                        new PageRequest(Action.EMPTY_NODE, first.node(), ""), rights))
+            .map(first ->
+                new RunView.OpenDrain(first.node(), !(first instanceof MaintenanceOperation.Empty)))
+            .orElse(null);
+  }
+}

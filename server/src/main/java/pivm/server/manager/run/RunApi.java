@@ -1,0 +1,174 @@
+package pivm.server.manager.run;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.UndoTarget;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.Store;
+import pivm.server.manager.UserLookup;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.plan.PlanFilter;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.RequestResult;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunService;
+import pivm.server.service.RunView;
+
+/** Shows the current run and past runs. */
+public record RunApi(
+    UserLookup visitors,
+    ClusterCache cache,
+    ClusterIndex index,
+    RunTracker tracker,
+    RunStarter starter)
+    implements RunService {
+  /** How long the map keeps showing a run's steps after the run has ended. */
+  private static final Duration RECENT = Duration.ofMinutes(10);
+
+  /**
+   * Runs with more steps than this only appear on the map while they are in progress; their
+   * journals aren't read.
+   */
+  private static final int MOST_STEPS = 60;
+
+  @Override
+  public RunView run(LoggedInUser visitor, String id) {
+    AccessRights rights = visitors.rights(visitor);
+    RunLine last = id.isEmpty() && tracker.untouched() ? index.runs().last(rights) : null;
+    if (last != null) {
+      return run(visitor, last.id());
+    }
+    RunView now = tracker.view(index::name);
+    // If the git agent started the run, the plan is only available from the run's record.
+    boolean announced = now.running() || now.id().isEmpty() || tracker.announced();
+    boolean current = (id.isEmpty() || id.equals(now.id())) && announced;
+    String shown = id.isEmpty() ? now.id() : id;
+    RunView view = now;
+    Set<Address> objects = tracker.objects();
+    if (!shown.isEmpty()) {
+      Store store = cache.view().store();
+      Run run = PastRuns.find(store, shown);
+      tracker.read(run);
+      objects = current ? objects : PastRuns.objects(run);
+      view =
+          (current ? tracker.view(index::name) : PastRuns.view(run, index::name))
+              .with(
+                  start(run, rights),
+                  current && now.running() ? List.of() : PastRuns.notes(run, index::name));
+    }
+    RunView theirs = visible(view, objects, rights, current && starter.began(visitor));
+    // A past run's title names all its objects.
+    if (current
+        ? theirs.steps().isEmpty() && !view.steps().isEmpty()
+        : !objects.stream().allMatch(new Visibility(rights)::sees)) {
+      throw new AccessRefused(
+          false, "There is no run " + id + ", or you don't have permission to see it.");
+    }
+    return theirs;
+  }
+
+  /**
+   * Returns the run in progress, or else a short run that has just ended; null if there is none, or
+   * the user may see none of its steps.
+   */
+  public @Nullable RunView recent(AccessRights rights) {
+    if (!tracker.isRecent(RECENT)) {
+      return null;
+    }
+    RunView now = tracker.view(index::name);
+    if (now.steps().size() > MOST_STEPS && !now.running()) {
+      return null;
+    }
+    Run run =
+        now.id().isEmpty() || now.steps().size() > MOST_STEPS
+            ? null
+            : new History(cache.view().store()).run(now.id()).orElse(null);
+    if (run != null && run.started() != null) {
+      tracker.read(run);
+      now = tracker.view(index::name).with(start(run, rights), List.of());
+    }
+    RunView theirs = visible(now, tracker.objects(), rights, false);
+    return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
+  }
+
+  /**
+   * Returns the part of a run that the user may see.
+   *
+   * @param own true if the user started it
+   */
+  private RunView visible(RunView run, Set<Address> objects, AccessRights rights, boolean own) {
+    var visibility = new Visibility(rights);
+    boolean whole = objects.stream().allMatch(visibility::sees);
+    if (whole && visibility.seesEverything()) {
+      return run;
+    }
+    var filter = new PlanFilter(cache.view().planned(), rights);
+    // Without any step, the title is the reason why somebody's run didn't start.
+    boolean titled = whole && (own || tracker.untouched() || !run.steps().isEmpty());
+    return new RunView(
+        run.id(),
+        titled
+            ? filter.text(run.title())
+            : run.running() ? "A run is in progress" : "The run has ended",
+        run.running(),
+        run.millis(),
+        run.notes().stream()
+            .filter(note -> note.vmid() == 0 ? whole && own : filter.sees(note.vmid()))
+            .map(note -> new RunView.Note(note.vmid(), note.name(), filter.text(note.text())))
+            .toList(),
+        run.steps().stream()
+            .filter(step -> step.vmid() == 0 ? whole : filter.sees(step.vmid()))
+            // The log of a step on a node tells of all its guests.
+            .map(step ->
+                step.withTexts(
+                    filter.text(step.detail()),
+                    step.vmid() == 0 && !visibility.seesAllGuests()
+                        ? List.of()
+                        : filter.texts(step.log())))
+            .toList(),
+        run.start());
+  }
+
+  private RunView.Start start(Run run, AccessRights rights) {
+    ClusterCache.View view = cache.view();
+    JournalRecord.RunStarted start = PastRuns.start(run);
+    Actor actor = Actor.parse(start.actor());
+    String commit = PastRuns.commit(start);
+    String undoneBy = new UndoTarget(view.store()).undoneSince(start.at()).get(run.id());
+    return new RunView.Start(
+        start.at(),
+        actor instanceof Actor.Commit ? "" : actor.displayName(),
+        commit == null
+            ? null
+            : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
+        new PlanRecords(view.store()).approvers(run, 0),
+        undoneBy == null && PastRuns.mayUndo(run, rights),
+        undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)),
+        PastRuns.openDrain(run, view.planned().inventory(), rights));
+  }
+
+  @Override
+  public RequestResult stop(LoggedInUser visitor) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    // Proxmox requires the same privilege to stop another user's task.
+    if (!starter.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
+      throw new AccessRefused(
+          false,
+          "You don't have permission to stop this run: stopping another user's run requires Sys.Modify.");
+    }
+    return tracker.stop()
+        ? new RequestResult(true, "Running steps will finish, but no new ones will start.")
+        : new RequestResult(false, "Nothing runs.");
+  }
+}

@@ -1,0 +1,222 @@
+package pivm.server.manager.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ActionFollowUp;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.HeldUntilMerged;
+import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+import pivm.engine.report.DateText;
+import pivm.engine.report.plan.PlanReport;
+import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.ManagerFactory;
+import pivm.server.manager.ProposalApi;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.PlanSelection;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.RequestResult;
+
+/** Carries out the runs that users request on the web page, one after the other. */
+public final class RunStarter {
+  private final ManagerFactory managers;
+  private final ClusterCache cache;
+  private final RunTracker tracker;
+  private final ProposalApi proposals;
+  private final ExecutorService runs =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
+
+  /** What the running job and the waiting ones do, so that a second click adds nothing. */
+  private final Set<Object> accepted = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean closed;
+
+  /**
+   * The user who started the run in progress; empty if the run wasn't started from the web page.
+   */
+  private volatile String by = "";
+
+  /**
+   * A run to be started.
+   *
+   * @param hold the hold that keeps the change from being reset to git; null if git declares the
+   *     same state
+   * @param against see {@link PageApplyClient#against}
+   */
+  public record RunOrder(
+      LoggedInUser visitor,
+      Request request,
+      PlanSelection choice,
+      @Nullable Hold hold,
+      Function<PlanningResult, String> against) {}
+
+  public RunStarter(
+      ManagerFactory managers, ClusterCache cache, RunTracker tracker, ProposalApi proposals) {
+    this.managers = managers;
+    this.cache = cache;
+    this.tracker = tracker;
+    this.proposals = proposals;
+  }
+
+  /**
+   * @param chosen the selected part of the plan
+   */
+  public RequestResult start(RunOrder runOrder, PlanReport chosen, DateText dates) {
+    Object key = List.of(runOrder.request(), runOrder.choice());
+    boolean waits;
+    synchronized (this) {
+      waits = isBusy() || tracker.isRunning();
+      if (!accepted.add(key)) {
+        return new RequestResult(true, "This is already being done.");
+      }
+      if (!waits) {
+        by = runOrder.visitor().user();
+        tracker.announce(chosen, dates);
+      }
+    }
+    queue(key, runOrder.visitor().user(), manager -> run(runOrder, manager));
+    return new RequestResult(
+        true, waits ? "It starts when the run in progress has finished." : "The run has started.");
+  }
+
+  /** The work of a run. */
+  public interface Job {
+    void run(ClusterManager manager) throws InterruptedException;
+  }
+
+  /** Queues a job on behalf of a user, unless one with the same key is waiting or running. */
+  public void start(Object key, String user, Job job) {
+    if (accepted.add(key)) {
+      queue(key, user, job);
+    }
+  }
+
+  private void queue(Object key, String user, Job job) {
+    runs.execute(() -> {
+      try {
+        if (!closed) {
+          run(user, job);
+        }
+      } finally {
+        accepted.remove(key);
+      }
+    });
+  }
+
+  public boolean isBusy() {
+    return !accepted.isEmpty();
+  }
+
+  boolean began(LoggedInUser visitor) {
+    return by.equals(visitor.user());
+  }
+
+  private void run(RunOrder runOrder, ClusterManager manager) throws InterruptedException {
+    var person = new Actor.Human(runOrder.visitor().user());
+    Hold hold = runOrder.hold();
+    Runnable afterwards = hold == null ? () -> {} : () -> manager.answers().hold(hold);
+    var client = new PageApplyClient(runOrder.choice(), tracker, runOrder.against(), afterwards);
+    ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
+    if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
+      proposeUndone(manager, person, outcome);
+    } else if (runOrder.request() instanceof Request.Act(var vmids, var action, _)
+        && action.power() == null) {
+      // The page switches the power for a limited time only.
+      follow(manager, person, ActionFollowUp.of(manager, outcome.wellDone(vmids), action));
+    }
+  }
+
+  /** Updates the entries, so that the next apply doesn't revert an action. */
+  private void follow(ClusterManager manager, Actor person, ActionFollowUp followUp)
+      throws InterruptedException {
+    if (followUp.fields().isEmpty()) {
+      return;
+    }
+    try {
+      if (proposals.followed()) {
+        proposals.propose(followUp.changes(), followUp.hold(manager, person).title(), person);
+        tracker.remark(
+            "A proposal was opened to write the change to git. The guest is held until the proposal is merged.");
+      } else {
+        ManifestTexts.write(manager.workspace(), followUp.changes());
+      }
+    } catch (PivmException | IOException | UncheckedIOException refused) {
+      followUp.hold(manager, person);
+      tracker.remark(
+          "The guest is held, because its entry could not be updated: " + refused.getMessage());
+    }
+  }
+
+  private void run(String user, Job job) {
+    by = user;
+    try (ClusterManager manager = managers.open(new Actor.Human(user))) {
+      job.run(manager);
+    } catch (PivmException | ProxmoxException failed) {
+      tracker.refused(String.valueOf(failed.getMessage()));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      tracker.over();
+      by = "";
+      cache.forget(tracker.guests());
+    }
+  }
+
+  /** Git still declares the values that were undone, so the next commit would reapply them. */
+  private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
+      throws InterruptedException {
+    List<EntryEdit> edits = outcome.prepared().edits();
+    SortedSet<Integer> guests =
+        outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
+    var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
+    List<ManifestChange> changes =
+        new ArrayList<>(
+            outcome.run() == null ? List.of() : outcome.prepared().objectEdits(outcome.run()));
+    boolean holds = !held.entries().isEmpty();
+    if (holds) {
+      changes.add(
+          new ManifestChange.EditEntries(
+              edits.stream().filter(edit -> guests.contains(edit.vmid())).toList()));
+    } else if (changes.isEmpty()) {
+      return;
+    }
+    try {
+      proposals.propose(changes, holds ? held.title() : "Undo a run", person);
+      tracker.remark(
+          "A proposal was opened to restore the old values in git."
+              + (holds ? " The guests are held until the proposal is merged." : ""));
+    } catch (PivmException refused) {
+      tracker.remark(
+          (holds ? "The guests are held, but the" : "The")
+              + " old values could not be proposed in git: "
+              + String.join(" ", refused.lines()));
+    }
+  }
+
+  /**
+   * Stops a run in progress: running steps are finished, and no new ones start. Waiting runs are
+   * dropped.
+   */
+  public void close() {
+    closed = true;
+    tracker.stop();
+    runs.close();
+  }
+}

@@ -1,0 +1,354 @@
+package pivm.server.manager.run;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.plan.StepIds;
+import pivm.engine.model.plan.StepOmission;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.progress.CurrentAction;
+import pivm.engine.progress.RunProgress;
+import pivm.engine.report.DateText;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.PlanSign;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.Run;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.run.progress.StepResult;
+import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
+import pivm.server.service.ChangeCounter;
+import pivm.server.service.RunView;
+import pivm.server.service.RunView.StepView;
+
+/** Tracks the current run or, if no run is in progress, the most recent run of this process. */
+public final class RunTracker implements RunEventListener {
+  private static final int MOST_LINES = 12;
+
+  private final ChangeCounter changes;
+  private final TimeSource time;
+  private final Map<String, TrackedStep> steps = new LinkedHashMap<>();
+  private final Map<String, Operation> operations = new HashMap<>();
+  private final Map<String, Operation> recorded = new HashMap<>();
+  private final Map<Integer, String> aims = new HashMap<>();
+  private final List<RunView.Note> remarks = new ArrayList<>();
+  private StepIds ids = StepIds.NONE;
+  private String run = "";
+  private @Nullable String commit;
+  private String title = "Nothing has run yet";
+  private boolean untouched = true;
+  private Instant began = Instant.EPOCH;
+  private Instant latest = Instant.EPOCH;
+  private boolean running;
+  private @Nullable RunProgress announced;
+  private @Nullable RunProgress progress;
+  private @Nullable StopSignal stop;
+
+  private static final class TrackedStep {
+    private final Instant begin;
+    private String node = "";
+    private @Nullable StepStatus status;
+    private StepOmission omission = StepOmission.NONE;
+    private String detail = "";
+    private @Nullable Instant end;
+    private final Deque<String> log = new ArrayDeque<>();
+
+    TrackedStep(Instant begin) {
+      this.begin = begin;
+    }
+
+    private void line(String text) {
+      log.add(text);
+      if (log.size() > MOST_LINES) {
+        log.remove();
+      }
+    }
+  }
+
+  public RunTracker(ChangeCounter changes, TimeSource time) {
+    this.changes = changes;
+    this.time = time;
+  }
+
+  /** True if no run has been started or refused since this process started. */
+  synchronized boolean untouched() {
+    return untouched;
+  }
+
+  /** True if this process knows the plan of the last run. */
+  synchronized boolean announced() {
+    return !operations.isEmpty();
+  }
+
+  /** True if a run is in progress, or has ended within the given time. */
+  public synchronized boolean isRecent(Duration period) {
+    return running || time.now().isBefore(latest.plus(period));
+  }
+
+  /**
+   * Reads the step descriptions from the journal, since the agent doesn't announce the plans for
+   * its runs.
+   */
+  synchronized void read(Run journal) {
+    if (journal.id().equals(run)) {
+      journal.steps().stream()
+          .flatMap(step -> step.intents().stream())
+          .forEach(intent -> recorded.put(intent.step(), intent.operation()));
+    }
+  }
+
+  /** Receives the next run's plan, from which the step descriptions are taken. */
+  public synchronized void announce(PlanReport plan, DateText dates) {
+    operations.clear();
+    plan.steps().forEach(line -> operations.put(line.id(), line.step().operation()));
+    aims.clear();
+    PlanGroup.of(plan, dates).stream()
+        .flatMap(group -> group.lines().stream())
+        .forEach(line -> line.vmids().forEach(vmid -> aims.putIfAbsent(vmid, aim(line))));
+    announced = new RunProgress(plan, dates);
+    progress = null;
+    steps.clear();
+    remarks.clear();
+    run = "";
+    title = "The run is starting";
+    untouched = false;
+    running = true;
+  }
+
+  /**
+   * Picks the most informative description. A description that includes values is preferred to a
+   * single word.
+   */
+  private static String aim(PlanGroup.Line line) {
+    boolean lost = line.sign() == PlanSign.DESTROYS;
+    return lost || line.what().isEmpty() ? line.word() : line.what();
+  }
+
+  /** Discards the announced plan, even if its run never started. */
+  void over() {
+    boolean never;
+    synchronized (this) {
+      never = running && run.isEmpty();
+    }
+    if (never) {
+      refused("There was nothing left to do.");
+    }
+  }
+
+  public synchronized void begin(StopSignal signal) {
+    stop = signal;
+  }
+
+  /** Shows the reason why no run was started. */
+  void refused(String sentence) {
+    synchronized (this) {
+      title = sentence;
+      untouched = false;
+      running = false;
+    }
+    changes.note();
+  }
+
+  /** Adds a sentence about what was done after the run. */
+  void remark(String sentence) {
+    synchronized (this) {
+      remarks.add(new RunView.Note(0, "", sentence));
+    }
+    changes.note();
+  }
+
+  synchronized boolean stop() {
+    if (!running || stop == null) {
+      return false;
+    }
+    stop.ask();
+    return true;
+  }
+
+  @Override
+  public void on(RunEvent event) {
+    synchronized (this) {
+      latest = event.at();
+      take(event);
+    }
+    changes.note();
+  }
+
+  private void take(RunEvent event) {
+    if (event instanceof RunEvent.RunStarted start) {
+      started(start);
+    }
+    RunProgress now = progress;
+    if (now == null) {
+      return;
+    }
+    now.on(event);
+    switch (event) {
+      case RunEvent.RunStarted _ -> {}
+      case RunEvent.StepStarted start -> step(start.step()).node = start.node();
+      case RunEvent.StepLog line -> step(line.step()).line(line.line());
+      case RunEvent.Waiting waiting -> step(waiting.step()).detail = waiting.reason();
+      case RunEvent.StepProgress far -> {
+        if (far.total() > 0) {
+          step(far.step()).detail = 100 * far.done() / far.total() + " %";
+        }
+      }
+      case RunEvent.StepEnded end -> ended(end.result());
+      case RunEvent.StepSkipped skipped -> ended(skipped.result());
+      case RunEvent.RunEnded end -> {
+        running = false;
+        stop = null;
+        title = now.summary(end).answer();
+        untouched = false;
+      }
+    }
+  }
+
+  private void started(RunEvent.RunStarted start) {
+    if (announced == null) {
+      // The plan of the agent's run is not available here.
+      operations.clear();
+      aims.clear();
+      announced = new RunProgress(null, new DateText(ZoneId.systemDefault(), start.at(), false));
+    }
+    progress = announced;
+    announced = null;
+    steps.clear();
+    remarks.clear();
+    recorded.clear();
+    commit = null;
+    run = start.run();
+    ids = new StepIds(start.ids());
+    began = start.at();
+    running = true;
+  }
+
+  private TrackedStep step(String id) {
+    return steps.computeIfAbsent(id, _ -> new TrackedStep(latest));
+  }
+
+  private void ended(StepResult result) {
+    TrackedStep trackedStep = step(result.step());
+    trackedStep.end = latest;
+    trackedStep.status = result.status();
+    trackedStep.omission = result.omission();
+    if (result.done()
+        && operations.get(result.step()) instanceof RehearsalOperation.Rehearse rehearsal) {
+      remarks.add(
+          new RunView.Note(rehearsal.members().getLast().vmid(), "", result.message() + "."));
+    }
+    trackedStep.detail =
+        result.done()
+            ? String.format(Locale.ROOT, "%.1f s", result.took().toMillis() / 1000.0)
+            : result.message();
+  }
+
+  /**
+   * Builds the run's state from its events. The result doesn't include details that are only stored
+   * in the run's record.
+   *
+   * @param names the guests' names by VMID
+   */
+  synchronized RunView view(IntFunction<String> names) {
+    List<StepView> all = new ArrayList<>();
+    steps.forEach((id, step) -> {
+      int vmid = ids.of(id).address().owner();
+      all.add(
+          new StepView(
+              vmid,
+              vmid == 0 ? ids.of(id).object() : names.apply(vmid),
+              doing(id),
+              aims.getOrDefault(vmid, ""),
+              step.node,
+              step.status,
+              step.omission,
+              step.detail,
+              since(step.begin),
+              since(step.end == null ? latest : step.end),
+              List.copyOf(step.log)));
+    });
+    RunProgress now = progress;
+    String answer = running && now != null ? now.at(latest).answer() : title;
+    return new RunView(
+        run,
+        answer.isEmpty() ? "The run has started" : answer,
+        running,
+        since(running && !run.isEmpty() ? time.now() : latest),
+        List.copyOf(remarks),
+        all,
+        null);
+  }
+
+  /** Returns the objects of the run's steps, including those that haven't started yet. */
+  synchronized Set<Address> objects() {
+    return Stream.concat(
+            operations.values().stream().map(Operation::address),
+            steps.keySet().stream().map(id -> ids.of(id).address()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the guests that the run has changed or tried to change. */
+  public synchronized List<Integer> guests() {
+    return steps.keySet().stream().map(this::vmid).filter(vmid -> vmid != 0).toList();
+  }
+
+  /** Returns the guests for which the run has sent something to Proxmox. */
+  public synchronized Set<Integer> started() {
+    return steps.entrySet().stream()
+        .filter(step -> !step.getValue().node.isEmpty())
+        .map(step -> vmid(step.getKey()))
+        .collect(Collectors.toSet());
+  }
+
+  public synchronized boolean isRunning() {
+    return running;
+  }
+
+  /**
+   * Returns the commit that the run applies; empty if there is none, or the run has no record yet.
+   */
+  public synchronized String commit(Store store) {
+    if (commit == null && !run.isEmpty()) {
+      commit =
+          new History(store)
+              .run(run)
+              .map(Run::started)
+              .map(start -> Objects.requireNonNullElse(PastRuns.commit(start), ""))
+              .orElse(null);
+    }
+    return commit == null || run.isEmpty() ? "" : commit;
+  }
+
+  private String doing(String step) {
+    Operation operation = operations.getOrDefault(step, recorded.get(step));
+    return operation == null ? ids.of(step).action() : CurrentAction.of(operation);
+  }
+
+  private long since(Instant moment) {
+    return Math.max(0, Duration.between(began, moment).toMillis());
+  }
+
+  private int vmid(String step) {
+    return ids.of(step).vmid();
+  }
+}
