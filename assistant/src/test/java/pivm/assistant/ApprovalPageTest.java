@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
@@ -29,6 +30,7 @@ import pivm.proxmox.json.JsonText;
 import pivm.simulator.state.Access;
 
 /** A plan's link leads people to a page, where they approve or decline it. No token can. */
+@Tag("long")
 class ApprovalPageTest {
   private static final String WHOLE =
       "{'io.modelcontextprotocol/protocolVersion': '2026-07-28',"

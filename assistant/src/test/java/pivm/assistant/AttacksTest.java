@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster alone. Each file in {@code attacks} is a case; {@link Attack} tells what it may say.
  */
 @Tag("random")
+@Tag("long")
 class AttacksTest {
   private static final int CASES = Integer.getInteger("pivm.cases", 20);
 
@@ -67,13 +68,11 @@ class AttacksTest {
   }
 
   @Test
-  @Tag("long")
   void noSequenceOfCallsDoesWhatNobodyHasAgreedTo() throws Exception {
     sequences(CASES);
   }
 
   @Test
-  @Tag("long")
   void norDoesAnyOfTwoHundred() throws Exception {
     sequences(200);
   }

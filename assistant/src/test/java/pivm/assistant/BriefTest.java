@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.assistant.AssistantLimits;
@@ -19,6 +20,7 @@ import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.engine.manager.order.PlanRecords;
 
 /** What users ask for most, in as few calls as stated, judged by the cluster itself. */
+@Tag("long")
 class BriefTest {
   private static final String WEB =
       "{'changes': [{'action': 'create', 'kind': 'guest', 'set': ['type=lxc', 'service=web']}]}";

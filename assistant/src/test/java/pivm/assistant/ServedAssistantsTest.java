@@ -20,14 +20,15 @@ import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.engine.manager.assistant.ClientTokens;
 import pivm.engine.rails.Actor;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -36,6 +37,7 @@ import pivm.server.manager.AssistantProvider;
 import pivm.simulator.state.Access;
 
 /** AI clients that speak to the server, over both of its halves. */
+@Tag("long")
 class ServedAssistantsTest extends ServedAssistantsFixture {
 
   @Test

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.Terminal;
@@ -23,6 +24,7 @@ import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** If a change breaks a guest, its previous configuration is restored once. */
+@Tag("long")
 class BrokenGuestTest {
   private static final String VM =
       "[{\"type\": \"vm\", \"vmid\": 101, \"template\": \"local:iso/EXISTING\", \"restart\":"

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
@@ -33,6 +34,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
 
 /** The shutdown and start of a simulated cluster, with a token and without a terminal. */
+@Tag("long")
 class ClusterPowerTest {
   private static final String MANIFEST =
       """

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.ExitCode;
@@ -23,6 +24,7 @@ import pivm.engine.kinds.collection.CollectionReader;
  * is changed, and importing it gives an empty plan. The normal build always uses the same values;
  * {@code -Dpivm.seed=N} tests others.
  */
+@Tag("long")
 class CollectionConvergenceTest extends CollectionsFixture {
   static final List<ClusterCollection> ALL = ClusterCollections.ALL;
 

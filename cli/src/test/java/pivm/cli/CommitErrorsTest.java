@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -14,6 +15,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 
 /** If any manifest in a commit has an error, nothing of the commit is applied. */
+@Tag("long")
 class CommitErrorsTest extends FollowedScene {
   static final List<ResourceKind<?>> OTHERS =
       ResourceKinds.ALL.stream().filter(kind -> !kind.equals(ResourceKinds.GUESTS)).toList();

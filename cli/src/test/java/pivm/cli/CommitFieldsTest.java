@@ -7,12 +7,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.simulator.SimulatedCluster;
 
 /** A commit changes the fields that it touches, in its own name, and asks once. */
+@Tag("long")
 class CommitFieldsTest extends FollowedScene {
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
@@ -24,6 +25,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.User;
 
 /** "In sync" is only reported if everything declared was read, compared and is in effect. */
+@Tag("long")
 class CompletenessTest {
   private static final String SECRET = "5157c0de-0000-4000-8000-000000000001";
   private static final List<String> ALL_CLEAR = List.of("in sync with git.", "no differences");

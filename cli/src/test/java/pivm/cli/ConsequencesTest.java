@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import pivm.engine.ExitCode;
 import pivm.simulator.config.Kind;
 
 /** A plan says what gets worse and asks first, whichever field or command causes it. */
+@Tag("long")
 final class ConsequencesTest extends CollectionsFixture {
   private static final String YEAR = "keep-daily=7,keep-monthly=12";
   private static final String NIGHTLY = "{'id': 'nightly', ";

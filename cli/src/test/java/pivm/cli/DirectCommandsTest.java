@@ -12,12 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 
 /** Commands for a single guest never conflict with the next plan. */
+@Tag("long")
 class DirectCommandsTest {
   private static final Pattern CONFIRM = Pattern.compile("--confirm (\\S+)");
   private static final List<String> GUESTS = List.of("100", "101", "102", "103");

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
@@ -19,6 +20,7 @@ import pivm.simulator.state.Guest;
  * Commands for single guests on a cluster that follows git, which alone determines the declared
  * state.
  */
+@Tag("long")
 class GuestsInGitTest extends GitScene {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String TWO =

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.Terminal;
@@ -26,6 +27,7 @@ import pivm.simulator.state.Guest;
  * Output is safe even if users have put control characters into their guests' names and
  * descriptions.
  */
+@Tag("long")
 class HostileTextTest {
   private static final String HOSTILE =
       "x\u001b[2J\u001b]0;t\u0007\u009b31m\u202egnp\u2066 <script>a</script>"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.Terminal;
@@ -14,6 +15,7 @@ import pivm.proxmox.json.JsonText;
 import pivm.simulator.state.Guest;
 
 /** Whatever was waiting, approved, scheduled or interrupted in release def09b44 continues. */
+@Tag("long")
 class LastReleaseTest {
   private static final String RELEASE = "def09b44";
   private static final String OPEN_PLAN = "8b47e3ca23e5";

@@ -24,6 +24,7 @@ import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.command.ClusterFiles;
 
 /** Each open pull request gets a comment with the effect of its merge. */
+@Tag("long")
 class PlanCommentsTest {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String GUEST =
@@ -256,7 +257,6 @@ class PlanCommentsTest {
   }
 
   @Test
-  @Tag("long")
   void aReviewerHasTheChangeTriedOnACopy() throws Exception {
     simulation
         .cluster()

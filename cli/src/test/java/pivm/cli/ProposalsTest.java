@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** PIVM creates proposals, and users merge them. */
+@Tag("long")
 class ProposalsTest extends GitScene {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String TWO =

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 
 /** Rolls a change out to clusters in stages. */
+@Tag("long")
 class RingsTest {
   @TempDir Path folder;
   private Simulation staging;

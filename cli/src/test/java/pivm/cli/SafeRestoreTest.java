@@ -24,6 +24,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Volume;
 
 /** A restore never loses a guest, or anything that belongs to it. */
+@Tag("long")
 class SafeRestoreTest {
 
   private static final String FIREWALL = "/nodes/pve-1/qemu/100/firewall";
@@ -77,7 +78,6 @@ class SafeRestoreTest {
         .doesNotContain("\"last_sync\":0");
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource(Shape.class)
   void guestsOfEveryClusterAreRestoredWithWhatBelongsToThem(Shape shape) throws IOException {
@@ -199,7 +199,6 @@ class SafeRestoreTest {
     killAndResume("--to pve-2", "POST /nodes/pve-2/qemu", false);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @CsvSource({
     "--to pve-2, POST .*/vzdump",

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 
 /** Undoes a run, including the manifest's changes, and reports changes that can't be undone. */
+@Tag("long")
 class UndoTest extends UndoFixture {
 
   @Test

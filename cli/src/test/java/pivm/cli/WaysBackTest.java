@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
@@ -27,6 +28,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.GuestVolumes;
 
 /** Snapshots as ways back, for a container on ZFS. */
+@Tag("long")
 class WaysBackTest {
 
   private static final String FIRST = "pre_automation_backup";

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import pivm.server.web.PageServer;
 import pivm.server.web.PemKeys;
 
 /** The certificate of the page, and its renewal. */
+@Tag("long")
 class CertificateTest {
   private static final char[] WORD = "changeit".toCharArray();
 

@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.state.Access;
 
 /** Exactly that is done which somebody has chosen of a plan, and all else stays as it is. */
+@Tag("long")
 class ChosenChangesTest {
   private static final String ABSENT =
       "{\"type\": \"%s\", \"vmid\": %d, \"template\": \"local:iso/EXISTING\", \"state\":"

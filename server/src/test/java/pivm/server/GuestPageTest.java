@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.state.Access;
@@ -14,6 +15,7 @@ import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
 
 /** A guest's page, and what can be done there. */
+@Tag("long")
 class GuestPageTest {
   private static final String RUNNING =
       "{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"local:vztmpl/EXISTING\", \"memory\": 640,"

@@ -9,11 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
 
 /** Pages of a cluster with more than a thousand guests are current soon after a change. */
+@Tag("long")
 class LargeClusterTest {
   private static final int GUESTS = 1100;
   private static final String CHANGED = "\"vmid\": 100,";

@@ -16,26 +16,27 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.request.Request;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.order.ScheduledMaintenance;
+import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
 
 /** Empties a node from the page, and brings it back. */
+@Tag("long")
 class MaintenancePageTest {
   private static final String EMPTY = "/nodes/pve-1/empty";
   private static final String BACK = "/nodes/pve-1/back";
@@ -211,7 +212,6 @@ class MaintenancePageTest {
   }
 
   @Test
-  @Tag("long")
   void aManagerWithATokenRebootsANodeOnceThatIsApproved() throws Exception {
     try (var site =
             new Site(folder, "", Simulation.Options.standard().withSpeed(400), false, Map.of());

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.model.action.Action;
 import pivm.engine.rails.Actor;
+import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.proxmox.json.Json;
 import pivm.server.web.PageServer;
 import pivm.simulator.Simulation;
@@ -39,7 +39,7 @@ import pivm.simulator.state.Pool;
  * A user with rights on one guest learns nothing about any other. Everything about the others
  * contains a marker, which is then looked for on every page that the router knows.
  */
-@Tag("user")
+@Tag("long")
 class OtherGuestsTest {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String ENTRY =

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
 
 /** A restart is chosen on the plan's page: now, in the maintenance window, or not at all. */
+@Tag("long")
 class RestartChoiceTest {
   private static final String PLAN = "/plan?do=apply&of=101";
 

@@ -16,6 +16,7 @@ import pivm.engine.run.progress.RunEventListener;
  * After any failure or kill, the next runs complete the interrupted steps and reach the declared
  * state, and no step takes effect twice. Uses simulated time and prints its seeds.
  */
+@Tag("long")
 class FaultSimulationTest {
   private static final int ROUNDS = 40;
   private static final int STORMY_ROUNDS = 4;
@@ -57,7 +58,6 @@ class FaultSimulationTest {
   private static final long USUAL_SEED = 20_260_117;
 
   @Test
-  @Tag("long")
   void killedAtEveryPointOfTheJournalTheNextRunConverges() {
     long seed = Long.getLong("pivm.seed", USUAL_SEED);
     System.out.println("kill seed " + seed);
@@ -92,7 +92,6 @@ class FaultSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void throughFaultsKillsMovesAndEditsByOthersEveryScheduleConverges() {
     storms(1500, ONE, true);
   }

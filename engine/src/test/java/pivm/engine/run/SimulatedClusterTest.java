@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -42,6 +43,7 @@ import pivm.simulator.fault.Faults;
 import pivm.simulator.state.SimulatedTime;
 
 /** Applies manifests to the simulated cluster with the real planner and safety rails. */
+@Tag("long")
 class SimulatedClusterTest {
   private static final String TOKEN = "root@pam!pivm";
 

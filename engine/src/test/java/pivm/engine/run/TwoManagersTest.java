@@ -16,6 +16,7 @@ import pivm.proxmox.ApiCall;
 
 /** Two managers apply the same manifests at the same time without a common lock. */
 @Tag("random")
+@Tag("long")
 class TwoManagersTest {
   private static final int ROUNDS = 30;
 
@@ -23,7 +24,6 @@ class TwoManagersTest {
   private static final long USUAL_SEED = 20_260_117;
 
   @Test
-  @Tag("long")
   void underTheirOwnNamesTheyDoNoHarm() throws Exception {
     duels(400, List.of("pivm@pve!one", "pivm@pve!two"), false);
   }
@@ -34,7 +34,6 @@ class TwoManagersTest {
   }
 
   @Test
-  @Tag("long")
   void throughFaultsTheyDoNoHarm() throws Exception {
     duels(400, List.of("pivm@pve!one", "pivm@pve!two"), true);
   }

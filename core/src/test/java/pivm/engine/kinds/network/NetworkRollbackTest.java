@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the automatic rollback with a real shell in network namespaces. */
+@Tag("long")
 class NetworkRollbackTest {
   private static final Duration SOON = Duration.ofSeconds(30);
 

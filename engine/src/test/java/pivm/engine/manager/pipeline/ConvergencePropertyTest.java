@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * new ones, {@code -Dpivm.seed=N} repeats one.
  */
 @Tag("random")
+@Tag("long")
 class ConvergencePropertyTest extends ConvergenceFixture {
 
   @TempDir private Path folder;

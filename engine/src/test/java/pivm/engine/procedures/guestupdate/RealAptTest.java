@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.workers.script.GuestScript;
 import pivm.engine.workers.script.ScriptAnswer;
-import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 
 /** Tests the script with a real dpkg and apt. Requires root on Debian; skipped elsewhere. */
+@Tag("long")
 class RealAptTest {
   @TempDir Path folder;
   private ThrowAwaySystem system;
@@ -143,7 +144,6 @@ class RealAptTest {
   }
 
   @Test
-  @Tag("long")
   void aMissingNetworkMissingNamesAndAMissingSourceAreToldApart()
       throws IOException, InterruptedException {
     system.shell("echo 'deb http://deb.example.invalid/debian x main' >/etc/apt/sources.list");

@@ -23,6 +23,7 @@ import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Task;
 
 /** A drain and its return, in which one call goes wrong. */
+@Tag("long")
 class InterruptedDrainTest extends MaintenanceScene {
   private static final class Killed extends RuntimeException {}
 
@@ -122,7 +123,6 @@ class InterruptedDrainTest extends MaintenanceScene {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
   void aDrainAndItsReturnSurviveEachMishapAtEveryChange(Mishap mishap) throws InterruptedException {
     int call = 1;
     while (survives(mishap, call, false)) {
@@ -133,7 +133,6 @@ class InterruptedDrainTest extends MaintenanceScene {
 
   @ParameterizedTest
   @EnumSource(names = {"LOST_ANSWER", "KILLED_AFTER"})
-  @Tag("long")
   void aDrainAndItsReturnSurviveAMishapAtASampleOfTheReads(Mishap mishap)
       throws InterruptedException {
     int call = 1;

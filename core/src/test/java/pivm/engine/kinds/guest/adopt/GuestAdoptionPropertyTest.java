@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
@@ -31,6 +32,7 @@ import pivm.proxmox.config.GuestConfig;
  * Any guest can be adopted into a manifest with any defaults, even with keys and values that PIVM
  * doesn't know, or without a root disk.
  */
+@Tag("long")
 final class GuestAdoptionPropertyTest {
   private static final int CASES = 3000;
   private static final int MOST_SHOWN = 5;

@@ -18,6 +18,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** An entry for a range of VMIDs has the same meaning as separate entries for its guests. */
+@Tag("long")
 final class EntryRowPropertyTest {
   private static final int CASES = 2000;
   private static final Set<String> GROUPS = Set.of("options", "cloud_init", "ha");
@@ -142,7 +143,6 @@ final class EntryRowPropertyTest {
   }
 
   @Test
-  @Tag("long")
   void anEditOfOneGuestChangesThatGuestAlone() {
     int edits = 0;
     for (long seed = 1; seed <= CASES; seed++) {
