@@ -3,6 +3,7 @@ package pivm.engine.run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,9 @@ final class BasisTracker {
 
   private final Map<Integer, Expected> expected = new ConcurrentHashMap<>();
 
+    /** The guests that this run has shut down, and not started again. */
+  private final Set<Integer> shutDown = ConcurrentHashMap.newKeySet();
+
   BasisTracker(SortedMap<Integer, PlanBasis> basis) {
     basis.forEach((vmid, planned) -> expected.put(vmid, new Expected.Planned(planned)));
   }
@@ -67,7 +71,12 @@ final class BasisTracker {
       case null -> null;
       case Expected.Planned(PlanBasis basis) -> planned(basis, guest);
       case Expected.Destroyed _ -> guest == null ? null : "it was destroyed and re-created";
-      case Expected.Tracked tracked -> guest == null ? "it is gone" : followed(tracked, guest);
+      case Expected.Tracked _ when guest == null -> "it is gone";
+      // Starting it overwrites nothing, and refusing would prolong the outage.
+      case Expected.Tracked tracked
+          when operation instanceof Operation.Start && shutDown.contains(operation.vmid()) ->
+          power(tracked.power(), guest);
+      case Expected.Tracked tracked -> followed(tracked, guest);
     };
   }
 
@@ -193,6 +202,11 @@ final class BasisTracker {
    */
   void sent(Operation.Call operation, @Nullable ObservedGuest before, boolean done) {
     int vmid = operation.vmid();
+        if (operation instanceof Operation.Shutdown && done) {
+      shutDown.add(vmid);
+    } else if (operation instanceof Operation.Start) {
+      shutDown.remove(vmid);
+    }
     if (operation instanceof Operation.Destroy && done) {
       expected.put(vmid, new Expected.Destroyed());
       return;

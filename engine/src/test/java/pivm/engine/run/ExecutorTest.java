@@ -295,25 +295,43 @@ class ExecutorTest extends ExecutorFixture {
     cluster.add(GuestType.QEMU, 1, "a", "vm-1");
     Step start =
         ToyPlanner.step(new Operation.Start(GuestType.QEMU, 1), "start", "a", "1/configure");
-    StepGuard meanwhile =
-        new StepGuard() {
-          @Override
-          public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
-            return List.of();
-          }
-
-          @Override
-          public void ended(Step step, boolean done) {
-            cluster.editByOther(1, "memory", "777");
-          }
-        };
 
     RunResult run =
         new Trial(cluster)
-            .with(context -> context.withGuard(meanwhile))
+            .with(context -> context.withGuard(editingAfterEachStep()))
             .run(configure("1024"), start);
 
     Trial.ended(run, "1/start", StepStatus.REFUSED, "somebody changed memory");
+  }
+
+    @Test
+  void anEditDuringARestartDoesNotLeaveTheGuestStopped() {
+    ToyGuest guest = cluster.lxc(1);
+    guest.running = true;
+    Step shutdown = ToyPlanner.step(new Operation.Shutdown(GuestType.LXC, 1, 60), "reboot", "a");
+    Step start = ToyPlanner.step(new Operation.Start(GuestType.LXC, 1), "start", "a", "1/reboot");
+
+    RunResult run =
+        new Trial(cluster)
+            .with(context -> context.withGuard(editingAfterEachStep()))
+            .run(shutdown, start);
+
+    assertThat(Trial.result(run, "1/start").status()).isEqualTo(StepStatus.DONE);
+    assertThat(cluster.guest(1).running).isTrue();
+  }
+
+  private StepGuard editingAfterEachStep() {
+    return new StepGuard() {
+      @Override
+      public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
+        return List.of();
+      }
+
+      @Override
+      public void ended(Step step, boolean done) {
+        cluster.editByOther(1, "memory", "777");
+      }
+    };
   }
 
   @Test
