@@ -14,7 +14,8 @@ public record Html(String markup) {
   /**
    * Replaces each {@code {}} of a template with the next part.
    *
-   * @param template a constant of the program, never built from input
+   * @param template a constant, never built from input. The build checks this, and the number of
+   *     parts
    * @param parts HTML is inserted unchanged, everything else is escaped
    */
   public static Html of(String template, Object... parts) {

@@ -79,14 +79,15 @@ final class Icons {
   }
 
   private static Html shape(int number, String tone) {
-    String shape =
+    Html shape =
         switch (tone) {
-          case "stirs" -> "<path class=\"p\" d=\"M0-12.5 12.5 0 0 12.5-12.5 0z\"/>";
+          case "stirs" -> new Html("<path class=\"p\" d=\"M0-12.5 12.5 0 0 12.5-12.5 0z\"/>");
           case "loses" ->
-              "<rect class=\"p\" x=\"-9\" y=\"-9\" width=\"18\" height=\"18\" rx=\"1.5\"/>";
-          default -> "<circle class=\"p\" r=\"9\"/>";
+              new Html(
+                  "<rect class=\"p\" x=\"-9\" y=\"-9\" width=\"18\" height=\"18\" rx=\"1.5\"/>");
+          default -> new Html("<circle class=\"p\" r=\"9\"/>");
         };
-    return Html.of("{}<text y=\"4.2\">{}</text>", new Html(shape), number);
+    return Html.of("{}<text y=\"4.2\">{}</text>", shape, number);
   }
 
   private Icons() {}

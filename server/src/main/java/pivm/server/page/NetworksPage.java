@@ -2,6 +2,7 @@ package pivm.server.page;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -178,31 +179,30 @@ public final class NetworksPage {
    * second.
    */
   private static Html clock(long seconds) {
-    var texts = new StringBuilder();
+    List<Html> texts = new ArrayList<>();
     for (long at = seconds; at >= 0; at--) {
       long begin = seconds - at;
-      texts.append(
+      texts.add(
           Html.of(
-                  "<text x=\"122\" y=\"132\" visibility=\"{}\">{}{}</text>",
-                  begin == 0 ? "visible" : "hidden",
-                  at,
-                  at == 0
-                      ? Html.of(
-                          "<set attributeName=\"visibility\" to=\"visible\" begin=\"{}s\"/>", begin)
-                      : Html.of(
-                          "<set attributeName=\"visibility\" to=\"visible\" begin=\"{}s\""
-                              + " dur=\"1s\"/>{}",
-                          begin,
-                          Html.when(
-                              begin == 0,
-                              new Html(
-                                  "<set attributeName=\"visibility\" to=\"hidden\""
-                                      + " begin=\"1s\"/>"))))
-              .markup());
+              "<text x=\"122\" y=\"132\" visibility=\"{}\">{}{}</text>",
+              begin == 0 ? "visible" : "hidden",
+              at,
+              at == 0
+                  ? Html.of(
+                      "<set attributeName=\"visibility\" to=\"visible\" begin=\"{}s\"/>", begin)
+                  : Html.of(
+                      "<set attributeName=\"visibility\" to=\"visible\" begin=\"{}s\""
+                          + " dur=\"1s\"/>{}",
+                      begin,
+                      Html.when(
+                          begin == 0,
+                          new Html(
+                              "<set attributeName=\"visibility\" to=\"hidden\""
+                                  + " begin=\"1s\"/>")))));
     }
     return Html.of(
         "<svg class=\"clock\" viewBox=\"0 0 250 145\" aria-hidden=\"true\">{}</svg>",
-        new Html(texts.toString()));
+        Html.all(texts));
   }
 
   private NetworksPage() {}

@@ -59,26 +59,30 @@ public final class NewGuestPage {
         <p class="wide-field"><label for="title">Reason</label><input id="title" name="title" value="{}" maxlength="100"><small>used as the title of the proposal</small></p>
         <p class="row wide-field"><button>Preview</button><small>Checks the values and the safety rails.</small></p>
         """,
-        text("hostname", "Name", "", " required"),
-        text("of", "VMID", Integer.toString(seen.vmid()), " inputmode=\"numeric\" required"),
+        text("hostname", "Name", "", new Html(" required")),
+        text(
+            "of",
+            "VMID",
+            Integer.toString(seen.vmid()),
+            new Html(" inputmode=\"numeric\" required")),
         group("Containers", seen.templates()),
         group("VMs", seen.images()),
         clones(),
         seen.templates().isEmpty() && seen.images().isEmpty()
             ? new Html("<small>No images yet: <a href=\"/images\">declare images</a></small>")
             : Html.NONE,
-        text("memory", "Memory, MiB", "1024", " inputmode=\"numeric\" required"),
-        text("cores", "Cores", "1", " inputmode=\"numeric\""),
+        text("memory", "Memory, MiB", "1024", new Html(" inputmode=\"numeric\" required")),
+        text("cores", "Cores", "1", new Html(" inputmode=\"numeric\"")),
         places("storage", seen.storages()),
-        text("disk", "Disk, GiB", "8", " inputmode=\"numeric\""),
+        text("disk", "Disk, GiB", "8", new Html(" inputmode=\"numeric\"")),
         places("node", seen.nodes()),
         Html.all(seen.bridges().stream().map(one -> option("bridge", one, one)).toList()),
-        text("vlan", "VLAN", "", " inputmode=\"numeric\" placeholder=\"none\""),
+        text("vlan", "VLAN", "", new Html(" inputmode=\"numeric\" placeholder=\"none\"")),
         sent.getOrDefault("key", ""),
         sent.getOrDefault("title", ""));
   }
 
-  private Html text(String name, String title, String usual, String more) {
+  private Html text(String name, String title, String usual, Html more) {
     return Html.of(
         "<p><label for=\"{}\">{}</label><input id=\"{}\" name=\"{}\" value=\"{}\"{}></p>",
         name,
@@ -86,7 +90,7 @@ public final class NewGuestPage {
         name,
         name,
         sent.getOrDefault(name, usual),
-        new Html(more));
+        more);
   }
 
   private Html group(String title, List<String> volumes) {
