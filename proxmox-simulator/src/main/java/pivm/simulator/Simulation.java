@@ -364,6 +364,8 @@ public final class Simulation implements AutoCloseable {
   @Override
   public synchronized void close() {
     ticker.interrupt();
+    // A last tick must not write to a folder that the caller is about to delete.
+    files = null;
     server.close();
     try {
       if (commands != null) {
