@@ -57,8 +57,23 @@ nearest_tests() {
   } | grep 'Test\.java$' | awk '!seen[$0]++' | xargs -r grep -sL '^@Tag("long")' | head -n 8
 }
 
+# The static checks take half of the time, so they skip the files that have passed since they or a
+# class that they mention were last changed.
+checked=target/checked
+unchecked_files() {
+  local changed
+  if [[ ! -e $checked || -n $(find pom.xml ./*/pom.xml -newer "$checked") ]]; then
+    printf '**/*.java'
+    return
+  fi
+  changed=$(find ./*/src -name '*.java' -newer "$checked" -printf '%f\n' | sed 's/\.java$//')
+  grep -rlwF --include='*.java' "${changed:-no class has this name}" ./*/src |
+    awk -F/java/ 'NF == 2 { list = list "," $2 } END { print (NR > 500 || all ? "**/*.java" : "None" list) }' \
+      all="$(grep -cx package-info <<<"$changed")" -
+}
+
 case ${1-} in
-  "") goals=(verify -T3) ;;
+  "") goals=(verify -T3 "-Dchecks.files=$(unchecked_files)") ;;
   --quick)
     mapfile -t files < <(changed_files)
     if ((${#files[@]} == 0)); then
@@ -139,6 +154,7 @@ rm -rf -- checks/target
 
 log=target/test.log
 : >"$log"
+touch "$checked.next"
 # One module's failure doesn't keep the next one's from being seen.
 mvn -B -ntp -Dmaven.test.failure.ignore -D{surefire,failsafe}.rerunFailingTestsCount="${PIVM_TEST_RERUNS:-0}" \
   "${goals[@]}" >"$log" 2>&1 &
@@ -152,6 +168,7 @@ tail -n +1 -f --pid="$maven" "$log" | while IFS= read -r line; do
 done
 code=0
 wait "$maven" || code=$?
+[[ -n ${1-} ]] || ((code)) || mv -- "$checked.next" "$checked"
 # Without its list of sources, the next ordinary build compiles everything again.
 [[ ${1-} != --quick ]] || rm -rf -- */target/maven-status
 
