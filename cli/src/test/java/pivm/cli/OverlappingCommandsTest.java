@@ -136,4 +136,39 @@ class OverlappingCommandsTest {
 
     assertThat(person("gitops run --once").caller().wrote).containsExactly("start 102");
   }
+
+  @Test
+  void aRevertIsAppliedAfterTheAgentWasKilled() throws Exception {
+    GitFolder git = followGit();
+    person("gitops run --once");
+    git.write(MANIFEST, ENTRY.replace("512", "600"));
+    git.commit("More memory");
+    person("gitops run --once", Moment.AFTER_WRITE);
+    // The kill came after the snapshot; this is the run's next step.
+    machine.cluster().change(_ -> machine.guest(100).config().put("memory", "600"));
+    git.run("revert", "--no-edit", "HEAD");
+
+    Ended after = person("gitops run --once");
+
+    assertThat(machine.guest(100).config().get("memory", "")).as(after.text()).isEqualTo("512");
+  }
+
+  @Test
+  void aNewGuestThatWasRevertedAfterAKillHoldsUpNoCommit() throws Exception {
+    GitFolder git = followGit();
+    person("gitops run --once");
+    String fresh =
+        ", {\"type\": \"lxc\", \"vmid\": 215, \"storage\": \"local-lvm:4\", \"template\":"
+            + " \"local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst\"}]";
+    git.write(MANIFEST, ENTRY.replace("]", fresh));
+    git.commit("A new guest");
+    person("gitops run --once", Moment.BEFORE_WRITE);
+    git.write(MANIFEST, ENTRY.replace("512", "600"));
+    git.commit("More memory instead");
+
+    Ended after = person("gitops run --once");
+
+    assertThat(after.done()).as(after.text()).isTrue();
+    assertThat(machine.guest(100).config().get("memory", "")).isEqualTo("600");
+  }
 }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess.Result;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -147,5 +149,35 @@ class QueueTest {
     }
     assertThat(timer.join().exit()).isEqualTo(ExitCode.DONE);
     assertThat(config(100, "memory")).isEqualTo("1536");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"corrected, 640", "suspended, 512"})
+  void aWaitingGitAgentLooksAgainWhenItsTurnComes(String meanwhile, String memory)
+      throws Exception {
+    String file = GuestManifests.FOLDER + "/" + GuestManifests.FILE;
+    String entry =
+        "[{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"memory\": %d}]";
+    GitFolder git = GitFolder.in(folder.resolve("git"));
+    git.write(file, entry.formatted(512));
+    git.commit("Begin");
+    as("human").run("gitops", "enable", git.folder().toString(), "--yes");
+    as("human").run("gitops", "run", "--once");
+    git.write(file, entry.formatted(768));
+    git.commit("Too much memory");
+
+    CompletableFuture<Result> agent;
+    try (Store.Held _ = anotherRun()) {
+      agent = waiting("human", "gitops", "run", "--once");
+      if (meanwhile.equals("suspended")) {
+        as("human").run("gitops", "suspend", "--for", "2h");
+      } else {
+        git.write(file, entry.formatted(640));
+        git.commit("Enough memory");
+      }
+    }
+
+    Result ended = agent.get();
+    assertThat(config(100, "memory")).as(ended.toString()).isEqualTo(memory);
   }
 }

@@ -44,6 +44,12 @@ public interface ApplyClient {
     return false;
   }
 
+  /**
+   * Called when the run has its turn, before anything is used up or recorded. The client can still
+   * end it by throwing an exception.
+   */
+  default void hasTurn() throws InterruptedException {}
+
   /** Called with the approved plan right before it is run. */
   default void begins(PreparedPlan approved) {}
 

@@ -75,6 +75,9 @@ record RequestApplier(
       return new ApplyOutcome(prepared, null, null);
     }
     PreparedPlan approved = answered(prepared, decision, answers);
+    if (!approved.planned().plan().steps().isEmpty()) {
+      client.hasTurn();
+    }
     gate.begin(approved);
     var edits = new ManifestEdits(workspace, parts.context().store());
     if (approved.planned().plan().steps().isEmpty()) {

@@ -129,6 +129,20 @@ final class CommitChecks {
     return all.withCommitsOf(all.from(parts)).commits();
   }
 
+  /** Returns the fields in which a commit differs from any of the given ones. */
+  RequestedFields differences(List<String> commits, CommitTree next)
+      throws GitException, InterruptedException {
+    RequestedFields all = RequestedFields.NONE;
+    for (String id : commits) {
+      Commit found = mirror.find(id);
+      CommitTree earlier = found == null ? null : usable(found);
+      if (earlier != null) {
+        all = all.and(ManifestDifference.between(earlier.workspace(), next.workspace()));
+      }
+    }
+    return all.isEmpty() ? all : all.from(List.of(new CommitPart(next.commit().id(), all)));
+  }
+
   /** Returns null for a commit that has errors; its changes count for the commit that mends it. */
   private @Nullable CommitTree usable(Commit commit) throws InterruptedException {
     try {

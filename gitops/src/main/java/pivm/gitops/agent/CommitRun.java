@@ -59,7 +59,20 @@ import pivm.proxmox.TimeSource;
  * @param atOnce true if a person asked not to wait for the window
  */
 record CommitRun(
-    Workspace settings, String version, TimeSource time, RunEventListener events, boolean atOnce) {
+    Workspace settings,
+    String version,
+    TimeSource time,
+    RunEventListener events,
+    boolean atOnce,
+    BeforeRun beforeRun) {
+
+  /** Is called when a run has its turn. */
+  interface BeforeRun {
+    /**
+     * @param waited true if it had to wait for another run
+     */
+    void check(Commit commit, boolean waited) throws InterruptedException;
+  }
 
   ManagerCaller caller(Commit commit) {
     return new ManagerCaller(
@@ -109,11 +122,19 @@ record CommitRun(
           status(SyncStatus.State.APPLIED, "Commit " + commit.title() + " changes nothing here.");
       return state.untouched(commit.id(), nothing, time.now());
     }
+    return mayRun() ? run(tree, delta, state, shutdown) : schedule(tree, delta, state, window());
+  }
+
+  /** False if commits have to wait for the maintenance window. */
+  boolean mayRun() {
+    return atOnce
+        || settings.settings().railPolicy().maintenanceWindow() == null
+        || window().open();
+  }
+
+  private WindowState window() {
     RailPolicy.MaintenanceWindow set = settings.settings().railPolicy().maintenanceWindow();
-    WindowState window = MaintenanceTime.at(set, time.now(), ZoneId.systemDefault());
-    return set == null || window.open() || atOnce
-        ? run(tree, delta, state, shutdown)
-        : schedule(tree, delta, state, window);
+    return MaintenanceTime.at(set, time.now(), ZoneId.systemDefault());
   }
 
   /**
@@ -273,7 +294,8 @@ record CommitRun(
       CommitTree tree, ClusterManager manager, RequestedFields fields, ShutdownSignal shutdown)
       throws InterruptedException {
     Request request = request(fields);
-    var client = new UnattendedClient(shutdown, events);
+    var client =
+        new UnattendedClient(shutdown, events, waited -> beforeRun.check(tree.commit(), waited));
     Commit cause = cause(tree, manager, fields);
     if (cause.equals(tree.commit())) {
       return manager.apply(request, List.of(), client);

@@ -42,6 +42,12 @@ public final class GitAgent {
   private final DriftWatch drift;
   private boolean unread;
 
+  /** The newest commit when the current check began; null if it couldn't be fetched. */
+  private @Nullable String fetched;
+
+  /** Ends a run that has waited for its turn, and whose reason no longer holds. */
+  private static final class Outdated extends RuntimeException {}
+
   /**
    * @param settings the settings with the repository, cluster and rails, stored outside the
    *     repository
@@ -63,7 +69,7 @@ public final class GitAgent {
     this.store = store;
     this.time = time;
     this.rings = ClusterRings.of(settings, version);
-    this.runs = new CommitRun(settings, version, time, events, atOnce);
+    this.runs = new CommitRun(settings, version, time, events, atOnce, this::beforeRun);
     this.drift = new DriftWatch(runs, store);
   }
 
@@ -74,7 +80,12 @@ public final class GitAgent {
    */
   public SyncStatus check(ShutdownSignal shutdown, boolean asked) throws InterruptedException {
     AgentState before = AgentState.of(store);
-    AgentState after = after(asked ? before.dueNow() : before, shutdown);
+    AgentState after;
+    try {
+      after = after(asked ? before.dueNow() : before, shutdown);
+    } catch (Outdated startOver) {
+      return check(shutdown, asked);
+    }
     if (!after.equals(before)) {
       after.keep(store, before);
     }
@@ -95,12 +106,14 @@ public final class GitAgent {
 
   private AgentState after(AgentState before, ShutdownSignal shutdown) throws InterruptedException {
     unread = false;
+    fetched = null;
     try {
       RepositoryMirror mirror = repository.mirror();
       var checks = new CommitChecks(repository, mirror, settings);
       Commit head;
       try {
         head = mirror.fetch(repository.branch());
+        fetched = head.id();
       } catch (GitException away) {
         unread = true;
         boolean gone = away.kind() == GitException.Kind.UNREACHABLE;
@@ -119,6 +132,25 @@ public final class GitAgent {
           : state.with(suspended(pause, head, state, mirror));
     } catch (GitException broken) {
       return before.with(status(SyncStatus.State.FAILED, "The repository " + reason(broken)));
+    }
+  }
+
+  private void beforeRun(Commit commit, boolean waited) throws InterruptedException {
+    if (waited && (suspended() != null || !runs.mayRun() || hasNewCommits())) {
+      throw new Outdated();
+    }
+    String applied = AgentState.of(store).applied();
+    if (applied != null && !applied.equals(commit.id())) {
+      new BegunCommits(store).add(applied, commit.id());
+    }
+  }
+
+  private boolean hasNewCommits() throws InterruptedException {
+    try {
+      return !repository.mirror().fetch(repository.branch()).id().equals(fetched);
+    } catch (GitException away) {
+      // The last known commit counts while the repository can't be read.
+      return false;
     }
   }
 
@@ -211,7 +243,11 @@ public final class GitAgent {
       DesiredState was = before == null ? null : before.declaredIfValid();
       refuseEmpty(next, now, was, state);
       RequestedFields own = CommitWork.between(before, was, next, now);
-      RequestedFields delta = state.requested().and(own.from(checks.parts(before, next, own)));
+      RequestedFields delta =
+          state
+              .requested()
+              .and(own.from(checks.parts(before, next, own)))
+              .and(checks.differences(new BegunCommits(store).since(state.applied()), next));
       AgentState held = runs.check(next, was, now, state);
       if (held != null) {
         return held;

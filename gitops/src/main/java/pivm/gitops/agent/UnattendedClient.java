@@ -14,7 +14,34 @@ import pivm.engine.run.progress.RunEventListener;
  * Applies changes when no user is present. Changes that need no approval are made, and the others
  * wait.
  */
-record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements ApplyClient {
+final class UnattendedClient implements ApplyClient {
+  private final ShutdownSignal ending;
+  private final RunEventListener told;
+  private final LastCheck lastCheck;
+  private volatile boolean waited;
+
+  /** Is called when the run has its turn. */
+  interface LastCheck {
+    /**
+     * @param waited true if it had to wait for another run
+     */
+    void run(boolean waited) throws InterruptedException;
+  }
+
+  UnattendedClient(ShutdownSignal ending, RunEventListener told) {
+    this(ending, told, _ -> {});
+  }
+
+  UnattendedClient(ShutdownSignal ending, RunEventListener told, LastCheck lastCheck) {
+    this.ending = ending;
+    this.told = told;
+    this.lastCheck = lastCheck;
+  }
+
+  @Override
+  public void hasTurn() throws InterruptedException {
+    lastCheck.run(waited);
+  }
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
@@ -36,6 +63,9 @@ record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements
     return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
+        if (event instanceof RunEvent.Waiting) {
+          waited = true;
+        }
         told.on(event);
       }
 
