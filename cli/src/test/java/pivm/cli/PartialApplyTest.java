@@ -106,7 +106,6 @@ class PartialApplyTest {
     assertThat(value(102, "memory")).isEqualTo("640");
     assertThat(value(100, "memory")).isNotEqualTo("640");
 
-    
     InProcess.Result undeclared = by("human").run("plan", "101");
     assertThat(undeclared.err()).contains("No manifest declares 101", "pivm import 101");
     assertThat(by("human").run("plan", "nobody").err()).contains("There is no guest nobody");

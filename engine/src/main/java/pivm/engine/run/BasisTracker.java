@@ -47,7 +47,7 @@ final class BasisTracker {
 
   private final Map<Integer, Expected> expected = new ConcurrentHashMap<>();
 
-    /** The guests that this run has shut down, and not started again. */
+  /** The guests that this run has shut down, and not started again. */
   private final Set<Integer> shutDown = ConcurrentHashMap.newKeySet();
 
   BasisTracker(SortedMap<Integer, PlanBasis> basis) {
@@ -202,7 +202,7 @@ final class BasisTracker {
    */
   void sent(Operation.Call operation, @Nullable ObservedGuest before, boolean done) {
     int vmid = operation.vmid();
-        if (operation instanceof Operation.Shutdown && done) {
+    if (operation instanceof Operation.Shutdown && done) {
       shutDown.add(vmid);
     } else if (operation instanceof Operation.Start) {
       shutDown.remove(vmid);

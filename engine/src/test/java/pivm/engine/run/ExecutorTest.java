@@ -304,7 +304,7 @@ class ExecutorTest extends ExecutorFixture {
     Trial.ended(run, "1/start", StepStatus.REFUSED, "somebody changed memory");
   }
 
-    @Test
+  @Test
   void anEditDuringARestartDoesNotLeaveTheGuestStopped() {
     ToyGuest guest = cluster.lxc(1);
     guest.running = true;

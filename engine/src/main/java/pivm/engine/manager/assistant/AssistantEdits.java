@@ -64,6 +64,15 @@ public record AssistantEdits(Store store) {
     }
   }
 
+  /** Records an entry that an assistant's run was stopped from applying. */
+  void leave(Actor by, DesiredGuest guest) {
+    String vmid = Integer.toString(guest.vmid());
+    Json edited =
+        RecordCodec.COMMON.write(new Edited(by.label(), Hold.entry(guest), Map.of(), List.of()));
+    store.change(
+        DOCUMENT, all -> all.asObject().has(vmid) ? all : all.asObject().with(vmid, edited));
+  }
+
   private static Map<String, String> values(DesiredGuest guest) {
     var values = new TreeMap<>(GuestValues.declared(guest));
     values.replaceAll((_, value) -> TextDigest.of(value, 6));

@@ -40,7 +40,7 @@ import pivm.engine.workspace.Workspace;
  */
 public final class AssistantGate {
 
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** A person has to review each proposal, and they all stay in the repository. */
   private static final int PROPOSALS_AN_HOUR = 20;
@@ -290,6 +290,13 @@ public final class AssistantGate {
     }
     SortedSet<Integer> guests =
         new ApplyOutcome(approved, result, null).wellDone(PreparedPlan.guests(approved.planned()));
+    if (isAssistant() && result.interrupted() && approved.request() instanceof Request.Reconcile) {
+      // Otherwise the next timer would finish what the emergency stop has ended.
+      SortedSet<Integer> planned = PreparedPlan.guests(approved.planned());
+      approved.planned().desired().guests().stream()
+          .filter(entry -> planned.contains(entry.vmid()) && !guests.contains(entry.vmid()))
+          .forEach(entry -> new AssistantEdits(context.store()).leave(context.actor(), entry));
+    }
     if (approved.request() instanceof Request.Reconcile all && all.fields() == null) {
       new AssistantEdits(context.store()).forget(guests);
     }
