@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ import pivm.proxmox.TimeSource;
  * @param version PIVM's version, for the record
  * @param events receives the events of runs
  * @param atOnce true if a person asked not to wait for the window
+ * @param lastCheck gives the check that precedes a run for a commit
  */
 record CommitRun(
     Workspace settings,
@@ -64,15 +66,7 @@ record CommitRun(
     TimeSource time,
     RunEventListener events,
     boolean atOnce,
-    BeforeRun beforeRun) {
-
-  /** Is called when a run has its turn. */
-  interface BeforeRun {
-    /**
-     * @param waited true if it had to wait for another run
-     */
-    void check(Commit commit, boolean waited) throws InterruptedException;
-  }
+    Function<Commit, UnattendedClient.LastCheck> lastCheck) {
 
   ManagerCaller caller(Commit commit) {
     return new ManagerCaller(
@@ -294,8 +288,7 @@ record CommitRun(
       CommitTree tree, ClusterManager manager, RequestedFields fields, ShutdownSignal shutdown)
       throws InterruptedException {
     Request request = request(fields);
-    var client =
-        new UnattendedClient(shutdown, events, waited -> beforeRun.check(tree.commit(), waited));
+    var client = new UnattendedClient(shutdown, events, lastCheck.apply(tree.commit()));
     Commit cause = cause(tree, manager, fields);
     if (cause.equals(tree.commit())) {
       return manager.apply(request, List.of(), client);

@@ -69,7 +69,9 @@ public final class GitAgent {
     this.store = store;
     this.time = time;
     this.rings = ClusterRings.of(settings, version);
-    this.runs = new CommitRun(settings, version, time, events, atOnce, this::beforeRun);
+    this.runs =
+        new CommitRun(
+            settings, version, time, events, atOnce, commit -> waited -> beforeRun(commit, waited));
     this.drift = new DriftWatch(runs, store);
   }
 

@@ -288,11 +288,10 @@ public final class AssistantGate {
     if (result == null || approved.request().urgent()) {
       return;
     }
-    SortedSet<Integer> guests =
-        new ApplyOutcome(approved, result, null).wellDone(PreparedPlan.guests(approved.planned()));
+    SortedSet<Integer> planned = PreparedPlan.guests(approved.planned());
+    SortedSet<Integer> guests = new ApplyOutcome(approved, result, null).wellDone(planned);
     if (isAssistant() && result.interrupted() && approved.request() instanceof Request.Reconcile) {
       // Otherwise the next timer would finish what the emergency stop has ended.
-      SortedSet<Integer> planned = PreparedPlan.guests(approved.planned());
       approved.planned().desired().guests().stream()
           .filter(entry -> planned.contains(entry.vmid()) && !guests.contains(entry.vmid()))
           .forEach(entry -> new AssistantEdits(context.store()).leave(context.actor(), entry));
