@@ -197,7 +197,7 @@ public final class AssistantGate {
 
   /**
    * Removes from a timer's plan the guests whose entries an assistant has edited, unless the
-   * assistant could apply those edits itself.
+   * assistant could apply those edits without approval. An approval is only for its own command.
    */
   public PreparedPlan withoutUnapprovedEdits(PreparedPlan prepared) {
     if (!(context.actor() instanceof Actor.Timer)
@@ -218,7 +218,7 @@ public final class AssistantGate {
       PreparedPlan alone = prepared.without(own.getOrDefault(false, List.of()));
       boolean allowed =
           !changesNothing(alone)
-              && need(alone, record(alone, edited.getValue())).needs() == Needs.NOTHING;
+              && need(alone, fresh(alone, edited.getValue())).needs() == Needs.NOTHING;
       if (!theirs.isEmpty() && !allowed) {
         workspace.remark(
             "Guest "
