@@ -139,6 +139,9 @@ public record PlanEffect(SortedMap<String, String> objects) {
           List<Object> facts =
               new ArrayList<>(
                   List.of(identity(planned, vmid), fields.getOrDefault(vmid, List.of())));
+          // The person has approved the plan for the guest of this name.
+          Optional.ofNullable(planned.inventory().guest(vmid))
+              .ifPresent(one -> facts.add(one.name()));
           if (depth == Depth.CONFIG) {
             facts.add(steps.getFirst().node());
             Optional.ofNullable(plan.basis().get(vmid)).ifPresent(facts::add);
