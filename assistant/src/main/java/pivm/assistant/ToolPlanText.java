@@ -270,14 +270,18 @@ final class ToolPlanText {
     if (report.changes().isEmpty()) {
       report.steps().forEach(step -> lines.add("~ " + UntrustedText.value(step.id())));
     }
-    lines.addAll(more);
     List<String> declared =
         RequestedChanges.silent(order, planned).stream()
             .map(one -> "in git: " + each(one))
             .toList();
-    if (lines.size() > MOST_LINES) {
-      int rest = lines.size() - MOST_LINES;
-      lines.subList(MOST_LINES, lines.size()).clear();
+    // What is left out mustn't be crowded out by the details of the changes.
+    int room = Math.max(MOST_LINES / 2, MOST_LINES - more.size());
+    int rest = Math.max(0, lines.size() - room);
+    lines.subList(lines.size() - rest, lines.size()).clear();
+    int shown = Math.min(more.size(), MOST_LINES - lines.size());
+    lines.addAll(more.subList(0, shown));
+    rest += more.size() - shown;
+    if (rest > 0) {
       lines.add("and " + rest + " more, which the user can see");
     }
     lines.addAll(declared);
