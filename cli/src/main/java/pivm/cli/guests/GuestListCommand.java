@@ -22,6 +22,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -39,6 +40,7 @@ import pivm.engine.report.GuestStates;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.CommitWork;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest list}: lists all guests in the cluster, declared or not. */
@@ -102,7 +104,7 @@ public final class GuestListCommand implements Command {
               .toList();
       if (!call.output().json() && aspect == null) {
         addresses = new AddressReader(connection.proxmox()).read(guests);
-        states = states(call, planned, inventory, declared);
+        states = states(call, manager, planned, inventory, declared);
       }
     }
     if (call.output().json()) {
@@ -167,14 +169,36 @@ public final class GuestListCommand implements Command {
     }
   }
 
-  private static SortedMap<Integer, GuestState> states(
+  /** Plans what the applied commit has left to do. Only this plan asks about restarts. */
+  private @Nullable PreparedPlan waitingCommit(CommandCall call) throws InterruptedException {
+    Workspace applied = followed.appliedWorkspace(call);
+    if (applied == null) {
+      return null;
+    }
+    try (ClusterManager manager = ClusterManager.open(applied, call.caller())) {
+      return CommitWork.open(manager);
+    }
+  }
+
+  private SortedMap<Integer, GuestState> states(
       CommandCall call,
+      ClusterManager manager,
       @Nullable PlanningResult planned,
       Inventory inventory,
-      Set<Integer> declared) {
+      Set<Integer> declared)
+      throws InterruptedException {
     var states = new TreeMap<Integer, GuestState>();
     if (planned != null) {
       states.putAll(GuestStates.of(PlanPrinter.report(planned), call.output().dates()));
+      PreparedPlan open = manager.source() == null ? null : waitingCommit(call);
+      if (open != null) {
+        GuestStates.of(PlanPrinter.report(open.planned()), call.output().dates())
+            .forEach((vmid, state) -> {
+              if (state == GuestState.APPROVAL || state == GuestState.DECLINED) {
+                states.put(vmid, state);
+              }
+            });
+      }
     }
     for (int vmid : inventory.guests().keySet()) {
       if (!declared.contains(vmid)) {
