@@ -105,7 +105,10 @@ class KilledApplyIT {
         }
         apply.waitFor();
       }
-      converged("round " + round + " of seed " + SEED, run("state", "resume", "--yes"), "state");
+      Launched.Ended resumed = run("state", "resume", "--yes");
+      assertThat(resumed.code()).as(resumed.said()).isZero();
+      // If every kill came before a run began, resume has nothing to finish.
+      converged("round " + round + " of seed " + SEED, run("state", "apply", "--yes"), "state");
     }
     System.out.println("pivm apply killed " + killed + " times, seed " + SEED);
     assertThat(killed).isPositive();
