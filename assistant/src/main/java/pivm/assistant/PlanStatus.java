@@ -273,11 +273,14 @@ final class PlanStatus {
     ApprovalNeed verdict = reassessApproval(draft, storedPlan);
     records.recordNeeds(storedPlan, verdict.needs());
     Function<OrderDraft, List<String>> notes = order -> notes(order, storedPlan);
+    String earlier =
+        storedPlan.progress().done() == 0 ? "" : "Already done: " + storedPlan.resultText() + "\n";
     return new ToolAnswer(
-        String.join(
-            "\n",
-            ToolPlanText.of(
-                draft, storedPlan.id(), verdict, callerRights.link(storedPlan.id()), notes)),
+        earlier
+            + String.join(
+                "\n",
+                ToolPlanText.of(
+                    draft, storedPlan.id(), verdict, callerRights.link(storedPlan.id()), notes)),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(storedPlan, verdict.needs()),

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -26,6 +25,7 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
+import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.order.Task;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
@@ -136,19 +136,8 @@ final class PlanTools {
     return earlier.orders();
   }
 
-  /**
-   * Returns the VMIDs that other plans use, and the VMIDs of guests that assistants have removed. A
-   * removed guest's VMID isn't reused, because the new guest could be mistaken for the removed one.
-   */
   private Set<Integer> planned() {
-    var planned = new TreeSet<Integer>();
-    for (PlanRecord one : records.assistantPlans()) {
-      one.orders().stream()
-          .flatMap(order -> order.edits().stream())
-          .filter(edit -> edit.removesGuests() || (edit.createsGuest() && isOpen(one)))
-          .forEach(edit -> planned.addAll(edit.guests()));
-    }
-    return planned;
+    return new ReservedVmids(records.store()).all(context.manager().context().time().now());
   }
 
   private static boolean isOpen(PlanRecord one) {

@@ -151,10 +151,13 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
     SequencedMap<List<String>, List<Integer>> alike = new LinkedHashMap<>();
     for (int vmid : change.guests()) {
       DesiredGuest entry = context.manager().declared().guests().guest(vmid);
+      ObservedGuest seen = context.manager().connection().observer().guest(vmid);
       try {
         alike
             .computeIfAbsent(
-                entry == null ? words : EntryFields.toAbsolute(entry, words),
+                entry == null
+                    ? words
+                    : EntryFields.toAbsolute(entry, seen == null ? null : seen.config(), words),
                 _ -> new ArrayList<>())
             .add(vmid);
       } catch (IllegalArgumentException wrong) {

@@ -290,7 +290,7 @@ class OverlappingCommandsTest {
     followGit();
     Path settings = folder.resolve("state/gitops/variables.json");
     Files.writeString(
-        settings, Files.readString(settings).replace("\"url\"", "\"correct\": [], \"url\""));
+        settings, Files.readString(settings).replace("\"url\"", "\"correct\": {}, \"url\""));
 
     assertThat(person("gitops run --once").text())
         .contains("must be a string")
@@ -426,5 +426,64 @@ class OverlappingCommandsTest {
 
     assertThat(after.done()).as(after.text()).isTrue();
     assertThat(machine.guest(100).config().get("memory", "")).isEqualTo("600");
+  }
+
+  @Test
+  void manualChangesOutliveGitopsEvenIfTheAgentNeverRan() throws Exception {
+    followGit();
+    setManually(100, "memory", "700");
+
+    assertThat(person("gitops disable --yes").text()).contains("On hold");
+  }
+
+  @Test
+  void aSwitchToAnotherBranchOnlyChangesWhatDiffersBetweenThem() throws Exception {
+    GitFolder git = followGit();
+    person("gitops run --once");
+    setManually(100, "memory", "700");
+    git.run("checkout", "-b", "next");
+    git.write(MANIFEST, ENTRY.replace("512", "512, \"cores\": 2"));
+    git.commit("More cores");
+    person("gitops enable " + git.folder() + " --branch next --yes");
+    machine.forgetAgentsToken();
+
+    assertThat(person("gitops run --once").caller().wrote)
+        .contains("set 100 cores=2")
+        .noneMatch(one -> one.contains("memory"));
+  }
+
+  @Test
+  void listedGuestsAreCorrectedWhileACommitWaits() throws Exception {
+    GitFolder git = followGit();
+    Path settings = folder.resolve("state/gitops/variables.json");
+    Files.writeString(
+        settings, Files.readString(settings).replace("\"url\"", "\"correct\": [100], \"url\""));
+    git.write(
+        MANIFEST,
+        ENTRY.replace(
+            "]",
+            ", {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]"));
+    git.commit("Retire");
+    person("gitops run --once");
+    setManually(100, "memory", "500");
+
+    assertThat(person("gitops run --once").caller().wrote).contains("set 100 memory=512");
+  }
+
+  @Test
+  void aDeclinedNewGuestLeavesNoEntryInAFileThatWasEditedMeanwhile() {
+    person(
+        "guest add shop --image local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst",
+        new Typist.Line(
+            "",
+            () -> {
+              person("guest set 100 memory=700");
+              return "no";
+            }));
+
+    assertThat(machine.manifests().resolve(MANIFEST))
+        .content()
+        .contains("700")
+        .doesNotContain("shop");
   }
 }

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
+import pivm.engine.report.OthersText;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.config.GuestConfig;
@@ -315,5 +317,61 @@ class PlanLifecycleTest extends AssistantScene {
 
     assertThat(person("resume --yes").err()).contains("vm101 was changed after the run began");
     assertThat(config(101, "tags")).isEqualTo("b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no-quorum", "api-down pve-2"})
+  void aScheduledPlanWaitsForAProblemThatPasses(String fault) throws InterruptedException {
+    approve(task("'task': 'shut_down', 'targets': ['104'], 'at': '" + inDays(2) + "'"));
+    timePasses();
+    person("sim fault " + fault);
+    Result early = person("assistant run-scheduled");
+    assertThat(early.err()).as(early.out()).contains("can't start yet");
+    person("sim fault end");
+
+    assertThat(person("assistant run-scheduled").out()).contains("Done: ");
+    assertThat(runs(104)).isFalse();
+  }
+
+  @Test
+  void aScheduledPlanNamesTheHeldGuestThatItLeavesOut() throws InterruptedException {
+    approve(task("'task': 'shut_down', 'targets': ['100', '104'], 'at': '" + inDays(2) + "'"));
+    person("guest hold 100");
+    timePasses();
+
+    assertThat(person("assistant run-scheduled").out()).contains("Blocked: ", "100", "on hold");
+  }
+
+  @Test
+  void moreMemoryNeverMeansLessThanTheGuestHas() throws InterruptedException {
+    manually(100, config -> config.put("memory", "2048"));
+
+    assertThat(
+            tool(
+                "plan_change",
+                "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=+256']}]}"))
+        .contains("has 2048, but its entry says 512");
+  }
+
+  @Test
+  void commandsAndPlansNeverGetTheSameVmid() throws InterruptedException {
+    int given = Integer.parseInt(person("next-id").out().strip());
+
+    assertThat(
+            tool(
+                "plan_change",
+                "{'changes': [{'action': 'create', 'kind': 'guest', 'set': ['service=web', 'template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst']}]}"))
+        .contains("auto-web-" + (given + 1));
+    assertThat(person("next-id").out()).contains(Integer.toString(given + 2));
+  }
+
+  @Test
+  void aSafetySnapshotsDescriptionIsNotOtherPeoplesText() {
+    person("guest set 100 memory=600");
+    person("apply --yes");
+
+    assertThat(shell("guest show 100").out())
+        .contains("pre_automation_backup")
+        .doesNotContain(OthersText.MARK);
   }
 }

@@ -79,9 +79,10 @@ public final class GitopsDisableCommand implements Command {
   private static void keepManualChanges(CommandCall call, ManagedCluster cluster, Store store)
       throws InterruptedException {
     try (ClusterManager manager =
-        ClusterManager.open(FollowedManifests.shown(cluster.settings(), store), call.caller())) {
+        ClusterManager.open(
+            FollowedManifests.confirmed(cluster.settings(), store), call.caller())) {
       PlanningResult planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
-      RequestedFields waiting = AgentState.of(store).requested();
+      RequestedFields waiting = FollowedManifests.waiting(store);
       var changed = new TreeSet<Integer>();
       DriftLog.fields(planned.plan()).stream()
           .filter(field -> !GuestValues.covers(waiting.ofGuest(field.vmid()), field.path()))

@@ -17,7 +17,9 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -27,6 +29,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.FirstCommit;
 import pivm.gitops.agent.FollowPreview;
+import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -94,7 +97,7 @@ public final class GitopsEnableCommand implements Command {
     FollowPreview preview = preview(call, settings, draft, prompt);
     try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
       requireNoOtherAgent(clusters, manager.connection().cluster(), name);
-      PreparedPlan shown = manager.plan(preview.request());
+      PreparedPlan shown = manager.plan(request(call, preview, clusters, name, manager));
       PlanningResult planned = shown.planned();
       preview.check(planned.inventory());
       PlanPrinter.ofMerge(call, planned);
@@ -125,6 +128,36 @@ public final class GitopsEnableCommand implements Command {
     }
     begin(call, repository, clusters.find(name));
     return ExitCode.DONE;
+  }
+
+  /**
+   * A switch to another branch or repository changes what differs between the two, as a commit
+   * does.
+   */
+  private static Request request(
+      CommandCall call,
+      FollowPreview preview,
+      ManagedClusters clusters,
+      String name,
+      ClusterManager manager)
+      throws InterruptedException {
+    Store store = manager.context().store();
+    if (GitSource.of(store) == null || !Files.exists(clusters.place(name))) {
+      return preview.request();
+    }
+    try {
+      Workspace before = FollowedManifests.confirmed(clusters.find(name).settings(), store);
+      return preview
+          .request()
+          .only(
+              FollowedManifests.waiting(store)
+                  .and(ManifestDifference.between(before, preview.workspace()))
+                  .from(List.of()));
+    } catch (PivmException unreadable) {
+      call.printReason(
+          "warning: the applied commit can't be read, so this plan also reverts any manual changes.");
+      return preview.request();
+    }
   }
 
   /**

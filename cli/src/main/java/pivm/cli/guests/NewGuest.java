@@ -27,6 +27,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
@@ -137,7 +138,7 @@ final class NewGuest {
       exit = apply(vmid, found);
     } finally {
       if (exit != ExitCode.DONE && !mayExist(vmid)) {
-        takeBack(written);
+        takeBack(written, vmid);
       }
     }
     return exit;
@@ -217,14 +218,13 @@ final class NewGuest {
     return changes;
   }
 
-  private void takeBack(FileEdits written) {
-    List<Path> left = written.undo();
-    call.printProgress(
-        left.isEmpty()
-            ? "Its manifest entry was removed too."
-            : "warning: "
-                + call.shell().relative(left.getFirst())
-                + " has been edited in the meantime and still declares the guest");
+  private void takeBack(FileEdits written, int vmid) throws IOException {
+    if (!written.undo().isEmpty() && GuestManifests.of(call.workspace()).declaring(vmid) != null) {
+      // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
+      ManifestTexts.write(
+          call.workspace(), List.of(new ManifestChange.RemoveGuests(new TreeSet<>(List.of(vmid)))));
+    }
+    call.printProgress("Its manifest entry was removed too.");
   }
 
   private static Inventory seen(ClusterManager manager) {
@@ -238,9 +238,9 @@ final class NewGuest {
     taken.addAll(seen.cluster().claims().keySet());
     manager.declared().guests().guests().forEach(one -> taken.add(one.vmid()));
     int floor = call.settings().integer(SettingKeys.FIRST_VMID);
-    Duration reservationTime = git == null ? NextIdCommand.RESERVATION_TIME : MERGING;
-    return NextIdCommand.take(
-        manager.context().store(), floor, taken, Instant.now(), reservationTime);
+    Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : MERGING;
+    return new ReservedVmids(manager.context().store())
+        .take(floor, taken, Instant.now(), reservationTime);
   }
 
   private void addLogin(Map<String, String> fields, NewGuestDefaults defaults) throws IOException {

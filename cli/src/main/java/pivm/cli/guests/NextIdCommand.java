@@ -1,12 +1,8 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,10 +10,10 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
@@ -28,7 +24,6 @@ import pivm.proxmox.json.Json;
  * the VMID for a while.
  */
 public final class NextIdCommand implements Command {
-  static final Duration RESERVATION_TIME = Duration.ofMinutes(15);
 
   private final FollowedCluster followed;
 
@@ -56,40 +51,17 @@ public final class NextIdCommand implements Command {
       store = connection.store(call.workspace());
     }
     int id =
-        take(
-            store,
-            call.settings().integer(SettingKeys.FIRST_VMID),
-            taken,
-            Instant.now(),
-            RESERVATION_TIME);
+        new ReservedVmids(store)
+            .take(
+                call.settings().integer(SettingKeys.FIRST_VMID),
+                taken,
+                Instant.now(),
+                ReservedVmids.USUAL_TIME);
     if (call.output().json()) {
       call.output().json(Json.object().put("vmid", id).build());
     } else {
       call.output().line(Integer.toString(id));
     }
     return ExitCode.DONE;
-  }
-
-  /**
-   * Reserves the lowest VMID that is neither used nor reserved.
-   *
-   * @param reservationTime duration of the reservation
-   */
-  static int take(
-      Store store, int floor, Set<Integer> taken, Instant now, Duration reservationTime) {
-    Instant noted = now.plus(reservationTime).minus(RESERVATION_TIME);
-    var id = new AtomicInteger(floor);
-    store.change(
-        "given-ids",
-        before -> {
-          SortedMap<String, Instant> given = RecordCodec.COMMON.map(Instant.class, before);
-          given.values().removeIf(at -> !at.plus(RESERVATION_TIME).isAfter(now));
-          while (taken.contains(id.get()) || given.containsKey(id.toString())) {
-            id.incrementAndGet();
-          }
-          given.put(id.toString(), noted);
-          return RecordCodec.COMMON.json(given);
-        });
-    return id.get();
   }
 }

@@ -243,7 +243,9 @@ public final class DriftCommand implements Command {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
           answers(
               call,
-              watched ? "pivm gitops reset " + change.vmid() : "pivm apply " + change.vmid(),
+              field.path().equals("node")
+                  ? "pivm guest migrate " + change.vmid() + " " + field.to()
+                  : (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
               watched ? "pivm gitops update " + change.vmid() : set + field.from(),
               (watched
                       ? "pivm gitops ignore " + change.vmid() + " " + field.path()

@@ -1,12 +1,10 @@
 package pivm.cli.plan;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import pivm.cli.terminal.CtrlC;
-import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
+import pivm.engine.run.follow.ExitDelay;
 import pivm.engine.run.follow.StopSignal;
 
 /**
@@ -15,27 +13,25 @@ import pivm.engine.run.follow.StopSignal;
  * have finished. After a second Ctrl-C, PIVM no longer waits for those tasks.
  */
 public final class InterruptHandler implements AutoCloseable {
-  private static final Duration LONGEST = Duration.ofMinutes(30);
 
   private static final Duration AFTER_RUN = Duration.ofSeconds(30);
   private static final CountDownLatch COMMAND_ENDED = new CountDownLatch(1);
 
   private volatile boolean awaitsCommand;
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread hook;
+  private final ExitDelay delay;
 
   private InterruptHandler(StopSignal stop, Runnable onInterrupt) {
-    hook =
-        Thread.ofPlatform()
-            .unstarted(() -> {
+    delay =
+        new ExitDelay(
+            () -> {
               // Install the handler for the second Ctrl-C before telling the user about it, so that
               // no signal is lost. Without the handler, Java would keep waiting for this shutdown
               // hook.
               CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
               onInterrupt.run();
               stop.ask();
-              await();
-            });
+            },
+            this::beforeExit);
   }
 
   /**
@@ -43,14 +39,7 @@ public final class InterruptHandler implements AutoCloseable {
    *     the wait
    */
   public static InterruptHandler asking(StopSignal stop, Runnable onInterrupt) {
-    var interruption = new InterruptHandler(stop, onInterrupt);
-    try {
-      Runtime.getRuntime().addShutdownHook(interruption.hook);
-    } catch (IllegalStateException shuttingDown) {
-      throw new PivmException(
-          ExitCode.PARTLY_DONE, List.of("Stopped as asked. To finish: pivm resume"), shuttingDown);
-    }
-    return interruption;
+    return new InterruptHandler(stop, onInterrupt);
   }
 
   /**
@@ -65,9 +54,9 @@ public final class InterruptHandler implements AutoCloseable {
     COMMAND_ENDED.countDown();
   }
 
-  private void await() {
+  private void beforeExit(boolean ended) {
     try {
-      if (!ended.await(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+      if (!ended) {
         System.err.println("pivm: the run did not finish; the next run will check how far it got.");
       } else if (awaitsCommand && !COMMAND_ENDED.await(AFTER_RUN.toSeconds(), TimeUnit.SECONDS)) {
         System.err.println("pivm: the command did not finish; check the manifests with pivm plan.");
@@ -79,11 +68,6 @@ public final class InterruptHandler implements AutoCloseable {
 
   @Override
   public void close() {
-    ended.countDown();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      // the shutdown hook waits for this thread
-    }
+    delay.close();
   }
 }

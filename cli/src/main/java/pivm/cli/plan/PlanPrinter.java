@@ -12,6 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Coverage;
@@ -139,7 +140,16 @@ public final class PlanPrinter {
     }
     for (Change change : report(planned).waiting()) {
       if (change.vmid() != null) {
-        return "Next: " + restart(change.vmid(), planned.inventory());
+        DesiredGuest entry = planned.desired().guest(change.vmid());
+        boolean later =
+            entry != null
+                && entry.restart() == DesiredGuest.Restart.WINDOW
+                && !planned.request().window().open()
+                && planned.request().window().opens() != null;
+        return (later
+                ? "The first apply in the maintenance window restarts it. Or now: "
+                : "Next: ")
+            + restart(change.vmid(), planned.inventory());
       }
     }
     Coverage coverage = planned.plan().coverage();

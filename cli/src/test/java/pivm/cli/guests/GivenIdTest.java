@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.JsonText;
 
@@ -18,17 +19,17 @@ class GivenIdTest {
   @TempDir Path folder;
 
   private int take(Instant now, Duration kept) {
-    return NextIdCommand.take(new FileStore(folder), 100, Set.of(101), now, kept);
+    return new ReservedVmids(new FileStore(folder)).take(100, Set.of(101), now, kept);
   }
 
   /** It may take users days to merge a proposal. */
   @Test
   void aNumberThatWasProposedIsKeptForLonger() {
     assertThat(take(NOW, Duration.ofDays(14))).isEqualTo(100);
-    assertThat(take(NOW, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
+    assertThat(take(NOW, ReservedVmids.USUAL_TIME)).isEqualTo(102);
     Instant later = NOW.plus(Duration.ofDays(13));
-    assertThat(take(later, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
-    assertThat(take(later.plus(Duration.ofDays(2)), NextIdCommand.RESERVATION_TIME)).isEqualTo(100);
+    assertThat(take(later, ReservedVmids.USUAL_TIME)).isEqualTo(102);
+    assertThat(take(later.plus(Duration.ofDays(2)), ReservedVmids.USUAL_TIME)).isEqualTo(100);
   }
 
   @Test
@@ -37,7 +38,7 @@ class GivenIdTest {
     store.change(
         "given-ids",
         _ -> JsonText.read("{\"100\":\"2026-12-23T11:50:00Z\",\"103\":\"2026-12-23T11:45:00Z\"}"));
-    assertThat(take(NOW, NextIdCommand.RESERVATION_TIME)).isEqualTo(102);
+    assertThat(take(NOW, ReservedVmids.USUAL_TIME)).isEqualTo(102);
     assertThat(JsonText.write(store.read("given-ids")))
         .isEqualTo("{\"100\":\"2026-12-23T11:50:00Z\",\"102\":\"2026-12-23T12:00:00Z\"}");
   }

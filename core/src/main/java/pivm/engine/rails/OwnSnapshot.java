@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Snapshot;
 
@@ -35,6 +37,14 @@ public final class OwnSnapshot {
       Pattern.compile(
           MARK + "before (.+?) of plan (\\w+)(?: \\((.*)\\))?(?:, run ([\\w-]+))?\\s*",
           Pattern.DOTALL);
+
+  private static final Pattern UNEDITED =
+      Pattern.compile(
+          "(?:"
+              + MARK
+              + ")?before (?:"
+              + Stream.of(Purpose.values()).map(one -> one.words).collect(Collectors.joining("|"))
+              + ") of plan [0-9a-f]+(?: \\([\\w:@.!-]{1,40}\\))?(?:, run [0-9a-fTZ-]+)?\\s*");
 
   /** What a snapshot was taken for. The words are stored in descriptions; don't change them. */
   public enum Purpose {
@@ -159,4 +169,9 @@ public final class OwnSnapshot {
   }
 
   private OwnSnapshot() {}
+
+  /** True if a description contains nothing but what PIVM writes. */
+  public static boolean isUnedited(String description) {
+    return UNEDITED.matcher(description).matches();
+  }
 }

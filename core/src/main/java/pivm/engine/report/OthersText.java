@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.proxmox.json.Json;
 
 /**
@@ -31,9 +32,6 @@ public final class OthersText {
       Pattern.compile("(?s)\\b(?:description|comment)[ =](.+)");
   private static final Pattern LABEL = Pattern.compile("description|comment|notes");
   private static final Pattern COMMIT = Pattern.compile("\\b[0-9a-f]{7} \".*\" by ");
-  private static final Pattern OWN =
-      Pattern.compile(
-          "(?:PIVM )?before the changes of plan [0-9a-f]+(?: \\([\\w:@.!-]{1,40}\\))?\\s*");
 
   /** Texts are recognized by pieces of this many letters and digits. */
   private static final int PIECE = 20;
@@ -76,7 +74,7 @@ public final class OthersText {
    */
   private void add(String line, boolean log) {
     String letters = letters(line);
-    if (letters.isEmpty() || OWN.matcher(line).matches()) {
+    if (letters.isEmpty() || OwnSnapshot.isUnedited(line)) {
       return;
     }
     boolean word = line.length() <= LONGEST_WORD && !line.strip().contains(" ");
@@ -130,7 +128,7 @@ public final class OthersText {
         "",
         (member, text) ->
             (isIn(text) && !member.equals("branch"))
-                    || (isField(member) && !text.isBlank() && !OWN.matcher(text).matches())
+                    || (isField(member) && !text.isBlank() && !OwnSnapshot.isUnedited(text))
                 ? text.lines().map(line -> MARK + line).collect(Collectors.joining("\n"))
                 : text);
   }

@@ -350,6 +350,13 @@ public record AgentState(
     return !only ? applied : reached.isEmpty() ? null : reached.getLast().commit();
   }
 
+  /** True if the last attempt reached the cluster, and found that the same changes have to wait. */
+  boolean stillWaits(AgentState before) {
+    return left.equals(before.left)
+        && status.sentence().equals(outcome.sentence())
+        && outcome.state() != SyncStatus.State.FAILED;
+  }
+
   /** Returns true if no part of the applied commit remains to be done. */
   boolean isFullyApplied() {
     return applied != null && isFullyApplied(left, outcome);

@@ -216,13 +216,7 @@ record CommitResult(
           kept,
           at);
     }
-    long late =
-        now.plan().changes().stream()
-            .filter(one ->
-                one.vmid() != null
-                    && one.action() == ChangeAction.PENDING
-                    && waitsForWindow(one, one.vmid()))
-            .count();
+    long late = windowRestarts();
     if (late > 0 && late == open) {
       return status(
           SyncStatus.State.SCHEDULED,
@@ -236,8 +230,11 @@ record CommitResult(
       return status(
           SyncStatus.State.WAITS,
           "is applied except for "
-              + CountedNouns.of(open - declined.size(), "object")
-              + ", which will be retried automatically.",
+              + CountedNouns.of(open - kept.size(), "object")
+              + ", which will be retried automatically"
+              + (held.isEmpty()
+                  ? "."
+                  : ", and " + CountedNouns.of(held.size(), "held guest") + "."),
           Stream.concat(obstacles().stream(), declined.stream()).toList(),
           at);
     }
@@ -309,7 +306,9 @@ record CommitResult(
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
             .map(Change::summary)
             .toList();
-    return run == null || changes.isEmpty() ? "no changes were needed" : PastChanges.of(changes);
+    return run == null
+        ? "no changes were needed"
+        : changes.isEmpty() ? "its pending changes are in effect" : PastChanges.of(changes);
   }
 
   private List<String> failed() {
@@ -350,6 +349,9 @@ record CommitResult(
     if (!held.isEmpty()) {
       parts.add(CountedNouns.of(held.size(), "held guest"));
     }
+    if (windowRestarts() > 0) {
+      parts.add(CountedNouns.of(windowRestarts(), "restart") + " in the maintenance window");
+    }
     if (!declined().isEmpty()) {
       parts.add(CountedNouns.of(declined().size(), "declined change"));
     }
@@ -368,5 +370,14 @@ record CommitResult(
         .forEach(one -> all.add(one.subject() + " is gone: " + String.join("; ", one.notes())));
     now.plan().coverage().unseen().forEach(one -> all.add(one.subject() + ": " + one.reason()));
     return all;
+  }
+
+  private long windowRestarts() {
+    return now.plan().changes().stream()
+        .filter(one ->
+            one.vmid() != null
+                && one.action() == ChangeAction.PENDING
+                && waitsForWindow(one, one.vmid()))
+        .count();
   }
 }

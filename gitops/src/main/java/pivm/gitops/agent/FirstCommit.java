@@ -5,8 +5,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
@@ -29,13 +31,17 @@ public record FirstCommit(String commit, RequestedFields fields) {
 
   public static void keep(Store store, Commit commit, PreparedPlan shown, Workspace settings) {
     RequestedFields all = CommitWork.everything(shown.planned().desired());
+    RequestedFields asked =
+        shown.request() instanceof Request.Reconcile part && part.isPartial()
+            ? part.requested()
+            : all;
     RequestedFields left =
         CommitResult.of(commit, false, new ApplyOutcome(shown, null, null), settings)
-            .left(all, RequestedFields.NONE)
+            .left(asked, RequestedFields.NONE)
             .fields();
     // The first run looks at every guest, because it also records their entries.
     var guests = new TreeMap<>(all.objects(ObjectKind.GUESTS));
-    guests.replaceAll((_, _) -> FieldSelection.of(List.of("restart")));
+    guests.replaceAll((_, _) -> FieldSelection.of(List.of(GuestValues.RESTART)));
     RequestedFields fields =
         RequestedFields.of(ObjectKind.GUESTS, guests)
             .and(all.ofKind(ResourceKinds.IMAGES.object()));

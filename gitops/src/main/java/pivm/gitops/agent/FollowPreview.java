@@ -22,7 +22,7 @@ import pivm.gitops.git.RepositoryMirror;
  * @param declared the declared guests
  */
 public record FollowPreview(
-    Commit commit, Workspace workspace, Request request, DesiredState declared) {
+    Commit commit, Workspace workspace, Request.Reconcile request, DesiredState declared) {
 
   /**
    * Fetches the repository that the settings name.

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
@@ -45,8 +46,31 @@ public final class FollowedManifests {
    */
   public static CommitWorkspace applied(Workspace settings, Store store)
       throws InterruptedException {
+    return of(settings, AgentState.of(store).applied());
+  }
+
+  /**
+   * Before the agent's first run, returns the manifests that a person confirmed; later, the applied
+   * ones.
+   */
+  public static Workspace confirmed(Workspace settings, Store store) throws InterruptedException {
+    FirstCommit first = first(store);
+    return first == null ? shown(settings, store) : of(settings, first.commit()).workspace();
+  }
+
+  /** Returns the fields of the {@link #confirmed} manifests that the agent has yet to set. */
+  public static RequestedFields waiting(Store store) {
+    FirstCommit first = first(store);
+    return first == null ? AgentState.of(store).requested() : first.requested();
+  }
+
+  private static @Nullable FirstCommit first(Store store) {
+    return AgentState.of(store).applied() == null ? FirstCommit.of(store) : null;
+  }
+
+  private static CommitWorkspace of(Workspace settings, @Nullable String applied)
+      throws InterruptedException {
     RepositorySettings repository = RepositorySettings.of(settings);
-    String applied = AgentState.of(store).applied();
     if (applied == null) {
       throw new PivmException(
           ExitCode.FAILED,

@@ -333,15 +333,17 @@ public final class GitAgent {
     if (ClusterManager.isUnsettled(store)) {
       runs.settle(applied, shutdown);
     }
-    if (again) {
-      return runs.apply(applied, state.requested(), state, shutdown);
+    AgentState retried = again ? runs.apply(applied, state.requested(), state, shutdown) : state;
+    if (again
+        && (shutdown.asked() || !retried.stillWaits(state) || !drift.due(retried, time.now()))) {
+      return retried;
     }
     try {
-      return drift.check(applied, state, shutdown);
+      return drift.check(applied, retried, shutdown);
     } catch (CommitRefusal unreadable) {
       // The commit was valid when it was applied, but a newer version of PIVM may find errors in
       // it.
-      return state.with(unreadable.status(time.now()));
+      return retried.with(unreadable.status(time.now()));
     }
   }
 

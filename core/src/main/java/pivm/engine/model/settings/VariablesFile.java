@@ -3,7 +3,9 @@ package pivm.engine.model.settings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Finding;
@@ -61,6 +63,10 @@ public record VariablesFile(
   }
 
   private static final class Reader {
+    /** The settings whose items may be written as a JSON list, instead of with commas. */
+    private static final Set<String> LISTS =
+        Set.of(GitKeys.CORRECT.path(), GitKeys.SECRETS.path(), GitKeys.AFTER.path());
+
     private final String file;
     private final TreeMap<String, Entry> entries = new TreeMap<>();
     private final TreeMap<String, Place> sections = new TreeMap<>();
@@ -97,7 +103,10 @@ public record VariablesFile(
         Place place = place(parser);
         JsonToken token = parser.nextToken();
         String path = section + "." + name;
-        String text = token.isStructStart() ? reference(parser, token) : parser.getString();
+        String text =
+            token == JsonToken.START_ARRAY && LISTS.contains(path)
+                ? list(parser)
+                : token.isStructStart() ? reference(parser, token) : parser.getString();
         if (name.equals("//") || token == JsonToken.VALUE_NULL) {
           continue;
         }
@@ -107,6 +116,20 @@ public record VariablesFile(
           error(place, path + " is a duplicate");
         }
       }
+    }
+
+    /** Joins the items of a list with commas; null if one is neither a string nor a number. */
+    private static @Nullable String list(JsonParser parser) {
+      var items = new StringJoiner(",").setEmptyValue("none");
+      boolean plain = true;
+      for (JsonToken item = parser.nextToken();
+          item != JsonToken.END_ARRAY;
+          item = parser.nextToken()) {
+        plain &= item == JsonToken.VALUE_STRING || item == JsonToken.VALUE_NUMBER_INT;
+        items.add(parser.getString());
+        parser.skipChildren();
+      }
+      return plain ? items.toString() : null;
     }
 
     /** Returns the reference in {@code {"secret": "env:NAME"}}; null for any other structure. */

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -229,7 +230,15 @@ record RetentionChange(
     }
     ZoneId known = guest.before().inventory().cluster().backups().on(guest.will().node()).zone();
     ZoneId zone = known == null ? ZoneOffset.UTC : known;
-    List<Instant> all = Stream.concat(existing.stream(), Stream.of(now)).toList();
+    Instant next =
+        after.jobs().stream()
+            .map(job -> job.times(zone))
+            .filter(Objects::nonNull)
+            .map(times -> times.next(now))
+            .filter(Objects::nonNull)
+            .min(Comparator.naturalOrder())
+            .orElse(now);
+    List<Instant> all = Stream.concat(existing.stream(), Stream.of(next)).toList();
     NavigableSet<Instant> lost = Pruning.kept(before.pruning().values(), all, zone);
     lost.removeAll(Pruning.kept(after.pruning().values(), all, zone));
     return lost.size();

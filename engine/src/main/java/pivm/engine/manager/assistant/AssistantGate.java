@@ -26,6 +26,7 @@ import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
@@ -230,7 +231,10 @@ public final class AssistantGate {
         workspace.remark("Guest " + edited.getKey() + " is left out, because " + why);
         Subject guest =
             Objects.requireNonNull(prepared.planned().desired().guest(edited.getKey())).asSubject();
-        rest = rest.without(theirs).blocking(new Obstacle(guest, why));
+        rest =
+            rest.without(theirs)
+                .blocking(
+                    new Obstacle(guest, why, Advice.inline("", "pivm apply " + edited.getKey())));
       }
     }
     return rest;

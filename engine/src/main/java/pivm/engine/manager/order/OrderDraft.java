@@ -22,6 +22,8 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.Verdict;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -157,6 +159,17 @@ public final class OrderDraft implements AutoCloseable {
    */
   public boolean adapts() {
     return depth == Depth.IDENTITY && (prepared == null || !prepared.request().atomic());
+  }
+
+  /**
+   * True if it is blocked by the cluster's condition, such as a lock, a lost quorum or a full
+   * storage.
+   */
+  boolean mayClearUp() {
+    return prepared != null
+        && prepared.planned().reviewed().verdicts().stream()
+            .filter(Verdict::isBlocked)
+            .anyMatch(one -> !Set.of(Rail.HOLD, Rail.DECISION, Rail.PLAN).contains(one.rail()));
   }
 
   /** Returns the guests that are gone, or aren't the ones that were approved. */

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -303,5 +304,11 @@ public record PlanRecord(
             .map(Order::words)
             .collect(Collectors.joining("; "));
     return later.isEmpty() ? "" : "Not done, and to be requested again: " + later + ".";
+  }
+
+  /** False if the next order simply follows the one before it. */
+  boolean awaitsOwnStart() {
+    return progress.done() == 0
+        || !Objects.equals(orders.get(progress.done() - 1).start(), order().start());
   }
 }

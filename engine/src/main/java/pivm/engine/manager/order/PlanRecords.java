@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord.Grant;
@@ -195,6 +194,12 @@ public record PlanRecords(Store store) {
     return changeOpen(plan, _ -> true, now -> now.to(State.STALE, "", why));
   }
 
+  /** Ends a plan whose time has passed, and keeps the reason for its delay. */
+  boolean miss(PlanRecord plan, String why) {
+    return expire(
+        plan, plan.progress().done() > 0 ? why : (why + "\n" + plan.resultText()).strip());
+  }
+
   /**
    * Approves a plan exactly as it was shown. If a different plan has since been given the same id,
    * that plan isn't approved.
@@ -239,7 +244,10 @@ public record PlanRecords(Store store) {
 
   /** Records why a plan that is due can't start yet. */
   void recordDelay(PlanRecord plan, String why) {
-    changeOpen(plan, one -> one.run().isEmpty(), now -> now.to(State.OPEN, "", why));
+    changeOpen(
+        plan,
+        one -> one.run().isEmpty() && one.progress().done() == 0,
+        now -> now.to(State.OPEN, "", why));
   }
 
   /** Opens a running plan with one order again, for those of its guests that it couldn't reach. */
@@ -247,14 +255,18 @@ public record PlanRecords(Store store) {
     change(
         begun,
         one -> one.state() == State.RUNNING,
-        now -> {
-          Grant grant = now.grants().getFirst();
-          var left = new TreeMap<>(grant.effect().objects());
-          left.keySet().retainAll(guests.stream().map(String::valueOf).collect(Collectors.toSet()));
-          return now.approvedBy(
-                  now.approver(), List.of(new Grant(new PlanEffect(left), grant.answers())))
-              .to(State.OPEN, run, resultText);
-        });
+        now ->
+            keeping(now, guests.stream().map(String::valueOf).toList()::contains)
+                .to(State.OPEN, run, resultText));
+  }
+
+  /** Limits the approval of a plan with one order to some of its objects. */
+  private static Progress keeping(Progress now, Predicate<String> objects) {
+    Grant grant = now.grants().getFirst();
+    var left = new TreeMap<>(grant.effect().objects());
+    left.keySet().removeIf(objects.negate());
+    return now.approvedBy(
+        now.approver(), List.of(new Grant(new PlanEffect(left), grant.answers())));
   }
 
   /** Takes objects out of the approval of a command's plan, because their work is done. */
@@ -262,15 +274,10 @@ public record PlanRecords(Store store) {
     changeOpen(
         plan,
         PlanRecord::approved,
-        now -> {
-          Grant grant = now.grants().getFirst();
-          var left = new TreeMap<>(grant.effect().objects());
-          left.keySet().removeAll(done);
-          return left.isEmpty()
-              ? now.to(State.STALE, "", "Another run has made its changes.")
-              : now.approvedBy(
-                  now.approver(), List.of(new Grant(new PlanEffect(left), grant.answers())));
-        });
+        now ->
+            done.containsAll(now.grants().getFirst().effect().objects().keySet())
+                ? now.to(State.STALE, "", "Another run has made its changes.")
+                : keeping(now, object -> !done.contains(object)));
   }
 
   /** Withdraws an approval; the plan then needs a person's approval again. */

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -100,17 +101,14 @@ public final class PlanRun {
   private boolean runOrder(PlanRecord plan) throws InterruptedException {
     String missed = plan.isScheduled() ? ScheduledPlans.missed(manager, plan, now()) : null;
     if (missed != null) {
-      return records.expire(
-          plan, plan.progress().done() > 0 ? missed : (missed + "\n" + plan.resultText()).strip());
+      return records.miss(plan, missed);
     }
     SortedMap<Integer, String> offline = offline(plan);
     String waits = "Offline: " + NameList.some(List.copyOf(offline.values()), MOST_NAMED) + ".";
     if (!offline.isEmpty()
         && (plan.orders().size() > 1
             || offline.size() == plan.progress().grants().getFirst().effect().objects().size())) {
-      records.recordDelay(plan, waits);
-      failure = waits;
-      return false;
+      return delay(plan, waits);
     }
     PlanDraft draft;
     try {
@@ -132,8 +130,14 @@ public final class PlanRun {
       }
       ApprovalNeed need = draft.need(plan);
       if (need.needs() != Needs.NOTHING) {
-        // Nobody is there to try a scheduled plan again.
-        return plan.isScheduled() && records.expire(plan, PrintableText.line(need.why()));
+        String why = PrintableText.line(need.why());
+        if (plan.isScheduled()
+            && need.needs() == Needs.RETRY
+            && plan.awaitsOwnStart()
+            && draft.next().mayClearUp()) {
+          return delay(plan, why);
+        }
+        return plan.isScheduled() && records.expire(plan, why);
       }
       if (!AssistantGate.begin(records, plan, draft.grants(plan), now())) {
         return false;
@@ -157,18 +161,25 @@ public final class PlanRun {
     }
   }
 
+  /** Leaves a scheduled plan open, so that it is tried again until it is too late. */
+  private boolean delay(PlanRecord plan, String why) {
+    records.recordDelay(plan, why);
+    failure = why;
+    return false;
+  }
+
   /**
-   * Names the guests of a scheduled plan whose nodes are offline, and for which it waits. Later
+   * Names the guests of a scheduled plan whose nodes don't answer, and for which it waits. Later
    * orders don't wait: they may have to start what the first has stopped.
    */
   private SortedMap<Integer, String> offline(PlanRecord plan) {
     var offline = new TreeMap<Integer, String>();
     if (plan.isScheduled() && plan.progress().done() == 0 && !plan.progress().grants().isEmpty()) {
-      Inventory seen =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
-      for (int vmid : plan.progress().grants().getFirst().effect().guests()) {
+      SortedSet<Integer> guests = plan.progress().grants().getFirst().effect().guests();
+      Inventory seen = manager.connection().observer().observe(ObservationRequest.of(guests));
+      for (int vmid : guests) {
         ObservedGuest guest = seen.guest(vmid);
-        if (guest != null && !seen.online(guest.node())) {
+        if (guest != null && (!seen.online(guest.node()) || guest.config() == null)) {
           offline.put(vmid, vmid + " on " + guest.node());
         }
       }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.run.follow.ExitDelay;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 
@@ -37,12 +39,14 @@ public final class PlanRuns implements AutoCloseable {
     }
     failures.remove(plan.id());
     ClusterManager manager = ClusterManager.open(workspace, caller);
-    var run = new PlanRun(manager, RunObserver.none());
+    var stop = new StopSignal();
+    var run = new PlanRun(manager, new RunObserver(stop));
     Thread thread =
         Thread.ofPlatform()
             .name("run " + plan.id())
             .unstarted(() -> {
-              try (manager) {
+              try (var _ = ExitDelay.asking(stop);
+                  manager) {
                 run.run(plan);
                 failures.compute(plan.id(), (_, _) -> run.failure());
               } catch (PivmException | ProxmoxException | UncheckedIOException failed) {

@@ -19,6 +19,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
@@ -57,6 +58,12 @@ record RunWords(State state, String run, String told, boolean untouched) {
         lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status, onNodes));
       }
     }
+    outcome.prepared().planned().reviewed().verdicts().stream()
+        .filter(Verdict::isBlocked)
+        .map(one -> "Blocked: " + PrintableText.line(one.message()))
+        .distinct()
+        .limit(MOST_STEPS)
+        .forEach(lines::add);
     lines.addAll(working(outcome, result, watchedRun));
     if (result.interrupted()) {
       lines.add("A person stopped the run.");

@@ -102,8 +102,7 @@ public record ScheduledPlans(Store store) {
 
   /** Says why it is too late for a plan; null if it isn't. */
   static @Nullable String missed(ClusterManager manager, PlanRecord plan, Instant now) {
-    int done = plan.progress().done();
-    if (done > 0 && Objects.equals(plan.orders().get(done - 1).start(), plan.order().start())) {
+    if (!plan.awaitsOwnStart()) {
       // The plan has started in time, and goes on however long its earlier orders took.
       return null;
     }
@@ -236,7 +235,7 @@ public record ScheduledPlans(Store store) {
     TimeSource time = manager.context().time();
     String missed = missed(manager, plan, time.now());
     var run = new PlanRun(manager, observer);
-    boolean handled = missed == null ? run.run(plan) : records.expire(plan, missed);
+    boolean handled = missed == null ? run.run(plan) : records.miss(plan, missed);
     if (run.failure() != null) {
       manager
           .workspace()

@@ -44,7 +44,7 @@ public final class GuestValues {
   static final String SIZE = "size";
 
   /** Fields that aren't values of the guest, but decide what happens to its values. */
-  static final String RESTART = "restart";
+  public static final String RESTART = "restart";
 
   static final String OTHERS = "others";
 

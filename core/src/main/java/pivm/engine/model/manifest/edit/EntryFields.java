@@ -16,6 +16,7 @@ import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -84,12 +85,18 @@ public final class EntryFields {
   /**
    * Resolves relative amounts to absolute values, so that the fields can be applied more than once.
    *
-   * @throws IllegalArgumentException if the guest has no declared value to add the amount to
+   * @param actual null if the guest doesn't exist or can't be read
+   * @throws IllegalArgumentException if the guest has no declared value to add the amount to, or
+   *     has another value than the declared one
    */
-  public static List<String> toAbsolute(DesiredGuest guest, List<String> fields) {
+  public static List<String> toAbsolute(
+      DesiredGuest guest, @Nullable GuestConfig actual, List<String> fields) {
     List<String> absolute = new ArrayList<>();
     for (String field : fields) {
       RelativeAmount addition = addition(field);
+      if (addition != null && actual != null) {
+        addition.requireSameBase(guest, actual);
+      }
       absolute.add(
           addition == null
               ? field

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -91,6 +92,20 @@ record RelativeAmount(List<String> path, String amount) {
       throw refused(vmid, "has only " + declared);
     }
     return new Json.Num(sum.toPlainString());
+  }
+
+  /** After a manual change, "more" than the declared number could be less than the guest has. */
+  void requireSameBase(DesiredGuest guest, GuestConfig actual) {
+    String key = DeclaredField.key(guest.type(), path);
+    String declared =
+        String.valueOf(DeclaredField.declaredValue(guest, path)).replace("current=", "");
+    String present = String.valueOf(actual.next(key)).replace("current=", "");
+    if (!path.equals(TAGS)
+        && declared.matches("\\d+")
+        && present.matches("\\d+")
+        && !present.equals(declared)) {
+      throw refused(guest.vmid(), "has " + present + ", but its entry says " + declared);
+    }
   }
 
   private String tags(int vmid, String declared) {
