@@ -156,6 +156,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       Json.Obj arguments,
       CallerRights callerRights,
       String answer) {
+    // A cancelled call's thread is interrupted, and such a thread can't write files.
+    boolean cancelled = Thread.interrupted();
     try {
       new CallLog(context.store())
           .add(
@@ -168,6 +170,10 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
                   answer));
     } catch (UncheckedIOException full) {
       workspace.remark("warning: an assistant's call can't be recorded: " + full.getMessage());
+    } finally {
+      if (cancelled) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
@@ -68,6 +69,12 @@ record ChangeRemarks(PlanningResult planned) {
       }
       if (change.action() == ChangeAction.CREATE && backup == null) {
         remarks.addAll(undeclared(vmid));
+      }
+      if (steps.stream()
+          .anyMatch(step ->
+              step.operation() instanceof Operation.Migrate
+                  && step.effect() == ChangeEffect.LIVE)) {
+        remarks.add("it keeps running");
       }
       remarks.addAll(RunOptionNotes.of(change, steps));
       Preflight check = planned.preflights().get(vmid);

@@ -73,7 +73,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
       set.put(text.substring(0, equals), text.substring(equals + 1));
     }
     String called = set.remove("options.name");
-    if (called != null) {
+    if (called != null && called.matches("auto-.+-\\d{3,}")) {
+      set.putIfAbsent("hostname", called);
+    } else if (called != null) {
       // Guests created by assistants are named after the service that they provide.
       String other = set.putIfAbsent(SERVICE, service(called));
       if (other != null && !other.equals(service(called))) {
@@ -83,7 +85,11 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     boolean placed =
         !Collections.disjoint(set.keySet(), List.of("node", "node_policy", "storage", "net0"));
     DesiredGuest model = copy(set);
-    String id = change.id();
+    String id = Objects.requireNonNullElse(set.remove("vmid"), change.id());
+    String named = set.getOrDefault("hostname", "");
+    if (id.isEmpty() && named.matches("auto-.+-[1-9]\\d{2,8}")) {
+      id = named.substring(named.lastIndexOf('-') + 1);
+    }
     int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
     if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
       throw Order.refused(

@@ -249,6 +249,9 @@ final class PlanTools {
     }
     PlanRecord storedPlan = records.findAssistantPlan(target);
     List<String> runs = storedPlan == null ? List.of() : storedPlan.progress().runs();
+    if (storedPlan != null && runs.isEmpty()) {
+      throw Order.refused("That plan has made no run, so there is nothing to undo.");
+    }
     if (runs.size() > 1 && !runs.contains(target)) {
       throw Order.refused(
           "That plan had several runs. Undo them one by one: "

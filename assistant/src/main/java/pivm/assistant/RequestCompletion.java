@@ -1,6 +1,7 @@
 package pivm.assistant;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -51,7 +52,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         Edit resolved = resolveTargets(renamed(named(edit)));
         keepsStorage(resolved);
         edits.addAll(adopted(resolved));
-        edits.addAll(absolute(resolved));
+        edits.addAll(absolute(resolved, edits));
       } else {
         edits.add(resolveTargets(edit));
       }
@@ -143,7 +144,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
    * Converts relative amounts to absolute values, and creates one change for each group of guests
    * that end up with the same values.
    */
-  private List<Edit> absolute(Edit change) {
+  private List<Edit> absolute(Edit change, List<Edit> earlier) {
     List<String> words = change.set();
     if (words.stream().noneMatch(EntryFields::isRelative)) {
       return List.of(change);
@@ -152,10 +153,17 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
     for (int vmid : change.guests()) {
       DesiredGuest entry = context.manager().declared().guests().guest(vmid);
       ObservedGuest seen = context.manager().connection().observer().guest(vmid);
+      // This would overwrite the earlier change. If it stays relative, it is refused with the sum
+      // of both.
+      boolean second =
+          earlier.stream()
+              .anyMatch(one ->
+                  one.guests().contains(vmid)
+                      && !Collections.disjoint(one.fields(), change.fields()));
       try {
         alike
             .computeIfAbsent(
-                entry == null
+                entry == null || second
                     ? words
                     : EntryFields.toAbsolute(entry, seen == null ? null : seen.config(), words),
                 _ -> new ArrayList<>())

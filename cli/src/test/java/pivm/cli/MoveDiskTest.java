@@ -115,4 +115,24 @@ class MoveDiskTest extends StorageScene {
     assertThat(refusal("guest", "move-disk", "101", "scsi0", "files"))
         .contains("scsi5 of vm 103", "old copy");
   }
+
+  @Test
+  void aRunningDiskWithIoUringDoesNotMoveToAWindowsShare() {
+    call(
+        "POST",
+        "/storage",
+        "storage",
+        "share",
+        "type",
+        "cifs",
+        "server",
+        "192.0.2.9",
+        "share",
+        "vms",
+        "content",
+        "images");
+    set(101, "scsi0", config(101, "scsi0") + ",aio=io_uring");
+
+    assertThat(refusal("guest", "move-disk", "101", "scsi0", "share")).contains("has aio=io_uring");
+  }
 }

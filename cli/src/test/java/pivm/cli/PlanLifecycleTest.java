@@ -374,4 +374,53 @@ class PlanLifecycleTest extends AssistantScene {
         .contains("pre_automation_backup")
         .doesNotContain(OthersText.MARK);
   }
+
+  @Test
+  void aNodeIsEmptiedAndBroughtBackOnOneApproval() throws InterruptedException {
+    String empty = task("'task': 'empty_node', 'targets': ['pve-2']");
+    String both = task("'task': 'bring_back_node', 'targets': ['pve-2'], 'after': '" + empty + "'");
+    approve(both);
+
+    assertThat(apply(both)).contains(both + ": done");
+    assertThat(person("guest list 104").out()).contains("pve-2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void addingTheFirstDeclaredTagKeepsTheGuestsTags(boolean byTool) throws InterruptedException {
+    manually(100, config -> config.put("tags", "hand"));
+    if (byTool) {
+      String change =
+          "{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['options.tags=+%s']}";
+      assertThat(
+              tool(
+                  "plan_change",
+                  "{'changes': ["
+                      + change.formatted("prod")
+                      + ", "
+                      + change.formatted("web")
+                      + "]}"))
+          .contains("write options.tags=hand;prod;web");
+      String plan =
+          plan(tool("plan_change", "{'changes': [" + change.formatted("prod;web") + "]}"));
+      approve(plan);
+      apply(plan);
+    } else {
+      person("guest set 100 options.tags=+prod;web");
+    }
+    timer();
+
+    assertThat(config(100, "tags")).isEqualTo("hand;prod;web");
+  }
+
+  @Test
+  void anAssistantsApplyOnlyResetsAManualChangeWithApproval() {
+    person("assistant allow operate");
+    manually(100, config -> config.put("memory", "256"));
+    shell("guest set 100 cores=2");
+
+    assertThat(shell("apply 100 --yes").err())
+        .containsIgnoringWhitespaces("resets memory of guest 100");
+    assertThat(config(100, "memory")).isEqualTo("256");
+  }
 }

@@ -76,7 +76,8 @@ class QueueTest {
     screen.whenShown("waits: for another run", 1, () -> waits.complete(true));
     CompletableFuture<Result> result =
         CompletableFuture.supplyAsync(
-            () -> as(actor).run(screen, line), Thread::startVirtualThread);
+            () -> (actor.equals("terminal") ? atTerminal() : as(actor)).run(screen, line),
+            Thread::startVirtualThread);
     CompletableFuture.anyOf(waits, result).join();
     return result;
   }
@@ -179,5 +180,19 @@ class QueueTest {
 
     Result ended = agent.get();
     assertThat(config(100, "memory")).as(ended.toString()).isEqualTo(memory);
+  }
+
+  @Test
+  void aCommandAtATerminalKeepsItsPlaceIfItAsksNothing() {
+    CompletableFuture<Result> person;
+    CompletableFuture<Result> timer;
+    try (Store.Held _ = anotherRun()) {
+      person = waiting("terminal", "snapshot", "100", "before", "--yes");
+      timer = waiting("timer:pivm-guests", "apply", "100", "--yes");
+    }
+
+    assertThat(List.of(person.join().exit(), timer.join().exit())).containsOnly(ExitCode.DONE);
+    List<Run> runs = new History(FileStores.all(folder.resolve("state")).getFirst()).runs();
+    assertThat(runs.getFirst().started()).extracting("actor").isEqualTo("timer:pivm-guests");
   }
 }

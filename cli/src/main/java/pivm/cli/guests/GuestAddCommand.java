@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -16,17 +17,22 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
@@ -119,7 +125,9 @@ public final class GuestAddCommand implements Command {
   }
 
   private ExitCode edit(CommandCall call, SortedSet<Integer> vmids) throws IOException {
-    ManifestTexts.write(call.workspace(), List.of(change(call, vmids)));
+    List<ManifestChange> changes = actualTags(call, vmids);
+    changes.add(change(call, vmids));
+    ManifestTexts.write(call.workspace(), changes);
     int vmid = vmids.first();
     Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(vmid));
     call.output()
@@ -150,5 +158,41 @@ public final class GuestAddCommand implements Command {
   public static List<String> fields(CommandCall call) {
     List<String> words = call.parsed().parameters();
     return words.subList(1, words.size());
+  }
+
+  /** Declares the tags that guests have, so that adding one doesn't remove the others. */
+  private static List<ManifestChange> actualTags(CommandCall call, SortedSet<Integer> vmids) {
+    List<ManifestChange> changes = new ArrayList<>();
+    List<String> relative = fields(call).stream().filter(EntryFields::isRelative).toList();
+    if (relative.isEmpty()) {
+      return changes;
+    }
+    List<DesiredGuest> entries =
+        GuestManifests.of(call.workspace())
+            .read(NewerKeys.of(call.workspace()))
+            .value()
+            .only(vmids)
+            .guests()
+            .stream()
+            .filter(entry -> EntryFields.needActualTags(entry, relative))
+            .toList();
+    if (entries.isEmpty()) {
+      return changes;
+    }
+    try (ClusterManager manager = call.manager()) {
+      for (DesiredGuest entry : entries) {
+        ObservedGuest seen = manager.connection().observer().guest(entry.vmid());
+        if (seen != null && !seen.tags().isEmpty()) {
+          changes.add(
+              new ManifestChange.SetFields(
+                  new TreeSet<>(List.of(entry.vmid())),
+                  List.of("options.tags=" + String.join(";", seen.tags()))));
+        }
+      }
+    } catch (PivmException | ProxmoxException unread) {
+      call.printReason(
+          "warning: the guest's tags can't be read, so the next apply removes any that its entry lacks.");
+    }
+    return changes;
   }
 }

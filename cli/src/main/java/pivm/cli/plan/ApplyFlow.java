@@ -384,8 +384,10 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
-  public boolean asksPerson() {
-    return new Prompt(call).present();
+  public boolean asksPerson(PreparedPlan prepared) {
+    boolean confirmed = call.parsed().has("--yes") || (!asks && !prepared.editsManifests());
+    return new Prompt(call).present()
+        && !(confirmed && prepared.planned().reviewed().openConfirmations().isEmpty());
   }
 
   @Override

@@ -66,7 +66,7 @@ public record ManualGuestChange(CommandCall call, ClusterManager manager) {
             + held.subjects()
             + " differently. The agent leaves "
             + (entries.size() == 1 ? "it" : "them")
-            + " alone until git matches the cluster, or until you run pivm guest release "
+            + " alone until a commit changes the entry, or until you run pivm guest release "
             + entries.getFirst().vmid()
             + ".");
     try {

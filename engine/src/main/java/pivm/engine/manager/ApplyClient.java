@@ -21,7 +21,7 @@ public interface ApplyClient {
    * True if {@link #decide} may wait for a person. Other runs go ahead in the meantime. If one of
    * them changes the plan, {@link #planChanged} and {@link #decide} are called again.
    */
-  default boolean asksPerson() {
+  default boolean asksPerson(PreparedPlan prepared) {
     return false;
   }
 

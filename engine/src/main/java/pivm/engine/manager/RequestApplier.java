@@ -195,7 +195,7 @@ record RequestApplier(
     while (true) {
       answers.keep(prepared);
       admit(prepared, client);
-      if (client.asksPerson()) {
+      if (client.asksPerson(prepared)) {
         turn.close();
       }
       Instant shown = parts.context().time().now();

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
@@ -24,8 +25,10 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
@@ -53,7 +56,12 @@ import pivm.gitops.git.Commit;
  * @param settings the agent's settings
  */
 record CommitResult(
-    Commit commit, boolean again, ApplyOutcome outcome, PlanningResult now, Workspace settings) {
+    Commit commit,
+    boolean again,
+    ApplyOutcome outcome,
+    PlanningResult now,
+    Workspace settings,
+    List<Change> earlier) {
   private static final int MOST_DETAILS = 20;
 
   /**
@@ -63,7 +71,17 @@ record CommitResult(
   static CommitResult of(Commit commit, boolean again, ApplyOutcome outcome, Workspace settings) {
     PlanningResult left = outcome.left();
     return new CommitResult(
-        commit, again, outcome, left == null ? outcome.prepared().planned() : left, settings);
+        commit,
+        again,
+        outcome,
+        left == null ? outcome.prepared().planned() : left,
+        settings,
+        List.of());
+  }
+
+  /** Returns a copy that also names the changes of a run just before. */
+  CommitResult after(List<Change> made) {
+    return new CommitResult(commit, again, outcome, now, settings, made);
   }
 
   /**
@@ -205,7 +223,7 @@ record CommitResult(
           StatusSentence.of("needs approval for " + CountedNouns.of(asked.size(), "change"))
               .typed(": " + approve)
               .and("." + (blocked().isEmpty() ? rest(held) : " Other changes are blocked.")),
-          Stream.of(asked, kept, blocked()).flatMap(List::stream).toList(),
+          Stream.of(asked, waitingToo(), kept, blocked()).flatMap(List::stream).toList(),
           at);
     }
     int open = remaining.guests().size() + remaining.resources().size();
@@ -275,6 +293,29 @@ record CommitResult(
             + ".";
   }
 
+  /** A guest's changes are made together, so its live changes wait for the approval too. */
+  private List<String> waitingToo() {
+    List<String> lines = new ArrayList<>();
+    Set<Integer> asked =
+        questions().stream()
+            .filter(one -> !one.isAboutWholePlan())
+            .flatMap(one -> one.guests().stream())
+            .collect(Collectors.toSet());
+    for (Change change : now.plan().changes()) {
+      List<String> live =
+          change.fields().stream()
+              .filter(field -> field.effect() == ChangeEffect.LIVE)
+              .map(FieldChange::path)
+              .toList();
+      if (asked.contains(change.vmid())
+          && !live.isEmpty()
+          && live.size() < change.compared().size()) {
+        lines.add(change.subject() + " also waits with: " + String.join(", ", live));
+      }
+    }
+    return lines;
+  }
+
   /** Describes the changes that needed no approval; empty if there was no run. */
   private String rest(List<String> held) {
     RunResult run = outcome.run();
@@ -301,12 +342,16 @@ record CommitResult(
   private String done() {
     RunResult run = outcome.run();
     List<ChangeSummary> changes =
-        outcome.prepared().planned().plan().changes().stream()
+        Stream.concat(
+                earlier.stream(),
+                run == null
+                    ? Stream.empty()
+                    : outcome.prepared().planned().plan().changes().stream())
             .filter(change ->
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
             .map(Change::summary)
             .toList();
-    return run == null
+    return run == null && earlier.isEmpty()
         ? "no changes were needed"
         : changes.isEmpty() ? "its pending changes are in effect" : PastChanges.of(changes);
   }

@@ -243,10 +243,10 @@ record CommitRun(
       Predicate<Run> unknown = last -> last.ended() == null || !isOwn(last);
       RequestedFields wanted = delta.and(leftStopped(history, state.tried(), unknown, runs));
       Request request = request(wanted);
-      approvedFirst(tree, manager, wanted, shutdown);
+      List<Change> approved = approvedFirst(tree, manager, wanted, shutdown);
       ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
-      CommitResult applied = CommitResult.of(commit, again, outcome, settings);
+      CommitResult applied = CommitResult.of(commit, again, outcome, settings).after(approved);
       RunResult run = outcome.run();
       AgentState.Remaining remaining =
           applied.left(
@@ -352,7 +352,7 @@ record CommitRun(
    * Applies approved changes in a separate run. Later changes may mean that the plan as a whole
    * needs a new approval, but that must not delay the changes that are already approved.
    */
-  private void approvedFirst(
+  private List<Change> approvedFirst(
       CommitTree tree, ClusterManager manager, RequestedFields delta, ShutdownSignal shutdown)
       throws InterruptedException {
     var approved = new TreeSet<Integer>();
@@ -361,8 +361,14 @@ record CommitRun(
     }
     approved.retainAll(delta.guests());
     if (!approved.isEmpty() && !approved.equals(delta.guests())) {
-      apply(tree, manager, delta.ofGuests(approved).withCommitsOf(delta), shutdown);
+      ApplyOutcome outcome =
+          apply(tree, manager, delta.ofGuests(approved).withCommitsOf(delta), shutdown);
+      SortedSet<Integer> done = outcome.wellDone(approved);
+      return outcome.prepared().planned().plan().changes().stream()
+          .filter(one -> one.vmid() != null && done.contains(one.vmid()))
+          .toList();
     }
+    return List.of();
   }
 
   /**

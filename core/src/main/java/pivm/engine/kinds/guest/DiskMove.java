@@ -109,6 +109,16 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
           + choices(
               fitting.stream().map(Storage::id).filter(id -> !id.equals(disk.storage())).toList());
     }
+    // qemu-server, clone_disk_check_io_uring
+    if (guest.running()
+        && Set.of("lvm", "cifs").contains(storage.type())
+        && disk.setting() instanceof DiskSetting.Attach attached
+        && "io_uring".equals(attached.options().get("aio"))) {
+      return key
+          + " has aio=io_uring, which Proxmox doesn't move to "
+          + target
+          + " while the VM runs; set another aio and restart it first";
+    }
     return room(disk, storage);
   }
 

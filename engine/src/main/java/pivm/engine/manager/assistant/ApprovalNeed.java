@@ -276,6 +276,14 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
     if (unusual != null) {
       return unusual + " needs a person's decision.";
     }
+    if (prepared != null
+        && order.request() instanceof Request.Reconcile
+        && prepared.planned().request().actor() instanceof Actor.Assistant) {
+      String reset = new AssistantEdits(records.store()).firstOtherField(prepared.planned());
+      if (reset != null) {
+        return "The plan resets " + reset + ", which may be a manual change.";
+      }
+    }
     if (request instanceof Request.Undo undo && !wasUnapproved(undo.run(), records)) {
       return "The plan reverts a change that a person made or approved.";
     }

@@ -9,9 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.store.RecordCodec;
@@ -120,6 +126,30 @@ public record AssistantEdits(Store store) {
           }
         });
     return open;
+  }
+
+  /**
+   * Names a field of an existing guest that a plan changes although no assistant has edited it;
+   * null if there is none.
+   */
+  @Nullable String firstOtherField(PlanningResult planned) {
+    Map<String, Edited> all = RecordCodec.COMMON.map(Edited.class, store.read(DOCUMENT));
+    for (Change change : planned.plan().changes()) {
+      if (change.vmid() == null
+          || change.action() == ChangeAction.CREATE
+          || change.action() == ChangeAction.PENDING) {
+        continue;
+      }
+      Edited edited = all.get(String.valueOf(change.vmid()));
+      FieldSelection own =
+          edited == null ? FieldSelection.NONE : FieldSelection.of(edited.fields().keySet());
+      for (FieldChange field : change.fields()) {
+        if (field.effect() != ChangeEffect.REPORTED && !GuestValues.covers(own, field.path())) {
+          return field.path() + " of guest " + change.vmid();
+        }
+      }
+    }
+    return null;
   }
 
   void forget(Collection<Integer> vmids) {

@@ -180,10 +180,17 @@ public final class OrderDraft implements AutoCloseable {
   /**
    * Returns the open questions that the approval of the order answers, although they weren't asked
    * then: about fewer guests than were approved, or about stopping a guest that wasn't running.
+   *
+   * @param earlier the orders of the same plan that are done
    */
-  List<Question> implied(Grant grant) {
+  List<Question> implied(Grant grant, List<Order> earlier) {
     if (prepared == null) {
       return List.of();
+    }
+    if (earlier.stream().anyMatch(this::bringsBack)) {
+      return prepared.planned().reviewed().openConfirmations().stream()
+          .filter(one -> !one.takesName())
+          .toList();
     }
     boolean askedAboutAll =
         grant.answers().stream().anyMatch(one -> one.question().isAboutWholePlan());
@@ -198,6 +205,20 @@ public final class OrderDraft implements AutoCloseable {
                     && grant.answers().stream()
                         .noneMatch(one -> one.question().sameQuestion(question)))
         .toList();
+  }
+
+  /**
+   * The return can't be planned before the node is empty, so {@link PlanNotes} announces its
+   * restarts.
+   */
+  private boolean bringsBack(Order emptying) {
+    Task own = order.task();
+    Task other = emptying.task();
+    return own != null
+        && other != null
+        && own.action() == Action.BRING_BACK_NODE
+        && other.action() == Action.EMPTY_NODE
+        && own.targets().equals(other.targets());
   }
 
   private boolean switchesPower() {

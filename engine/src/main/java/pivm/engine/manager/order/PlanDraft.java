@@ -271,7 +271,9 @@ public final class PlanDraft implements AutoCloseable {
 
   private List<Question> implied(PlanRecord plan) {
     Grant grant = grant(context().store(), plan);
-    return grant == null || !plan.approved() ? List.of() : next().implied(grant);
+    return grant == null || !plan.approved()
+        ? List.of()
+        : next().implied(grant, plan.orders().subList(0, plan.progress().done()));
   }
 
   /** Returns the caller for the run of the next order, with all answers that the approval gives. */

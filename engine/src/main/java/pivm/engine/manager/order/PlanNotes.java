@@ -49,6 +49,9 @@ public final class PlanNotes {
       if (draft.follows() && prepared.planned().plan().isEmpty()) {
         lines.add("That is the state now. It is done if the earlier parts make it necessary.");
       }
+      if (draft.follows() && draft.order().is(Action.BRING_BACK_NODE)) {
+        lines.add("Running containers restart on their way back.");
+      }
       if (prepared.planned().request().actor() instanceof Actor.Assistant) {
         Optional.ofNullable(ApprovalNeed.endedHold(draft.order(), prepared.planned()))
             .ifPresent(lines::add);

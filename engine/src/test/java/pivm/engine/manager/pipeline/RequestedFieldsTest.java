@@ -84,6 +84,7 @@ class RequestedFieldsTest {
         "'options': {'scsi0': 'local-lvm:8,%s'} | cache=writeback | cache=writeback,discard=on | scsi0"
             + " | local-lvm:vm-109-disk-0,cache=writeback,discard=on,size=16G | scsi0",
         "'options': {'scsi1': 'local-lvm:%s'}, 'cores': %1$s | 2 | 4 | scsi1 | | no scsi1",
+        "'options': {%s} | 'onboot': 0 | 'tags': 'web' | tags | keep;prod;web | tags keep;prod;web",
         "'hostname': 'other', 'cores': %s | 2 | 4 | name | db | name db",
       })
   void otherFieldsAndPartsKeepTheirManualValues(

@@ -60,10 +60,19 @@ public final class GuestValues {
             Integer.toString(now.vmid()),
             was == null || was.type() != now.type()
                 ? FieldSelection.ALL
-                : FieldSelection.between(declared(was.compared()), declared(now.compared())));
+                : between(was.compared(), now.compared()));
       }
     }
     return RequestedFields.of(ObjectKind.GUESTS, guests);
+  }
+
+  private static FieldSelection between(DesiredGuest was, DesiredGuest now) {
+    Map<String, String> before = declared(was);
+    if (now.settings().get("tags") instanceof Setting.Value(String tags) && !tags.isBlank()) {
+      // An entry's first tags are added to those that the guest has.
+      before.putIfAbsent("tags", FieldSelection.SET);
+    }
+    return FieldSelection.between(before, declared(now));
   }
 
   /** Returns the part of a guest's requested fields that a planned change has yet to set. */

@@ -94,17 +94,20 @@ public final class EntryFields {
     List<String> absolute = new ArrayList<>();
     for (String field : fields) {
       RelativeAmount addition = addition(field);
-      if (addition != null && actual != null) {
-        addition.requireSameBase(guest, actual);
-      }
+
       absolute.add(
           addition == null
               ? field
-              : String.join(".", addition.path())
-                  + "="
-                  + addition.sum(guest, guest.vmid()).asText());
+              : String.join(".", addition.path()) + "=" + addition.sum(guest, actual).asText());
     }
     return absolute;
+  }
+
+  /** True if the fields add or remove tags, but only the cluster knows which ones the guest has. */
+  public static boolean needActualTags(DesiredGuest guest, List<String> fields) {
+    return fields.stream()
+        .map(EntryFields::addition)
+        .anyMatch(one -> one != null && one.addsFirstTags(guest));
   }
 
   /** Returns true if a field is a relative amount. */

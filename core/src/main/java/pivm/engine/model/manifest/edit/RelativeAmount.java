@@ -63,7 +63,22 @@ record RelativeAmount(List<String> path, String amount) {
     return sum(ManifestReader.read("", text).value().guest(vmid), vmid);
   }
 
-  Json sum(@Nullable DesiredGuest guest, int vmid) {
+  /**
+   * Like {@link #sum(String, int)}, but takes nothing away that was set by hand.
+   *
+   * @param actual null if it isn't known
+   */
+  Json sum(DesiredGuest guest, @Nullable GuestConfig actual) {
+    if (actual != null && addsFirstTags(guest)) {
+      return Json.of(tags(guest.vmid(), String.join(";", actual.tags())));
+    }
+    if (actual != null) {
+      requireSameBase(guest, actual);
+    }
+    return sum(guest, guest.vmid());
+  }
+
+  private Json sum(@Nullable DesiredGuest guest, int vmid) {
     String declared = guest == null ? null : DeclaredField.declaredValue(guest, path);
     if (guest != null && path.equals(TAGS)) {
       return Json.of(tags(vmid, Objects.requireNonNullElse(declared, "")));
@@ -95,7 +110,7 @@ record RelativeAmount(List<String> path, String amount) {
   }
 
   /** After a manual change, "more" than the declared number could be less than the guest has. */
-  void requireSameBase(DesiredGuest guest, GuestConfig actual) {
+  private void requireSameBase(DesiredGuest guest, GuestConfig actual) {
     String key = DeclaredField.key(guest.type(), path);
     String declared =
         String.valueOf(DeclaredField.declaredValue(guest, path)).replace("current=", "");
@@ -158,5 +173,9 @@ record RelativeAmount(List<String> path, String amount) {
   @Override
   public String toString() {
     return String.join(".", path) + "=" + amount;
+  }
+
+  boolean addsFirstTags(DesiredGuest guest) {
+    return path.equals(TAGS) && !guest.settings().containsKey("tags");
   }
 }
