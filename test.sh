@@ -156,7 +156,7 @@ log=target/test.log
 : >"$log"
 touch "$checked.next"
 # One module's failure doesn't keep the next one's from being seen.
-mvn -B -ntp -Dmaven.test.failure.ignore -D{surefire,failsafe}.rerunFailingTestsCount="${PIVM_TEST_RERUNS:-0}" \
+mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore -D{surefire,failsafe}.rerunFailingTestsCount="${PIVM_TEST_RERUNS:-0}" \
   "${goals[@]}" >"$log" 2>&1 &
 maven=$!
 # Prints a line for each module as it begins, and every test class that fails.

@@ -181,6 +181,12 @@ final class PlanStatus {
         && context.manager().changing() != null) {
       return ToolAnswer.of(head + "running as scheduled").with(data(storedPlan, Needs.NOTHING));
     }
+    String holder = context.store().holder();
+    if (done == null && holder != null && holder.contains(storedPlan.id())) {
+      return ToolAnswer.of(
+              head + "running in another process\nDon't plan it again; for the result: show_plan.")
+          .with(data(storedPlan, Needs.NOTHING));
+    }
     if (done == null
         && storedPlan.order().is(Action.UPDATE)
         && !storedPlan.resultText().isEmpty()) {

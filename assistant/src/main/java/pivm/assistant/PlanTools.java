@@ -140,10 +140,6 @@ final class PlanTools {
     return new ReservedVmids(records.store()).all(context.manager().context().time().now());
   }
 
-  private static boolean isOpen(PlanRecord one) {
-    return one.state() == State.OPEN || one.state() == State.PROPOSED;
-  }
-
   /**
    * Finds an open plan for the same request. On a cluster that follows git, the plan may belong to
    * another client.

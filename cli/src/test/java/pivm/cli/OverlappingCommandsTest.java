@@ -486,4 +486,22 @@ class OverlappingCommandsTest {
         .contains("700")
         .doesNotContain("shop");
   }
+
+  @Test
+  void resumeDoesNotRestartAGuestThatOnlyLacksItsCheck() throws IOException {
+    machine.command(
+        "human",
+        "guest reboot 100 104 --one-by-one",
+        new Kill(Moment.AFTER_WRITES, 2),
+        YES,
+        YES,
+        YES);
+
+    Ended resumed = person("resume", YES, YES);
+
+    assertThat(resumed.caller().wrote)
+        .as(resumed.text())
+        .containsExactlyInAnyOrder("shutdown 104", "start 104");
+    assertThat(resumed.text()).contains("guest 100 is done");
+  }
 }

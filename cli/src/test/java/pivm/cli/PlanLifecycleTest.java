@@ -423,4 +423,49 @@ class PlanLifecycleTest extends AssistantScene {
         .containsIgnoringWhitespaces("resets memory of guest 100");
     assertThat(config(100, "memory")).isEqualTo("256");
   }
+
+  @Test
+  void anAssistantsNewGuestIsCreatedByTheSameCommandAfterApproval() {
+    String add = "guest add shop --image debian-13 --yes";
+    String plan = plan(shell(add).err());
+    timer();
+    assertThat(person("guest list").out()).doesNotContain("shop");
+    approve(plan);
+
+    Result added = shell(add);
+    assertThat(added.exit()).as(added.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(person("guest list").out()).containsOnlyOnce("auto-shop-");
+  }
+
+  @Test
+  void aCommandWithAStartTimeNamesOnePlanAndKnowsOfItsApproval() {
+    String line = "guest shutdown 100 --at 03:00 --yes";
+    Result asked = shell(line);
+    assertThat(asked.out() + asked.err()).containsOnlyOnce("pivm approve ");
+    approve(plan(asked.err()));
+
+    assertThat(shell(line).out()).contains("Approved.");
+  }
+
+  @Test
+  void aPlanThatWasDueDuringTheEmergencyStopDoesNotStartAfterwards() throws InterruptedException {
+    approve(task("'task': 'shut_down', 'targets': ['100'], 'at': '" + inDays(2) + "'"));
+    person("assistant stop");
+    timePasses();
+
+    assertThat(person("assistant resume").out()).contains("Not started");
+    timer();
+    assertThat(runs(100)).isTrue();
+  }
+
+  @Test
+  void editsThatTimersApplyCountTowardsTheHourlyLimit() {
+    person("assistant allow operate --per-hour 1");
+    for (int cores = 2; cores <= 3; cores++) {
+      shell("guest set 100 cores=" + cores);
+      timer();
+    }
+
+    assertThat(config(100, "cores")).isEqualTo("2");
+  }
 }

@@ -1,5 +1,6 @@
 package pivm.cli.assistant;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
@@ -10,6 +11,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
@@ -75,7 +77,11 @@ public final class AssistantPolicyCommand implements Command {
     }
     if (verb == Verb.RESUME) {
       Actors.needPerson(call, "let assistants resume");
-      AssistantPolicy.stop(ReadOnlyStore.of(call).store(), false);
+      AssistantGate.resume(ReadOnlyStore.of(call).store(), Instant.now())
+          .forEach(plan ->
+              call.output()
+                  .line(
+                      "Not started, because assistants were stopped at its time: " + plan.words()));
     } else {
       allow(call, words);
     }

@@ -185,8 +185,7 @@ public final class GuestAddCommand implements Command {
         if (seen != null && !seen.tags().isEmpty()) {
           changes.add(
               new ManifestChange.SetFields(
-                  new TreeSet<>(List.of(entry.vmid())),
-                  List.of("options.tags=" + String.join(";", seen.tags()))));
+                  entry.vmid(), List.of("options.tags=" + String.join(";", seen.tags()))));
         }
       }
     } catch (PivmException | ProxmoxException unread) {

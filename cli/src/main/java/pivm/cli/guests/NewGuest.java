@@ -25,6 +25,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.ReservedVmids;
@@ -33,6 +34,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -40,7 +42,9 @@ import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.rule.AutoName;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
@@ -67,7 +71,8 @@ final class NewGuest {
 
   private final CommandCall call;
   private final @Nullable GitProposals git;
-  private final String name;
+  private final boolean byAssistant;
+  private String name;
   private GuestType type;
 
   /** The fields that are copied from another guest. */
@@ -80,6 +85,7 @@ final class NewGuest {
   NewGuest(CommandCall call, @Nullable GitProposals git) {
     this.call = call;
     this.git = git;
+    this.byAssistant = Actors.of(call.shell()) instanceof Actor.Assistant;
     this.name = call.parsed().parameters().getFirst();
     this.type = call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC;
     if (!name.matches("[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
@@ -104,6 +110,7 @@ final class NewGuest {
               "adding a guest by name requires --image, such as --image debian-13, or template=VMID for a clone");
     }
     int vmid;
+    boolean again;
     FoundImage found;
     Workspace workspace = git == null ? call.workspace() : git.newest();
     if (git == null) {
@@ -112,7 +119,10 @@ final class NewGuest {
     }
     try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
       Inventory seen = seen(manager);
-      vmid = free(manager, seen);
+      Integer waiting = byAssistant && git == null ? waiting(manager, seen) : null;
+      vmid = waiting == null ? free(manager, seen) : waiting;
+      again = waiting != null;
+      name = byAssistant ? AutoName.closest(name, vmid) : name;
       String template = like == null ? null : copy(manager, like);
       if (source != null) {
         type = NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place()).type();
@@ -132,16 +142,40 @@ final class NewGuest {
     if (git != null) {
       return propose(git, vmid, found);
     }
-    FileEdits written = ManifestTexts.write(workspace, changes(workspace, vmid, found));
+    List<ManifestChange> changes = changes(workspace, vmid, found);
+    if (again) {
+      changes.addFirst(new ManifestChange.RemoveGuests(vmid));
+    }
+    FileEdits written = ManifestTexts.write(workspace, changes);
     ExitCode exit = ExitCode.FAILED;
     try {
       exit = apply(vmid, found);
+    } catch (PivmException refused) {
+      exit = refused.exit();
+      throw refused;
     } finally {
-      if (exit != ExitCode.DONE && !mayExist(vmid)) {
+      // A person can only approve an assistant's guest while it has its entry. Timers leave it
+      // alone.
+      boolean asked = byAssistant && exit == ExitCode.UNCONFIRMED && call.parsed().has("--yes");
+      if (exit != ExitCode.DONE && !asked && !mayExist(vmid)) {
         takeBack(written, vmid);
       }
     }
     return exit;
+  }
+
+  /** Returns the guest that the same command has declared for approval; null if there is none. */
+  private @Nullable Integer waiting(ClusterManager manager, Inventory seen) {
+    DesiredState declared = manager.declared().guests();
+    Set<Integer> edited = new AssistantEdits(manager.context().store()).open(declared).keySet();
+    return declared.guests().stream()
+        .filter(entry ->
+            edited.contains(entry.vmid())
+                && seen.guest(entry.vmid()) == null
+                && AutoName.closest(name, entry.vmid()).equals(entry.hostname()))
+        .map(DesiredGuest::vmid)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the VMID of the guest to clone; null if the command names none. */
@@ -215,14 +249,16 @@ final class NewGuest {
     usual.forEach((field, value) -> fields.add(field + "=" + value));
     fields.addAll(fields());
     changes.add(new ManifestChange.AddGuest(entry, fields));
+    if (byAssistant) {
+      changes.add(new ManifestChange.SetFields(vmid, List.of("options.tags=+" + AutoName.TAG)));
+    }
     return changes;
   }
 
   private void takeBack(FileEdits written, int vmid) throws IOException {
     if (!written.undo().isEmpty() && GuestManifests.of(call.workspace()).declaring(vmid) != null) {
       // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
-      ManifestTexts.write(
-          call.workspace(), List.of(new ManifestChange.RemoveGuests(new TreeSet<>(List.of(vmid)))));
+      ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)));
     }
     call.printProgress("Its manifest entry was removed too.");
   }

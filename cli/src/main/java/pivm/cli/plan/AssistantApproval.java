@@ -20,6 +20,7 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRun;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
@@ -153,6 +154,7 @@ final class AssistantApproval {
       CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
     String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
     if (timer != null
+        && call.caller().actor() instanceof Actor.Human
         && prompt.yes(
             "Enable "
                 + timer

@@ -98,6 +98,13 @@ public final class ResumeCommand implements Command {
     if (begun == null) {
       return settling.nothingLeft();
     }
+    runs.unchecked(begun)
+        .forEach(vmid ->
+            call.printReason(
+                "warning: guest "
+                    + vmid
+                    + " is done, but the run ended before it checked that the guest works: pivm guest show "
+                    + vmid));
     Request rest = runs.rest(begun);
     if (rest == null ? !begun.request().outdatesEntries() : isLeftToGit(manager, rest)) {
       runs.end(begun.plan());

@@ -70,13 +70,16 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
   private void show(PlanDraft draft, PlanningResult planned) {
     if (!call.output().json()) {
       call.output().line("To be scheduled: " + draft.next().order().words());
-      AssistantApproval.show(call, draft.next(), () -> PlanPrinter.show(call, planned));
+      AssistantApproval.show(call, draft.next(), () -> PlanPrinter.ofAssistant(call, planned));
     }
   }
 
   private ExitCode store(PlanDraft draft, PlanRecord plan, PlanningResult planned) {
     var records = new PlanRecords(manager.context().store());
     var prompt = new Prompt(call);
+    if (records.current(plan).isScheduled()) {
+      return scheduled(prompt, records.current(plan));
+    }
     boolean plain = call.parsed().has("--yes") && PlanApprovals.questions(planned).isEmpty();
     if (!(plan.actor() instanceof Actor.Human) || !(plain || prompt.present())) {
       if (plan.actor() instanceof Actor.Assistant) {
@@ -98,9 +101,13 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
           ExitCode.FAILED,
           "Plan " + plan.id() + " has just been cancelled or started. Nothing was scheduled.");
     }
+    return scheduled(prompt, records.current(kept));
+  }
+
+  private ExitCode scheduled(Prompt prompt, PlanRecord plan) {
     return call.output().json()
-        ? printed(records.current(kept), ExitCode.DONE)
-        : AssistantApproval.schedule(call, prompt, call.workspace(), records.current(kept));
+        ? printed(plan, ExitCode.DONE)
+        : AssistantApproval.schedule(call, prompt, call.workspace(), plan);
   }
 
   private ExitCode printed(PlanRecord plan, ExitCode exit) {

@@ -123,7 +123,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
     return policy.stopped()
         ? new ApprovalNeed(
             Needs.PERSON,
-            "A person has stopped all assistants. They stay stopped until a person allows them to continue.")
+            "A person has stopped all assistants. They stay stopped until a person allows them to continue. The command for that: pivm assistant resume")
         : null;
   }
 

@@ -2,6 +2,7 @@ package pivm.engine.manager.assistant;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
@@ -100,6 +102,22 @@ public final class AssistantGate {
     }
   }
 
+  /** Lifts the emergency stop, and ends the plans whose time has come during it. */
+  public static List<PlanRecord> resume(Store store, Instant now) {
+    var records = new PlanRecords(store);
+    List<PlanRecord> missed =
+        AssistantPolicy.of(store).stopped()
+            ? new ScheduledPlans(store)
+                .due(now).stream()
+                    .filter(plan ->
+                        plan.ofAssistant()
+                            && records.expire(plan, "Assistants were stopped at its time."))
+                    .toList()
+            : List.of();
+    AssistantPolicy.stop(store, false);
+    return missed;
+  }
+
   /** Refuses the run before it does anything, such as finishing an interrupted run. */
   public void enter() {
     if (isAssistant()) {
@@ -173,6 +191,10 @@ public final class AssistantGate {
   public @Nullable PivmException refusal(PreparedPlan prepared) {
     if (!isAssistant() || stored || changesNothing(prepared)) {
       return null;
+    }
+    ApprovalNeed stopped = ApprovalNeed.ofAnyChange(AssistantPolicy.of(context.store()));
+    if (stopped != null) {
+      return refusal(stopped, "");
     }
     PlanRecord plan = record(prepared, context.actor());
     String lost =
@@ -253,6 +275,13 @@ public final class AssistantGate {
     }
     if (changesNothing(approved)) {
       return;
+    }
+    if (context.actor() instanceof Actor.Timer
+        && approved.request() instanceof Request.Reconcile
+        && !Collections.disjoint(
+            PreparedPlan.guests(approved.planned()),
+            new AssistantEdits(context.store()).open(approved.planned().desired()).keySet())) {
+      HourlyCount.unapprovedRuns(context.store()).add(Integer.MAX_VALUE, context.time().now());
     }
     if (isAssistant() && !stored) {
       PlanRecord found = record(approved, context.actor());

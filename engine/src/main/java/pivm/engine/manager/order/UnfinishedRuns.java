@@ -22,6 +22,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.manager.request.RequestForm;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
@@ -349,7 +350,31 @@ public record UnfinishedRuns(Store store) {
     }
     return undone(run)
         .filter(step -> step.vmid() != 0 && begun.objects().contains(step.address()))
+        .filter(step -> !isSkippedCheck(step, run))
         .map(StepId::vmid)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * A check that has failed still counts as work, so that no further guest is changed before it
+   * passes.
+   */
+  private static boolean isSkippedCheck(StepId step, Run run) {
+    return step.is(HealthOperation.class)
+        && run.steps().stream()
+            .noneMatch(
+                one -> one.step().equals(step.text()) && one.ended(StepStatus.FAILED.word()));
+  }
+
+  /** Returns the guests that a run has changed, but didn't get to check. */
+  public List<Integer> unchecked(Begun begun) {
+    Run run = run(begun);
+    SortedSet<Integer> left = unfinishedGuests(begun);
+    return run == null
+        ? List.of()
+        : undone(run)
+            .filter(step -> isSkippedCheck(step, run) && !left.contains(step.vmid()))
+            .map(StepId::vmid)
+            .toList();
   }
 }

@@ -1,7 +1,9 @@
 package pivm.server.manager.assistant;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
@@ -64,7 +66,11 @@ public final class Assistants {
           false,
           "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
     }
-    AssistantPolicy.stop(store, stopped);
+    if (stopped) {
+      AssistantPolicy.stop(store, true);
+    } else {
+      AssistantGate.resume(store, Instant.now());
+    }
     return new RequestResult(
         true, stopped ? "All assistants are stopped." : "Assistants can continue.");
   }
