@@ -504,4 +504,29 @@ class OverlappingCommandsTest {
         .containsExactlyInAnyOrder("shutdown 104", "start 104");
     assertThat(resumed.text()).contains("guest 100 is done");
   }
+
+  @Test
+  void anApplyThatWaitedGivesWayToGit() throws Exception {
+    followGit();
+    person("gitops suspend --for 1h");
+    SafeFile.write(machine.manifests().resolve(MANIFEST), ENTRY.replace("512", "600"));
+
+    Ended late = person("apply", yesAfter(() -> person("gitops resume")));
+
+    assertThat(late.text()).containsIgnoringWhitespaces("follows git");
+    assertThat(late.caller().wrote).isEmpty();
+  }
+
+  @Test
+  void aContainerStartsAfterItsMoveDespiteABackupAndASecondKill() throws IOException {
+    person("guest set 100 storage=local-lvm:8 state=running");
+    person("guest move-disk 100 rootfs ceph", Moment.AFTER_WRITE, YES);
+    assertThat(person("guest backup 100 --yes").done()).isTrue();
+    assertThat(person("resume --yes", Moment.AFTER_WRITE, YES).caller().killed).isTrue();
+
+    Ended resumed = person("resume --yes", YES);
+
+    assertThat(resumed.caller().wrote).as(resumed.text()).contains("start 100");
+    assertThat(machine.manifests().resolve(MANIFEST)).content().contains("ceph:8");
+  }
 }

@@ -103,13 +103,12 @@ class PlanLifecycleTest extends AssistantScene {
                 "plan_change",
                 "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['cores=2']}]}"))
         .contains("needs: person", "hold on 100");
-    shell("guest set 100 cores=2");
+    assertThat(shell("guest set 100 cores=2").exit()).isEqualTo(ExitCode.BLOCKED);
     timer();
-    timer();
-    assertThat(shell("apply 100 --yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(config(100, "cores")).isEqualTo("1");
 
     person("guest release 100");
+    shell("guest set 100 cores=2");
     timer();
     assertThat(config(100, "cores")).isEqualTo("2");
   }
@@ -467,5 +466,52 @@ class PlanLifecycleTest extends AssistantScene {
     }
 
     assertThat(config(100, "cores")).isEqualTo("2");
+  }
+
+  @Test
+  void anActionWithNothingToDoEndsNoHold() {
+    approve(plan(as("human").run("guest", "shutdown", "100", "--yes").err()));
+    person("guest shutdown 100 --yes");
+    person("guest set 100 state=running");
+    person("guest hold 100");
+    manually(100, config -> config.put("memory", "700"));
+    shell("guest shutdown 100 --yes");
+    person("guest shutdown 100 --yes");
+    timer();
+
+    assertThat(config(100, "memory")).isEqualTo("700");
+  }
+
+  @Test
+  void aPlanEndsIfAGuestDidNotGetItsSnapshot() throws InterruptedException {
+    person("snapshot 104 before --yes");
+    String first = task("'task': 'snapshot', 'targets': ['100', '104'], 'to': 'before'");
+    String both = task("'task': 'shut_down', 'targets': ['100', '104'], 'after': '" + first + "'");
+    approve(both);
+
+    assertThat(apply(both)).contains("Not done");
+    assertThat(runs(104)).isTrue();
+  }
+
+  @Test
+  void aLaterPartWaitsForAnOfflineNodeToo() throws InterruptedException {
+    String off = task("'task': 'shut_down', 'targets': ['100', '104']");
+    String both =
+        task(
+            "'task': 'start', 'targets': ['100', '104'], 'after': '"
+                + off
+                + "', 'at': '"
+                + inDays(9)
+                + "'");
+    approve(both);
+    apply(both);
+    timePasses();
+    person("sim fault node-off pve-2");
+    person("assistant run-scheduled");
+    assertThat(runs(100)).isTrue();
+    person("sim fault end");
+    person("assistant run-scheduled");
+
+    assertThat(runs(104)).isTrue();
   }
 }

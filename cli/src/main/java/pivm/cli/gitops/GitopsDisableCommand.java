@@ -19,6 +19,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.HeldUntilMerged;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -89,7 +90,10 @@ public final class GitopsDisableCommand implements Command {
           .forEach(field -> changed.add(field.vmid()));
       changed.retainAll(
           planned.plan().steps().stream().map(Step::vmid).collect(Collectors.toSet()));
-      changed.removeIf(vmid -> planned.request().activeHold(vmid) != null);
+      planned.plan().coverage().unseen().stream()
+          .map(unread -> unread.about().address())
+          .filter(Address::isGuest)
+          .forEach(guest -> changed.add(guest.vmid()));
       var held =
           HeldUntilMerged.hold(
               manager, call.caller().actor(), Hold.Cause.CHANGED, "manual changes kept", changed);

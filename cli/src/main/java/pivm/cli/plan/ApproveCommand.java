@@ -191,8 +191,10 @@ public final class ApproveCommand implements Command {
       List<Question> found =
           manager.answers().answers().stream()
               .filter(one -> !one.isStanding())
+              .filter(one ->
+                  one.question().id().equals(id)
+                      || (!one.isDecline() && !Collections.disjoint(one.question().steps(), steps)))
               .map(Answer::question)
-              .filter(one -> one.id().equals(id) || !Collections.disjoint(one.steps(), steps))
               .toList();
       String running = found.isEmpty() ? manager.changing() : null;
       if (running != null) {

@@ -142,6 +142,11 @@ public final class ResumeCommand implements Command {
         var start = new Request.Act(stopped, new GuestActionPlanner.Start());
         exit = ExitCode.of(List.of(exit, new ApplyFlow(call, own, start).apply()));
       }
+      if (own.hasOutdatedEntries()) {
+        call.printReason(
+            "A guest can't be read, so it stays on hold. Try again later: pivm resume");
+        return ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE));
+      }
       if (exit == ExitCode.DONE) {
         new ActionHolds(own.answers()).release(begun.guests());
         runs.end(begun.plan());

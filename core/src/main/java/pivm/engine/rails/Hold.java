@@ -100,6 +100,11 @@ public record Hold(
     return cause == Cause.SWITCHED;
   }
 
+  /** False if the next start, stop or move of the guest may end or replace the hold. */
+  public boolean outlastsActions() {
+    return cause != Cause.SWITCHED && cause != Cause.UNFINISHED;
+  }
+
   /**
    * True if the hold is still valid for the current entry. A hold with an end time lasts until that
    * time, even if the entry changes.

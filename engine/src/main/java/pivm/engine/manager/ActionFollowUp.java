@@ -51,7 +51,9 @@ public record ActionFollowUp(
    */
   public static ActionFollowUp of(ClusterManager manager, Request.Act act, ApplyOutcome outcome) {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());
-    if (outcome.run() != null || outcome.prepared().planned().plan().isEmpty()) {
+    // An empty plan needs no approval, so it must not let an assistant's command edit entries.
+    if (outcome.run() != null
+        || (outcome.prepared().planned().plan().isEmpty() && !manager.isAssistantsCommand())) {
       var others = new TreeSet<>(act.vmids());
       others.removeAll(done);
       others.removeAll(outcome.unsettled());
@@ -87,6 +89,8 @@ public record ActionFollowUp(
               ? action instanceof GuestActionPlanner.Destroy
               : action.settled(seen) != null) {
             reached.add(vmid);
+          } else if (seen != null && seen.config() == null) {
+            manager.keepHolds();
           }
         }
       } catch (ProxmoxException unread) {
@@ -150,7 +154,7 @@ public record ActionFollowUp(
     try {
       List<Hold> others =
           manager.answers().holds().values().stream()
-              .filter(hold -> hold.cause() == Hold.Cause.CHANGED && fields.containsKey(hold.vmid()))
+              .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
               .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
               .toList();
       List<String> told = write(manager.workspace());

@@ -35,6 +35,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.power.ClusterPower;
+import pivm.engine.rails.Actor;
 import pivm.engine.run.activity.ChangeAuthors;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
@@ -56,6 +57,8 @@ public final class ClusterManager implements AutoCloseable {
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
   private @Nullable Turn kept;
+
+  private boolean entriesOutdated;
 
   private ClusterManager(Workspace workspace, ManagerCaller caller, ClusterConnection connection) {
     this.workspace = workspace;
@@ -214,9 +217,7 @@ public final class ClusterManager implements AutoCloseable {
    */
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
-    if (workspace.settings().text(GitKeys.URL) == null) {
-      sources().check(request, context().actor(), context().time().now());
-    }
+    checkSource(request);
     endTurn();
     RequestApplier applier = applier();
     Turn turn = applier.turn(request, client);
@@ -234,9 +235,19 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
   void keepHolds() {
+    entriesOutdated = true;
     if (kept != null) {
       kept.atEnd(() -> {});
     }
+  }
+
+  /** True if the entries of an action's guests couldn't be updated. */
+  public boolean hasOutdatedEntries() {
+    return entriesOutdated;
+  }
+
+  boolean isAssistantsCommand() {
+    return caller.actor() instanceof Actor.Assistant && !caller.hasTurn();
   }
 
   private void endTurn() {
@@ -267,7 +278,15 @@ public final class ClusterManager implements AutoCloseable {
             context().store(),
             Stream.concat(caller.approvals().stream(), gate.approvals().stream()).toList());
     return new RequestApplier(
-        workspace, declared, parts(), planner(), this::plan, own, gate, caller.hasTurn());
+        workspace,
+        declared,
+        parts(),
+        planner(),
+        this::plan,
+        own,
+        gate,
+        this::checkSource,
+        caller.hasTurn());
   }
 
   /**
@@ -291,6 +310,12 @@ public final class ClusterManager implements AutoCloseable {
   /** Returns the store of questions, answers and holds. */
   public AnswerStore answers() {
     return new AnswerStore(context().store(), caller.approvals());
+  }
+
+  private void checkSource(Request request) {
+    if (workspace.settings().text(GitKeys.URL) == null) {
+      sources().check(request, context().actor(), context().time().now());
+    }
   }
 
   private FollowedSources sources() {

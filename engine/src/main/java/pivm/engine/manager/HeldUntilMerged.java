@@ -28,7 +28,10 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
       // the earlier one.
       Hold before = manager.answers().holds().get(entry.vmid());
       boolean holdsMore =
-          before != null && before.cause() == Hold.Cause.CHANGED && before.isActive(entry, now);
+          before != null
+              && before.outlastsActions()
+              && before.until() == null
+              && before.isActive(entry, now);
       if (!holdsMore) {
         manager
             .answers()

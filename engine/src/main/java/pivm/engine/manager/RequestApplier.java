@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -46,6 +47,7 @@ record RequestApplier(
     Planner planning,
     AnswerStore answerStore,
     AssistantGate gate,
+    Consumer<Request> sourceCheck,
     boolean hasTurn) {
 
   /** A plan that a person has looked at for longer is made again before it runs. */
@@ -82,6 +84,8 @@ record RequestApplier(
     }
     PreparedPlan approved = answered(prepared, decision, answers);
     if (!approved.planned().plan().steps().isEmpty()) {
+      // The cluster may have begun to follow git while this run waited.
+      sourceCheck.accept(request);
       client.hasTurn();
     }
     gate.begin(approved);

@@ -43,8 +43,10 @@ public record FirstCommit(String commit, RequestedFields fields) {
     var guests = new TreeMap<>(all.objects(ObjectKind.GUESTS));
     guests.replaceAll((_, _) -> FieldSelection.of(List.of(GuestValues.RESTART)));
     RequestedFields fields =
-        RequestedFields.of(ObjectKind.GUESTS, guests)
-            .and(all.ofKind(ResourceKinds.IMAGES.object()));
+        shown.request().isPartial()
+            ? RequestedFields.NONE
+            : RequestedFields.of(ObjectKind.GUESTS, guests)
+                .and(all.ofKind(ResourceKinds.IMAGES.object()));
     if (left != null) {
       SortedSet<Integer> free = left.guests();
       free.removeIf(vmid -> {

@@ -241,11 +241,10 @@ public final class GitAgent {
       return state;
     }
     try {
-      // A cluster that waits for others may start with an older commit than the confirmed one.
-      FirstCommit first =
-          state.applied() == null && rings.before().isEmpty() ? FirstCommit.of(store) : null;
+      FirstCommit first = state.applied() == null ? FirstCommit.of(store) : null;
       String base = first == null ? state.applied() : first.commit();
-      CommitTree next = checks.next(head, base, state);
+      // A cluster that waits for others may start with an older commit than the confirmed one.
+      CommitTree next = checks.next(head, rings.before().isEmpty() ? base : state.applied(), state);
       DesiredState now = next.declared();
       CommitTree before = checks.find(base);
       DesiredState was = before == null ? null : before.declaredIfValid();

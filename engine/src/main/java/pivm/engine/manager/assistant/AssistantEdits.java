@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -46,8 +49,27 @@ public record AssistantEdits(Store store) {
       List<String> earlier,
       @Nullable String original) {}
 
-  /** Records the entries that differ between two versions of the manifests. */
+  /**
+   * Records the entries that differ between two versions of the manifests.
+   *
+   * @throws PivmException if the edit would end a hold
+   */
   public void note(Actor by, DesiredState before, DesiredState after) {
+    for (Hold hold : new AnswerStore(store).holds().values()) {
+      DesiredGuest was = before.guest(hold.vmid());
+      DesiredGuest now = after.guest(hold.vmid());
+      if (was != null
+          && now != null
+          && hold.isActive(was, hold.since())
+          && !hold.isActive(now, hold.since())) {
+        throw new PivmException(
+            ExitCode.BLOCKED,
+            "Nothing was changed: "
+                + was.subject()
+                + " is on hold. A person can release it: pivm guest release "
+                + hold.vmid());
+      }
+    }
     for (DesiredGuest guest : after.guests()) {
       DesiredGuest was = before.guest(guest.vmid());
       if (was == null || !Hold.entry(was).equals(Hold.entry(guest))) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
@@ -71,18 +72,42 @@ public record InterruptedPlans(ClusterManager manager) {
 
   /** Names the plans whose process ended before their last order. */
   public List<String> unfinished() {
-    List<PlanRecord> plans = withFurtherOrders();
-    return plans.isEmpty() || manager.context().store().holder() != null
-        ? List.of()
-        : plans.stream().map(plan -> sentence(plan) + " First run: pivm resume").toList();
+    List<String> lines =
+        Stream.concat(
+                withFurtherOrders().stream()
+                    .map(plan -> sentence(plan) + " First run: pivm resume"),
+                betweenOrders())
+            .toList();
+    return lines.isEmpty() || manager.context().store().holder() != null ? List.of() : lines;
+  }
+
+  private Stream<String> betweenOrders() {
+    return new PlanRecords(manager.context().store())
+        .all().stream()
+            .filter(plan ->
+                plan.state() == State.OPEN
+                    && plan.approved()
+                    && plan.progress().done() > 0
+                    && plan.order().start() == null
+                    && !plan.isExpired(manager.context().time().now()))
+            .map(plan ->
+                "Plan "
+                    + plan.id()
+                    + " has stopped before its part "
+                    + plan.order().words()
+                    + ". The assistant can apply the rest; to cancel it: pivm approve --withdraw "
+                    + plan.id());
   }
 
   /** Ends and names the {@link #unfinished} plans. The caller must have the turn. */
   public List<String> endUnfinished() {
     var records = new PlanRecords(manager.context().store());
-    return withFurtherOrders().stream()
-        .filter(plan -> records.end(plan, State.FAILED, "", "Its process ended without a result."))
-        .map(InterruptedPlans::sentence)
+    return Stream.concat(
+            betweenOrders(),
+            withFurtherOrders().stream()
+                .filter(plan ->
+                    records.end(plan, State.FAILED, "", "Its process ended without a result."))
+                .map(InterruptedPlans::sentence))
         .toList();
   }
 

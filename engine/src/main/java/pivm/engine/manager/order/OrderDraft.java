@@ -172,6 +172,12 @@ public final class OrderDraft implements AutoCloseable {
             .anyMatch(one -> !Set.of(Rail.HOLD, Rail.DECISION, Rail.PLAN).contains(one.rail()));
   }
 
+  /** True if some guests don't get the snapshot or backup that later orders may rely on. */
+  boolean missesSafeguards() {
+    return (order.is(Action.SNAPSHOT) || order.is(Action.BACK_UP))
+        && (!leftOut.isEmpty() || (prepared != null && prepared.planned().reviewed().blocked()));
+  }
+
   /** Returns the guests that are gone, or aren't the ones that were approved. */
   Set<Integer> leftOut() {
     return leftOut;

@@ -139,6 +139,11 @@ public record PlanRecord(
       return new Progress(next, needs, approver, ended ? List.of() : grants, done, all, text);
     }
 
+    /** Returns what the next order may do. */
+    Grant grant() {
+      return grants.get(done);
+    }
+
     Progress nextOrder() {
       return new Progress(state, needs, approver, grants, done + 1, runs, resultText);
     }
@@ -310,5 +315,9 @@ public record PlanRecord(
   boolean awaitsOwnStart() {
     return progress.done() == 0
         || !Objects.equals(orders.get(progress.done() - 1).start(), order().start());
+  }
+
+  boolean isAtLastOrder() {
+    return progress.done() + 1 >= orders.size();
   }
 }

@@ -250,7 +250,7 @@ public record PlanRecords(Store store) {
         now -> now.to(State.OPEN, "", why));
   }
 
-  /** Opens a running plan with one order again, for those of its guests that it couldn't reach. */
+  /** Opens a running plan's last order again, for those of its guests that it couldn't reach. */
   void reopen(PlanRecord begun, Collection<Integer> guests, String run, String resultText) {
     change(
         begun,
@@ -260,13 +260,14 @@ public record PlanRecords(Store store) {
                 .to(State.OPEN, run, resultText));
   }
 
-  /** Limits the approval of a plan with one order to some of its objects. */
+  /** Limits the approval of the next order to some of its objects. */
   private static Progress keeping(Progress now, Predicate<String> objects) {
-    Grant grant = now.grants().getFirst();
+    Grant grant = now.grant();
     var left = new TreeMap<>(grant.effect().objects());
     left.keySet().removeIf(objects.negate());
-    return now.approvedBy(
-        now.approver(), List.of(new Grant(new PlanEffect(left), grant.answers())));
+    var grants = new ArrayList<>(now.grants());
+    grants.set(now.done(), new Grant(new PlanEffect(left), grant.answers()));
+    return now.approvedBy(now.approver(), grants);
   }
 
   /** Takes objects out of the approval of a command's plan, because their work is done. */
@@ -275,7 +276,7 @@ public record PlanRecords(Store store) {
         plan,
         PlanRecord::approved,
         now ->
-            done.containsAll(now.grants().getFirst().effect().objects().keySet())
+            done.containsAll(now.grant().effect().objects().keySet())
                 ? now.to(State.STALE, "", "Another run has made its changes.")
                 : keeping(now, object -> !done.contains(object)));
   }
@@ -356,7 +357,7 @@ public record PlanRecords(Store store) {
                     ? ""
                     : "\n" + begun.notBegun())
             : resultText;
-    boolean more = state == State.DONE && begun.progress().done() + 1 < begun.orders().size();
+    boolean more = state == State.DONE && !begun.isAtLastOrder();
     return change(
         begun,
         one -> one.state() == State.RUNNING && one.at().equals(begun.at()),

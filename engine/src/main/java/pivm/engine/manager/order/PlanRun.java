@@ -106,8 +106,8 @@ public final class PlanRun {
     SortedMap<Integer, String> offline = offline(plan);
     String waits = "Offline: " + NameList.some(List.copyOf(offline.values()), MOST_NAMED) + ".";
     if (!offline.isEmpty()
-        && (plan.orders().size() > 1
-            || offline.size() == plan.progress().grants().getFirst().effect().objects().size())) {
+        && (!plan.isAtLastOrder()
+            || offline.size() == plan.progress().grant().effect().objects().size())) {
       return delay(plan, waits);
     }
     PlanDraft draft;
@@ -154,6 +154,10 @@ public final class PlanRun {
             rest,
             words.run(),
             words.told() + "\n" + waits + " The plan stays scheduled for them.");
+      } else if (words.state() == State.DONE
+          && !plan.isAtLastOrder()
+          && draft.next().missesSafeguards()) {
+        records.end(plan, State.FAILED, words.run(), words.told());
       } else {
         records.end(plan, words.state(), words.run(), words.told());
       }
@@ -169,13 +173,13 @@ public final class PlanRun {
   }
 
   /**
-   * Names the guests of a scheduled plan whose nodes don't answer, and for which it waits. Later
-   * orders don't wait: they may have to start what the first has stopped.
+   * Names the guests of a scheduled plan whose nodes don't answer, and for which it waits. Orders
+   * that follow at once don't wait: they may have to start what the first has stopped.
    */
   private SortedMap<Integer, String> offline(PlanRecord plan) {
     var offline = new TreeMap<Integer, String>();
-    if (plan.isScheduled() && plan.progress().done() == 0 && !plan.progress().grants().isEmpty()) {
-      SortedSet<Integer> guests = plan.progress().grants().getFirst().effect().guests();
+    if (plan.isScheduled() && plan.awaitsOwnStart() && !plan.progress().grants().isEmpty()) {
+      SortedSet<Integer> guests = plan.progress().grant().effect().guests();
       Inventory seen = manager.connection().observer().observe(ObservationRequest.of(guests));
       for (int vmid : guests) {
         ObservedGuest guest = seen.guest(vmid);

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -61,6 +62,7 @@ public record UnfinishedRuns(Store store) {
    * @param objects what the run acts on
    * @param options the options that name manifests
    * @param found null if an earlier release recorded the run
+   * @param stopped the guests that an earlier attempt at the same action has left stopped
    */
   public record Begun(
       String plan,
@@ -69,13 +71,14 @@ public record UnfinishedRuns(Store store) {
       List<Address> objects,
       Path directory,
       Map<String, String> options,
-      @Nullable FoundValues found) {
+      @Nullable FoundValues found,
+      @Nullable SortedSet<Integer> stopped) {
 
     /** Only work on guests can be finished in part. */
     private Begun without(Set<Address> others) {
       boolean whole = objects.stream().anyMatch(one -> !one.isGuest() && others.contains(one));
       List<Address> left = objects.stream().filter(one -> !whole && !others.contains(one)).toList();
-      return new Begun(plan, at, request, left, directory, options, found);
+      return new Begun(plan, at, request, left, directory, options, found, stopped);
     }
 
     /** Takes fields out of the run. Only an apply can do without some of an object's fields. */
@@ -87,7 +90,7 @@ public record UnfinishedRuns(Store store) {
       var keys = new HashSet<String>();
       fields.forEach(field -> keys.add(GuestValues.field(FieldSelection.key(field.path()))));
       Request less = all.only(all.requested().without(change.kind(), address.id(), keys));
-      return new Begun(plan, at, less, objects, directory, options, rest);
+      return new Begun(plan, at, less, objects, directory, options, rest, stopped);
     }
 
     public SortedSet<Integer> guests() {
@@ -130,9 +133,19 @@ public record UnfinishedRuns(Store store) {
     Request rest = continuation(approved, objects);
     var options = new TreeMap<>(workspace.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
+    var stopped = new TreeSet<Integer>();
+    if (approved.request() instanceof Request.Act act) {
+      all().stream()
+          .filter(one ->
+              one.request() instanceof Request.Act earlier && earlier.action().equals(act.action()))
+          .forEach(one -> stopped.addAll(leftStopped(one)));
+    }
     change(before -> {
       var all = new ArrayList<>(before);
-      all.replaceAll(one -> one.without(new HashSet<>(objects)));
+      all.replaceAll(one ->
+          onlySaves(approved.request()) && !onlySaves(one.request())
+              ? one
+              : one.without(new HashSet<>(objects)));
       all.removeIf(one -> one.objects().isEmpty());
       if (rest != null && !objects.isEmpty()) {
         all.add(
@@ -143,7 +156,8 @@ public record UnfinishedRuns(Store store) {
                 objects,
                 workspace.directory(),
                 options,
-                FoundValues.of(approved.planned())));
+                FoundValues.of(approved.planned()),
+                stopped.isEmpty() ? null : stopped));
       }
       return all.subList(Math.max(0, all.size() - MOST), all.size());
     });
@@ -258,7 +272,14 @@ public record UnfinishedRuns(Store store) {
     return guests.isEmpty()
         ? null
         : new Begun(
-            start.plan(), start.at(), request, List.of(), PlanRecord.ANYWHERE, Map.of(), null);
+            start.plan(),
+            start.at(),
+            request,
+            List.of(),
+            PlanRecord.ANYWHERE,
+            Map.of(),
+            null,
+            null);
   }
 
   private @Nullable Run run(Begun begun) {
@@ -320,11 +341,17 @@ public record UnfinishedRuns(Store store) {
         || act.action().power() != null) {
       return new TreeSet<>();
     }
-    return undone(run)
-        .filter(step -> step.is(Operation.Start.class) && begun.objects().contains(step.address()))
-        .map(StepId::vmid)
-        .filter(run.leftStopped()::contains)
-        .collect(Collectors.toCollection(TreeSet::new));
+    var stopped =
+        undone(run)
+            .filter(
+                step -> step.is(Operation.Start.class) && begun.objects().contains(step.address()))
+            .map(StepId::vmid)
+            .filter(run.leftStopped()::contains)
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (begun.stopped() != null) {
+      begun.stopped().stream().filter(begun.guests()::contains).forEach(stopped::add);
+    }
+    return stopped;
   }
 
   private static Stream<StepId> undone(Run run) {
@@ -376,5 +403,11 @@ public record UnfinishedRuns(Store store) {
             .filter(step -> isSkippedCheck(step, run) && !left.contains(step.vmid()))
             .map(StepId::vmid)
             .toList();
+  }
+
+  /** A backup or snapshot doesn't replace any other work on its guest. */
+  private static boolean onlySaves(Request request) {
+    return request instanceof Request.BackUp
+        || request instanceof Request.Act(_, GuestActionPlanner.Snapshot _, _);
   }
 }

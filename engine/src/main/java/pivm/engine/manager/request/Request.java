@@ -67,9 +67,7 @@ public sealed interface Request {
 
   /** True if its plan ignores some declared fields, so that an empty one doesn't mean "in sync". */
   default boolean isPartial() {
-    return this instanceof Undo
-        || this instanceof ChangeOnce
-        || (this instanceof Reconcile apply && apply.fields() != null);
+    return this instanceof Undo || (this instanceof Reconcile apply && apply.fields() != null);
   }
 
   /** True if the request must be carried out completely or not at all. */
