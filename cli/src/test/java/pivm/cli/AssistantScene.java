@@ -51,7 +51,15 @@ abstract class AssistantScene {
   InProcess as(String actor) {
     String state = folder.resolve("state").toString();
     return InProcess.in(folder)
-        .with(InProcess.over(simulation, "PIVM_ACTOR", actor, "PIVM_SETUP_STATE_DIR", state));
+        .with(
+            InProcess.over(
+                simulation,
+                "PIVM_ACTOR",
+                actor,
+                "PIVM_SETUP_STATE_DIR",
+                state,
+                "PIVM_RAILS_LOCK_WAIT",
+                "1s"));
   }
 
   Result person(String line) {

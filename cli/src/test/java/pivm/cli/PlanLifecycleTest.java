@@ -514,4 +514,28 @@ class PlanLifecycleTest extends AssistantScene {
 
     assertThat(runs(104)).isTrue();
   }
+
+  @Test
+  void aLockedGuestFollowsOnceItIsFree() throws Exception {
+    approve(task("'task': 'shut_down', 'targets': ['100', '104'], 'at': '" + inDays(2) + "'"));
+    timePasses();
+    person("sim fault lock 104");
+    assertThat(person("assistant run-scheduled").err()).contains("locked", "stays scheduled");
+    person("guest start 100 --yes");
+    person("sim fault end");
+    person("assistant run-scheduled");
+
+    assertThat(List.of(runs(100), runs(104))).containsExactly(true, false);
+  }
+
+  @Test
+  void aLockDoesNotUseUpAnApproval() throws Exception {
+    person("sim fault lock 104");
+    String plan = task("'task': 'shut_down', 'targets': ['104']");
+    approve(plan);
+    assertThat(apply(plan)).contains("locked", "still open");
+    person("sim fault end");
+
+    assertThat(apply(plan)).contains(plan + ": done");
+  }
 }

@@ -2,7 +2,9 @@ package pivm.cli.plan;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ import pivm.engine.workspace.Workspace;
  * had set out to do.
  */
 public final class ResumeCommand implements Command {
+  private final Set<Integer> warned = new HashSet<>();
 
   @Override
   public void declare(CommandOptions options) {
@@ -65,7 +68,7 @@ public final class ResumeCommand implements Command {
         new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS)));
   }
 
-  private static ExitCode resume(CommandCall call, ClusterManager manager)
+  private ExitCode resume(CommandCall call, ClusterManager manager)
       throws IOException, InterruptedException {
     List<Integer> restores = manager.unfinishedRestores();
     if (restores.isEmpty()) {
@@ -86,7 +89,7 @@ public final class ResumeCommand implements Command {
     return ExitCode.of(ends);
   }
 
-  private static ExitCode finish(CommandCall call, ClusterManager manager)
+  private ExitCode finish(CommandCall call, ClusterManager manager)
       throws IOException, InterruptedException {
     var runs = new UnfinishedRuns(manager.context().store());
     var settling = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS));
@@ -98,7 +101,8 @@ public final class ResumeCommand implements Command {
     if (begun == null) {
       return settling.nothingLeft();
     }
-    runs.unchecked(begun)
+    runs.unchecked(begun).stream()
+        .filter(warned::add)
         .forEach(vmid ->
             call.printReason(
                 "warning: guest "

@@ -104,11 +104,11 @@ public final class PlanRun {
       return records.miss(plan, missed);
     }
     SortedMap<Integer, String> offline = offline(plan);
-    String waits = "Offline: " + NameList.some(List.copyOf(offline.values()), MOST_NAMED) + ".";
+
     if (!offline.isEmpty()
         && (!plan.isAtLastOrder()
             || offline.size() == plan.progress().grant().effect().objects().size())) {
-      return delay(plan, waits);
+      return delay(plan, sentence(offline));
     }
     PlanDraft draft;
     try {
@@ -142,27 +142,45 @@ public final class PlanRun {
       if (!AssistantGate.begin(records, plan, draft.grants(plan), now())) {
         return false;
       }
-      RunWords words = carryOut(draft, plan);
-      PreparedPlan ran = draft.next().prepared();
-      var rest = new TreeSet<>(offline.keySet());
-      if (words.state() == State.DONE
-          && !rest.isEmpty()
-          && ran != null
-          && OrderRequests.only(ran.request(), rest) != null) {
-        records.reopen(
-            plan,
-            rest,
-            words.run(),
-            words.told() + "\n" + waits + " The plan stays scheduled for them.");
-      } else if (words.state() == State.DONE
-          && !plan.isAtLastOrder()
-          && draft.next().missesSafeguards()) {
-        records.end(plan, State.FAILED, words.run(), words.told());
-      } else {
-        records.end(plan, words.state(), words.run(), words.told());
-      }
+      end(plan, draft.next(), carryOut(draft, plan), offline);
       return true;
     }
+  }
+
+  /** Stores an order's result. The approval stays for the guests that were locked or offline. */
+  private void end(
+      PlanRecord plan, OrderDraft order, RunWords words, SortedMap<Integer, String> offline) {
+    boolean locked = !words.locked().isEmpty() && (!plan.isScheduled() || plan.awaitsOwnStart());
+    boolean done = words.state() == State.DONE;
+    var rest = new TreeSet<>(offline.keySet());
+    rest.addAll(words.locked());
+    PreparedPlan ran = order.prepared();
+    if (locked && words.untouched()) {
+      failure = words.told().replace('\n', ' ');
+      records.end(plan, State.OPEN, "", plan.progress().done() == 0 ? words.told() : "");
+    } else if ((done || locked)
+        && plan.isScheduled()
+        && plan.isAtLastOrder()
+        && !rest.isEmpty()
+        && ran != null
+        && order.adapts()
+        && OrderRequests.only(ran.request(), rest) != null) {
+      records.reopen(
+          plan,
+          rest,
+          words.run(),
+          words.told()
+              + "\n"
+              + (offline.isEmpty() ? "" : sentence(offline) + " ")
+              + "The plan stays scheduled for them.");
+    } else {
+      boolean unsafe = done && !plan.isAtLastOrder() && order.missesSafeguards();
+      records.end(plan, unsafe ? State.FAILED : words.state(), words.run(), words.told());
+    }
+  }
+
+  private static String sentence(SortedMap<Integer, String> offline) {
+    return "Offline: " + NameList.some(List.copyOf(offline.values()), MOST_NAMED) + ".";
   }
 
   /** Leaves a scheduled plan open, so that it is tried again until it is too late. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.NameList;
@@ -34,9 +36,15 @@ import pivm.engine.store.Store;
  *
  * @param run the run's name in the history; empty if there is none
  * @param untouched true if nothing was done
+ * @param locked the guests that the run has skipped because of their locks; empty if anything else
+ *     went wrong
  */
-record RunWords(State state, String run, String told, boolean untouched) {
+record RunWords(State state, String run, String told, boolean untouched, Set<Integer> locked) {
   private static final int MOST_STEPS = 12;
+
+  RunWords(State state, String run, String told, boolean untouched) {
+    this(state, run, told, untouched, Set.of());
+  }
 
   static RunWords of(ApplyOutcome outcome, WatchedRun watchedRun) {
     if (!watchedRun.left().isEmpty()) {
@@ -59,7 +67,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
       }
     }
     outcome.prepared().planned().reviewed().verdicts().stream()
-        .filter(Verdict::isBlocked)
+        .filter(one -> one.isBlocked() || isLock(one, result))
         .map(one -> "Blocked: " + PrintableText.line(one.message()))
         .distinct()
         .limit(MOST_STEPS)
@@ -77,7 +85,33 @@ record RunWords(State state, String run, String told, boolean untouched) {
         result.succeeded() ? State.DONE : neverBegan(result) ? State.OPEN : State.FAILED,
         result.run(),
         String.join("\n", lines),
-        !watchedRun.touched());
+        !watchedRun.touched(),
+        locked(outcome.prepared().planned(), result));
+  }
+
+  private static boolean isLock(Verdict verdict, RunResult result) {
+    return verdict.rail() == Rail.LOCK
+        && !verdict.isBlocked()
+        && result.steps().stream()
+            .anyMatch(
+                step -> step.step().equals(verdict.step()) && step.status() == StepStatus.SKIPPED);
+  }
+
+  private static Set<Integer> locked(PlanningResult planned, RunResult result) {
+    Map<String, Integer> guests =
+        planned.plan().steps().stream().collect(Collectors.toMap(Step::id, Step::vmid));
+    Set<Integer> locked =
+        planned.reviewed().verdicts().stream()
+            .filter(one -> isLock(one, result))
+            .map(one -> guests.getOrDefault(one.step(), 0))
+            .collect(Collectors.toSet());
+    boolean only =
+        result.steps().stream()
+            .allMatch(step ->
+                locked.contains(guests.get(step.step()))
+                    ? step.status() == StepStatus.SKIPPED
+                    : step.done());
+    return only ? locked : Set.of();
   }
 
   /** True if the run was stopped before its first step, so that its approval is unused. */
@@ -124,13 +158,13 @@ record RunWords(State state, String run, String told, boolean untouched) {
                             : PrintableText.line(RehearsalText.result(one)))
                         + ".")
                 .collect(Collectors.joining());
-    return new RunWords(state, run, told + results, untouched);
+    return new RunWords(state, run, told + results, untouched, locked);
   }
 
   /** Adds lines to the text. */
   RunWords with(List<String> lines) {
     String more = lines.stream().map(line -> "\n" + line).collect(Collectors.joining());
-    return new RunWords(state, run, told + more, untouched);
+    return new RunWords(state, run, told + more, untouched, locked);
   }
 
   /**
