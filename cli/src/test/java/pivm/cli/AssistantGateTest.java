@@ -177,6 +177,7 @@ class AssistantGateTest extends AssistantScene {
 
   @Test
   void aTimerDoesNotFinishARunThatWasStopped() throws InterruptedException {
+    person("assistant allow operate");
     person("guest set 100 memory=768");
     var workspace =
         new Workspace(folder, folder, folder, as("human").environment(), Map.of(), _ -> {});

@@ -538,4 +538,14 @@ class PlanLifecycleTest extends AssistantScene {
 
     assertThat(apply(plan)).contains(plan + ": done");
   }
+
+  @Test
+  void aNewSnapshotDoesNotVoidAnApprovedShutdown() throws InterruptedException {
+    approve(task("'task': 'shut_down', 'targets': ['100'], 'at': '" + inDays(2) + "'"));
+    person("snapshot 100 hourly --yes");
+    timePasses();
+    timer();
+
+    assertThat(runs(100)).isFalse();
+  }
 }

@@ -214,7 +214,10 @@ public record Answer(
     if (isForEarlierGuest(asked)) {
       return "the guest has been re-created or restored since";
     }
-    return String.join(", ", isApproval() ? before.lostSince(current) : before.changed(current));
+    // A restart or shutdown loses no snapshot.
+    QuestionBinding atStake =
+        asked.loss() == Question.Loss.DATA ? current : current.withSnapshots(before.snapshots());
+    return String.join(", ", isApproval() ? before.lostSince(atStake) : before.changed(current));
   }
 
   /** True if the question's guest has been re-created or restored since this answer was given. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -41,13 +42,19 @@ public record AssistantEdits(Store store) {
    * @param fields the hashes of the values that the assistant has set
    * @param earlier the entry after each of its earlier edits, which a timer may have read
    * @param original the entry before the first edit; null for a new entry
+   * @param stopped true if a run that was applying the entry has been stopped
    */
   private record Edited(
       String by,
       String entry,
       Map<String, String> fields,
       List<String> earlier,
-      @Nullable String original) {}
+      @Nullable String original,
+      boolean stopped) {
+    Edited withStopped(boolean other) {
+      return new Edited(by, entry, fields, earlier, original, other);
+    }
+  }
 
   /**
    * Records the entries that differ between two versions of the manifests.
@@ -97,8 +104,14 @@ public record AssistantEdits(Store store) {
                       : last != null && stands(last, was) ? last.original() : Hold.entry(was);
               var edited =
                   Hold.entry(guest).equals(original)
-                      ? new Edited(by.label(), "", Map.of(), earlier, original)
-                      : new Edited(by.label(), Hold.entry(guest), fields, earlier, original);
+                      ? new Edited(by.label(), "", Map.of(), earlier, original, false)
+                      : new Edited(
+                          by.label(),
+                          Hold.entry(guest),
+                          fields,
+                          earlier,
+                          original,
+                          last != null && last.stopped());
               return all.asObject().with(vmid, RecordCodec.COMMON.write(edited));
             });
       }
@@ -107,19 +120,30 @@ public record AssistantEdits(Store store) {
 
   /** Records an entry that an assistant's run was stopped from applying. */
   void leave(Actor by, DesiredGuest guest) {
-    String vmid = Integer.toString(guest.vmid());
-    Json edited =
-        RecordCodec.COMMON.write(
-            new Edited(by.label(), Hold.entry(guest), Map.of(), List.of(), null));
+    var fresh = new Edited(by.label(), Hold.entry(guest), Map.of(), List.of(), null, true);
+    change(
+        guest.vmid(), last -> last != null && stands(last, guest) ? last.withStopped(true) : fresh);
+  }
+
+  boolean wasStopped(int vmid) {
+    Edited edited =
+        RecordCodec.COMMON.map(Edited.class, store.read(DOCUMENT)).get(Integer.toString(vmid));
+    return edited != null && edited.stopped();
+  }
+
+  /** Records that a stopped run has nothing left to do for a guest. */
+  void settle(int vmid) {
+    change(vmid, last -> last == null ? null : last.withStopped(false));
+  }
+
+  private void change(int vmid, Function<@Nullable Edited, @Nullable Edited> change) {
+    String id = Integer.toString(vmid);
     store.change(
         DOCUMENT,
-        all ->
-            all.asObject().has(vmid)
-                    && stands(
-                        RecordCodec.COMMON.read(Edited.class, all.asObject().get(vmid).asObject()),
-                        guest)
-                ? all
-                : all.asObject().with(vmid, edited));
+        all -> {
+          Edited edited = change.apply(RecordCodec.COMMON.map(Edited.class, all).get(id));
+          return edited == null ? all : all.asObject().with(id, RecordCodec.COMMON.write(edited));
+        });
   }
 
   private static Map<String, String> values(DesiredGuest guest) {

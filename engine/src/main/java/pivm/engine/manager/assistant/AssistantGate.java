@@ -30,6 +30,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
@@ -232,8 +233,8 @@ public final class AssistantGate {
     }
     PreparedPlan rest = prepared;
     List<Step> steps = prepared.planned().plan().steps();
-    for (var edited :
-        new AssistantEdits(context.store()).open(prepared.planned().desired()).entrySet()) {
+    var edits = new AssistantEdits(context.store());
+    for (var edited : edits.open(prepared.planned().desired()).entrySet()) {
       Map<Boolean, List<String>> own =
           steps.stream()
               .collect(
@@ -242,8 +243,18 @@ public final class AssistantGate {
                       Collectors.mapping(Step::id, Collectors.toList())));
       List<String> theirs = own.getOrDefault(true, List.of());
       PreparedPlan alone = prepared.without(own.getOrDefault(false, List.of()));
+      boolean stopped = edits.wasStopped(edited.getKey());
+      Plan plan = prepared.planned().plan();
+      if (stopped
+          && plan.isEmpty()
+          && plan.coverage().complete()
+          && prepared.request() instanceof Request.Reconcile all
+          && all.guests().isEmpty()) {
+        edits.settle(edited.getKey());
+      }
       boolean allowed =
-          !changesNothing(alone)
+          !stopped
+              && !changesNothing(alone)
               && need(alone, fresh(alone, edited.getValue())).needs() == Needs.NOTHING;
       if (!theirs.isEmpty() && !allowed) {
         String why =

@@ -71,8 +71,8 @@ public final class PlanNotes {
     LaterStart later = draft.order().start();
     if (later != null) {
       lines.addAll(ScheduledPlans.notes(draft, later));
-      lines.addAll(new ScheduledPlans(draft.manager().context().store()).others(draft));
     }
+    lines.addAll(new ScheduledPlans(draft.manager().context().store()).others(draft));
     return lines;
   }
 

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.install.InstalledTimers;
@@ -208,12 +207,12 @@ public record ScheduledPlans(Store store) {
 
   /** Names the other scheduled plans for an order's guests, which the order doesn't replace. */
   List<String> others(OrderDraft draft) {
-    SortedSet<Integer> guests = draft.effect().guests();
     return all().stream()
         .filter(plan -> !plan.orders().contains(draft.order()))
         .filter(plan ->
             plan.progress().grants().stream()
-                .anyMatch(grant -> !Collections.disjoint(grant.effect().guests(), guests)))
+                .anyMatch(grant ->
+                    !Collections.disjoint(grant.effect().guests(), draft.effect().guests())))
         .map(plan ->
             "Plan "
                 + plan.id()

@@ -400,7 +400,10 @@ public record UnfinishedRuns(Store store) {
     return run == null
         ? List.of()
         : undone(run)
-            .filter(step -> isSkippedCheck(step, run) && !left.contains(step.vmid()))
+            .filter(step ->
+                isSkippedCheck(step, run)
+                    && begun.objects().contains(step.address())
+                    && !left.contains(step.vmid()))
             .map(StepId::vmid)
             .toList();
   }
