@@ -529,4 +529,24 @@ class OverlappingCommandsTest {
     assertThat(resumed.caller().wrote).as(resumed.text()).contains("start 100");
     assertThat(machine.manifests().resolve(MANIFEST)).content().contains("ceph:8");
   }
+
+  @Test
+  void aSwitchOfBranchDropsAWaitingChangeThatTheNewBranchLacks() throws Exception {
+    GitFolder git = followGit();
+    git.run("branch", "old");
+    git.write(
+        MANIFEST,
+        ENTRY.replace(
+            "]",
+            ", {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]"));
+    git.commit("Retire");
+    person("gitops run --once");
+    Ended switched = person("gitops enable " + git.folder() + " --branch old --yes");
+    assertThat(switched.done()).as(switched.text()).isTrue();
+    machine.forgetAgentsToken();
+
+    Ended after = person("gitops run --once");
+    assertThat(after.done()).as(after.text()).isTrue();
+    assertThat(after.caller().wrote).isEmpty();
+  }
 }

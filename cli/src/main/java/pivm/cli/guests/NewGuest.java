@@ -125,7 +125,12 @@ final class NewGuest {
       name = byAssistant ? AutoName.closest(name, vmid) : name;
       String template = like == null ? null : copy(manager, like);
       if (source != null) {
-        type = NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place()).type();
+        ObservedGuest cloned =
+            NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place());
+        type = cloned.type();
+        if (byAssistant && !cloned.tags().isEmpty()) {
+          copied.putIfAbsent("options.tags", String.join(";", cloned.tags()));
+        }
         found = new FoundImage(source, null);
       } else if (image != null) {
         found = manager.image(image, type);
