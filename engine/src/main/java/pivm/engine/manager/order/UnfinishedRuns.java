@@ -349,7 +349,7 @@ public record UnfinishedRuns(Store store) {
             .filter(run.leftStopped()::contains)
             .collect(Collectors.toCollection(TreeSet::new));
     if (begun.stopped() != null) {
-      begun.stopped().stream().filter(begun.guests()::contains).forEach(stopped::add);
+      begun.stopped().stream().filter(vmid -> begun.guests().contains(vmid)).forEach(stopped::add);
     }
     return stopped;
   }
