@@ -31,6 +31,10 @@ class OverlappingCommandsTest {
       """
       [{"type": "lxc", "vmid": 100, "template": "EXISTING", "hostname": "ct100", "memory": 512}]
       """;
+  private static final String RETIRED =
+      ENTRY.replace(
+          "]",
+          ", {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]");
 
   @TempDir Path folder;
   private SharedMachine machine;
@@ -270,14 +274,10 @@ class OverlappingCommandsTest {
   @Test
   void aDeclinedChangeDoesNotStandInTheWayOfALaterApproval() throws Exception {
     GitFolder git = followGit();
-    String retired =
-        ENTRY.replace(
-            "}]",
-            "}, {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]");
-    git.write(MANIFEST, retired);
+    git.write(MANIFEST, RETIRED);
     git.commit("Retire");
     person("approve --decline " + AssistantScene.plan(person("gitops run --once").text()), YES);
-    git.write(MANIFEST, retired.replace("512", "512, \"state\": \"stopped\""));
+    git.write(MANIFEST, RETIRED.replace("512", "512, \"state\": \"stopped\""));
     git.commit("Stop");
 
     person("approve " + AssistantScene.plan(person("gitops run --once").text()), YES);
@@ -458,11 +458,7 @@ class OverlappingCommandsTest {
     Path settings = folder.resolve("state/gitops/variables.json");
     Files.writeString(
         settings, Files.readString(settings).replace("\"url\"", "\"correct\": [100], \"url\""));
-    git.write(
-        MANIFEST,
-        ENTRY.replace(
-            "]",
-            ", {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]"));
+    git.write(MANIFEST, RETIRED);
     git.commit("Retire");
     person("gitops run --once");
     setManually(100, "memory", "500");
@@ -534,11 +530,7 @@ class OverlappingCommandsTest {
   void aSwitchOfBranchDropsAWaitingChangeThatTheNewBranchLacks() throws Exception {
     GitFolder git = followGit();
     git.run("branch", "old");
-    git.write(
-        MANIFEST,
-        ENTRY.replace(
-            "]",
-            ", {\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}]"));
+    git.write(MANIFEST, RETIRED);
     git.commit("Retire");
     person("gitops run --once");
     Ended switched = person("gitops enable " + git.folder() + " --branch old --yes");

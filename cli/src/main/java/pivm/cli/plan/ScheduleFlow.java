@@ -77,8 +77,9 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
   private ExitCode store(PlanDraft draft, PlanRecord plan, PlanningResult planned) {
     var records = new PlanRecords(manager.context().store());
     var prompt = new Prompt(call);
-    if (records.current(plan).isScheduled()) {
-      return scheduled(prompt, records.current(plan));
+    PlanRecord known = records.current(plan);
+    if (known.isScheduled()) {
+      return scheduled(prompt, known);
     }
     boolean plain = call.parsed().has("--yes") && PlanApprovals.questions(planned).isEmpty();
     if (!(plan.actor() instanceof Actor.Human) || !(plain || prompt.present())) {

@@ -62,6 +62,45 @@ public record AssistantEdits(Store store) {
    * @throws PivmException if the edit would end a hold
    */
   public void note(Actor by, DesiredState before, DesiredState after) {
+    requireHoldsKept(before, after);
+    for (DesiredGuest guest : after.guests()) {
+      DesiredGuest was = before.guest(guest.vmid());
+      if (was == null || !Hold.entry(was).equals(Hold.entry(guest))) {
+        Map<String, String> fields = values(guest);
+        fields.entrySet().removeAll(was == null ? Set.of() : values(was).entrySet());
+        if (was != null) {
+          values(was).keySet().stream()
+              .filter(path -> !values(guest).containsKey(path))
+              .forEach(path -> fields.put(path, ""));
+        }
+        change(
+            guest.vmid(),
+            last -> {
+              var earlier = new ArrayList<String>();
+              if (last != null) {
+                last.fields().forEach(fields::putIfAbsent);
+                earlier.add(last.entry());
+                last.earlier().stream().limit(MOST_EARLIER - 1).forEach(earlier::add);
+              }
+              String original =
+                  was == null
+                      ? null
+                      : last != null && stands(last, was) ? last.original() : Hold.entry(was);
+              return Hold.entry(guest).equals(original)
+                  ? new Edited(by.label(), "", Map.of(), earlier, original, false)
+                  : new Edited(
+                      by.label(),
+                      Hold.entry(guest),
+                      fields,
+                      earlier,
+                      original,
+                      last != null && last.stopped());
+            });
+      }
+    }
+  }
+
+  private void requireHoldsKept(DesiredState before, DesiredState after) {
     for (Hold hold : new AnswerStore(store).holds().values()) {
       DesiredGuest was = before.guest(hold.vmid());
       DesiredGuest now = after.guest(hold.vmid());
@@ -77,45 +116,6 @@ public record AssistantEdits(Store store) {
                 + hold.vmid());
       }
     }
-    for (DesiredGuest guest : after.guests()) {
-      DesiredGuest was = before.guest(guest.vmid());
-      if (was == null || !Hold.entry(was).equals(Hold.entry(guest))) {
-        Map<String, String> fields = values(guest);
-        fields.entrySet().removeAll(was == null ? Set.of() : values(was).entrySet());
-        if (was != null) {
-          values(was).keySet().stream()
-              .filter(path -> !values(guest).containsKey(path))
-              .forEach(path -> fields.put(path, ""));
-        }
-        String vmid = Integer.toString(guest.vmid());
-        store.change(
-            DOCUMENT,
-            all -> {
-              var earlier = new ArrayList<String>();
-              Edited last = RecordCodec.COMMON.map(Edited.class, all).get(vmid);
-              if (last != null) {
-                last.fields().forEach(fields::putIfAbsent);
-                earlier.add(last.entry());
-                last.earlier().stream().limit(MOST_EARLIER - 1).forEach(earlier::add);
-              }
-              String original =
-                  was == null
-                      ? null
-                      : last != null && stands(last, was) ? last.original() : Hold.entry(was);
-              var edited =
-                  Hold.entry(guest).equals(original)
-                      ? new Edited(by.label(), "", Map.of(), earlier, original, false)
-                      : new Edited(
-                          by.label(),
-                          Hold.entry(guest),
-                          fields,
-                          earlier,
-                          original,
-                          last != null && last.stopped());
-              return all.asObject().with(vmid, RecordCodec.COMMON.write(edited));
-            });
-      }
-    }
   }
 
   /** Records an entry that an assistant's run was stopped from applying. */
@@ -126,14 +126,17 @@ public record AssistantEdits(Store store) {
   }
 
   boolean wasStopped(int vmid) {
-    Edited edited =
-        RecordCodec.COMMON.map(Edited.class, store.read(DOCUMENT)).get(Integer.toString(vmid));
+    Edited edited = read().get(Integer.toString(vmid));
     return edited != null && edited.stopped();
   }
 
   /** Records that a stopped run has nothing left to do for a guest. */
   void settle(int vmid) {
     change(vmid, last -> last == null ? null : last.withStopped(false));
+  }
+
+  private Map<String, Edited> read() {
+    return RecordCodec.COMMON.map(Edited.class, store.read(DOCUMENT));
   }
 
   private void change(int vmid, Function<@Nullable Edited, @Nullable Edited> change) {
@@ -163,8 +166,7 @@ public record AssistantEdits(Store store) {
   /** Returns the assistant behind each entry that still has one of its edits. */
   public SortedMap<Integer, Actor> open(DesiredState declared) {
     var open = new TreeMap<Integer, Actor>();
-    RecordCodec.COMMON
-        .map(Edited.class, store.read(DOCUMENT))
+    read()
         .forEach((vmid, edited) -> {
           DesiredGuest guest = declared.guest(Integer.parseInt(vmid));
           if (guest != null && stands(edited, guest)) {
@@ -179,7 +181,7 @@ public record AssistantEdits(Store store) {
    * null if there is none.
    */
   @Nullable String firstOtherField(PlanningResult planned) {
-    Map<String, Edited> all = RecordCodec.COMMON.map(Edited.class, store.read(DOCUMENT));
+    Map<String, Edited> all = read();
     for (Change change : planned.plan().changes()) {
       if (change.vmid() == null
           || change.action() == ChangeAction.CREATE

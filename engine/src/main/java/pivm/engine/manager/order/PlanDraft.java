@@ -91,15 +91,13 @@ public final class PlanDraft implements AutoCloseable {
     List<Grant> grants = plan.progress().grants();
     return !plan.approved()
         ? List.of()
-        : grants.isEmpty()
-            ? EarlierPlans.answers(store, plan)
-            : grants.get(plan.progress().done()).answers();
+        : grants.isEmpty() ? EarlierPlans.answers(store, plan) : plan.progress().grant().answers();
   }
 
   /** Returns what the next order may do; null if only the plan's id says that. */
   private static @Nullable Grant grant(Store store, PlanRecord plan) {
     if (!plan.progress().grants().isEmpty()) {
-      return plan.progress().grants().get(plan.progress().done());
+      return plan.progress().grant();
     }
     PlanEffect updated = EarlierPlans.updated(store, plan);
     return updated == null ? null : new Grant(updated, answers(store, plan));

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.install.InstalledTimers;
@@ -207,12 +208,16 @@ public record ScheduledPlans(Store store) {
 
   /** Names the other scheduled plans for an order's guests, which the order doesn't replace. */
   List<String> others(OrderDraft draft) {
-    return all().stream()
+    List<PlanRecord> scheduled = all();
+    if (scheduled.isEmpty()) {
+      return List.of();
+    }
+    SortedSet<Integer> guests = draft.effect().guests();
+    return scheduled.stream()
         .filter(plan -> !plan.orders().contains(draft.order()))
         .filter(plan ->
             plan.progress().grants().stream()
-                .anyMatch(grant ->
-                    !Collections.disjoint(grant.effect().guests(), draft.effect().guests())))
+                .anyMatch(grant -> !Collections.disjoint(grant.effect().guests(), guests)))
         .map(plan ->
             "Plan "
                 + plan.id()

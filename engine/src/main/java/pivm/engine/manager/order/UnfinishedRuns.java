@@ -326,11 +326,7 @@ public record UnfinishedRuns(Store store) {
   private static boolean isBeforeReboot(@Nullable Run run) {
     return run != null
         && undone(run)
-            .anyMatch(step ->
-                step.is(MaintenanceOperation.Reboot.class)
-                    && run.steps().stream()
-                        .noneMatch(one ->
-                            one.step().equals(step.text()) && one.ended(StepStatus.FAILED.word())));
+            .anyMatch(step -> step.is(MaintenanceOperation.Reboot.class) && !hasFailed(step, run));
   }
 
   /** Returns the guests that an action has stopped for its work, and has yet to start again. */
@@ -352,6 +348,11 @@ public record UnfinishedRuns(Store store) {
       begun.stopped().stream().filter(vmid -> begun.guests().contains(vmid)).forEach(stopped::add);
     }
     return stopped;
+  }
+
+  private static boolean hasFailed(StepId step, Run run) {
+    return run.steps().stream()
+        .anyMatch(one -> one.step().equals(step.text()) && one.ended(StepStatus.FAILED.word()));
   }
 
   private static Stream<StepId> undone(Run run) {
@@ -387,10 +388,7 @@ public record UnfinishedRuns(Store store) {
    * passes.
    */
   private static boolean isSkippedCheck(StepId step, Run run) {
-    return step.is(HealthOperation.class)
-        && run.steps().stream()
-            .noneMatch(
-                one -> one.step().equals(step.text()) && one.ended(StepStatus.FAILED.word()));
+    return step.is(HealthOperation.class) && !hasFailed(step, run);
   }
 
   /** Returns the guests that a run has changed, but didn't get to check. */
