@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
@@ -85,6 +87,7 @@ public final class ClusterCache {
   private final TimeSource time;
   private final ChangeCounter changes;
   private final ClusterProbe pulse;
+  private final StampedLock inProgress = new StampedLock();
   private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
 
   /** The manifests used for the last plan. They are only reread if they have changed. */
@@ -221,8 +224,11 @@ public final class ClusterCache {
 
   /** Reads now, without the cache. */
   public <T> T read(Reading<T> reading) throws InterruptedException {
+    long stamp = inProgress.readLockInterruptibly();
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
       return reading.read(manager);
+    } finally {
+      inProgress.unlockRead(stamp);
     }
   }
 
@@ -393,12 +399,19 @@ public final class ClusterCache {
     all().renew(this::readAll);
   }
 
-  /** Waits briefly for the cluster's reading in progress, because it writes to the store. */
+  /** Waits briefly for the readings in progress, because they write to the store and the mirror. */
   public void close() {
     try {
       all().awaited(REFRESH_TIMEOUT);
     } catch (RuntimeException unread) {
       // The reading has ended, and nobody needs its result any more.
+    }
+    try {
+      if (inProgress.tryWriteLock(REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) != 0) {
+        inProgress.tryUnlockWrite();
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
