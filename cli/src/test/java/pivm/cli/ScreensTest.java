@@ -98,8 +98,8 @@ class ScreensTest {
 
             No approval needed
               ~ live        ct100               memory 512 → 768 MiB     lxc 100, pve-1
-              ~ at restart  vm103               memory 2048 → 40960 MiB  vm 103, pve-1
-              + created     cache-03, cache-04  1024 MiB, 2 cores        lxc 412-413, pve-2
+              ~ at restart  vm103               memory 2 → 40 GiB  vm 103, pve-1
+              + created     cache-03, cache-04  1 GiB, 2 cores        lxc 412-413, pve-2
                               No password or ssh_keys declared: use pivm guest console.
 
             2 guests get a snapshot first.
@@ -108,7 +108,7 @@ class ScreensTest {
 
             Guest             Field   Proxmox   Git        Seen since
             lxc 100 ct100     memory  512 MiB   768 MiB    DAY TIME
-            vm 103 vm103      memory  2048 MiB  40960 MiB  DAY TIME
+            vm 103 vm103      memory  2 GiB  40 GiB  DAY TIME
             lxc 104 ct104             there     absent     DAY TIME
             lxc 412 cache-03          missing   declared   DAY TIME
             lxc 413 cache-04          missing   declared   DAY TIME

@@ -93,7 +93,7 @@ class WhyTest extends FollowedScene {
     edit(101, "pve-2", "memory", "4096");
     assertThat(run(ExitCode.DONE, "why", "vm101", "memory").out())
         .startsWith(
-            "vm101: memory 4096 MiB after the next restart, 2048 MiB until then\n  Changed manually ")
+            "vm101: memory 4 GiB after the next restart, 2 GiB until then\n  Changed manually ")
         .contains(" by mara@pve!gui\n", "Not declared in a manifest");
     assertThat(run(ExitCode.DONE, "why", "vm101").out()).contains("memory 4096", "mara@pve");
     assertThat(run(ExitCode.WRONG_USAGE, "why", "vm101", "memroy").err())
@@ -162,7 +162,7 @@ class WhyTest extends FollowedScene {
         """);
     run(ExitCode.DONE, "apply", "100", "--yes");
     assertThat(run(ExitCode.DONE, "why", "100", "memory").out())
-        .contains("Set to 1024 MiB by run ", "line 2 (profile big), not in git\n")
+        .contains("Set to 1 GiB by run ", "line 2 (profile big), not in git\n")
         .doesNotContain("manually");
 
     GitFolder own = GitFolder.in(folder);
@@ -173,7 +173,7 @@ class WhyTest extends FollowedScene {
 
     SafeFile.write(manifest, "no manifest");
     assertThat(run(ExitCode.PARTLY_DONE, "why", "100", "memory").out())
-        .contains("Set to 1024 MiB by run ", "Not known: the manifest")
+        .contains("Set to 1 GiB by run ", "Not known: the manifest")
         .doesNotContain("Not declared");
   }
 }

@@ -57,7 +57,7 @@ class GuestPageTest {
                 .filter(guest -> guest.vmid() == 101)
                 .forEach(guest -> guest.config().putPending("memory", "4096")));
     assertThat(site.root().get("/guests/101").body())
-        .contains("2048 MiB, after a restart 4096 MiB</strong><small>git: 3072 MiB");
+        .contains("2 GiB, after a restart 4 GiB</strong><small>git: 3 GiB");
   }
 
   @Test

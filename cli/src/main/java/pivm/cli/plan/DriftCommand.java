@@ -110,7 +110,7 @@ public final class DriftCommand implements Command {
         .map(change ->
             change.subject()
                 + ": "
-                + String.join(", ", change.fields().stream().map(FieldChange::sentence).toList()))
+                + String.join(", ", change.fields().stream().map(FieldChange::text).toList()))
         .toList();
   }
 
@@ -298,8 +298,8 @@ public final class DriftCommand implements Command {
           change.subject(),
           node,
           field.path(),
-          shown(field, field.from()),
-          shown(field, field.to()),
+          field.from() == null ? "" : field.recorded(field.from()),
+          field.to() == null ? "" : field.recorded(field.to()),
           field.effect().word());
     }
   }

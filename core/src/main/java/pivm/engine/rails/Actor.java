@@ -67,7 +67,7 @@ public sealed interface Actor {
   default List<String> people() {
     return switch (this) {
       case Human(String user) -> List.of(user);
-      case Timer(String unit) -> List.of("timer " + unit);
+      case Timer(String unit) -> List.of(unit.equals("timer") ? unit : "timer " + unit);
       case Assistant(String client) -> List.of("assistant " + client);
       case Commit(String id, var requested) ->
           Stream.concat(

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import pivm.engine.model.plan.SizeText;
 
 /** Formats numbers for messages. */
 public final class SpelledNumbers {
@@ -14,14 +15,11 @@ public final class SpelledNumbers {
   private SpelledNumbers() {}
 
   /**
-   * Formats memory: {@code 1024 MiB}, {@code 62.7 GiB}. Amounts below 10 GiB are shown in MiB, the
-   * unit in which guests' memory is configured.
+   * Formats memory: {@code 2 GiB}, {@code 1100 MiB}, {@code 62.7 GiB}. Amounts below 10 GiB are
+   * exact to the MiB, the unit in which guests' memory is configured.
    */
   public static String memory(long bytes) {
-    if (Math.abs(bytes) < 10 * GIB) {
-      return bytes / MIB + " MiB";
-    }
-    return String.format(Locale.ROOT, "%.1f GiB", (double) bytes / GIB);
+    return bytes >= 0 && bytes < 10 * GIB ? SizeText.of(bytes / MIB * MIB) : size(bytes);
   }
 
   /** {@code 12 GiB}, {@code 1.5 GiB}, {@code 512 MiB}, {@code -3 GiB}. */

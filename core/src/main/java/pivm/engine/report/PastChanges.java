@@ -44,7 +44,7 @@ public final class PastChanges {
   private static Effect effect(ChangeSummary change) {
     ChangeAction action = change.action();
     boolean createsOrDestroys = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
-    return new Effect(action, createsOrDestroys ? "" : change.values());
+    return new Effect(action, createsOrDestroys ? "" : change.shown().values());
   }
 
   private static String words(Effect effect, String names) {

@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
@@ -15,11 +13,10 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.Preflight;
 
-/** Summarizes the values of a change: {@code memory 1024 → 1536 MiB, cores 2 → 4}. */
+/** Summarizes the values of a change: {@code memory 1 → 1.5 GiB, cores 2 → 4}. */
 public final class ValueText {
   private static final int LONGEST = 48;
   private static final List<String> OF_NEW = List.of("memory", "cores");
-  private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)([MGT])");
 
   /**
    * @param check the guest's pre-flight check, which contains the sizes of its disks; null if not
@@ -70,26 +67,13 @@ public final class ValueText {
     if (field.effect() == ChangeEffect.REPORTED) {
       return field.path()
           + (from == null ? "" : " " + field.counted(from))
-          + (to == null ? "" : ", declared " + to);
+          + (to == null ? "" : ", declared " + field.counted(to));
     }
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    Matcher old = SIZE.matcher(from == null ? "" : from);
-    Matcher wanted = SIZE.matcher(to == null ? "" : to);
-    String path = field.path().replaceFirst("\\.size$", "");
-    if (!path.equals(field.path()) && old.matches() && wanted.matches()) {
-      String unit = " " + wanted.group(2) + "iB";
-      boolean same = old.group(2).equals(wanted.group(2));
-      String before = same ? old.group(1) : old.group(1) + " " + old.group(2) + "iB";
-      return path + " " + before + " → " + wanted.group(1) + unit;
-    }
     String words =
-        field.path()
-            + " "
-            + (from == null ? "none" : to == null ? field.counted(from) : from)
-            + " → "
-            + (to == null ? "none" : field.counted(to));
+        field.path().replaceFirst("\\.size$", "") + " " + PrintableText.line(field.values());
     return words.length() <= LONGEST
         ? words
         : field.path() + (to == null ? " removed" : " changes");

@@ -1,5 +1,9 @@
 package pivm.engine.model.plan;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Subject;
 
 /**
@@ -8,6 +12,8 @@ import pivm.engine.model.inventory.Subject;
  * @param values the changed fields, omitting long values: {@code cores 2 → 4}; may be empty
  */
 public record ChangeSummary(Subject about, ChangeAction action, String values) {
+  private static final Pattern FIELD =
+      Pattern.compile("(power|memory|swap|balloon|\\w+\\.size) (\\S+)(?: MiB)? → (\\S+)(?: MiB)?");
 
   /** Returns the guest's VMID; 0 for a change to anything else. */
   public int vmid() {
@@ -17,5 +23,29 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
   /** {@code change vm 203 db-01: cores 2 → 4}. */
   public String sentence() {
     return action.word() + " " + about.text() + (values.isEmpty() ? "" : ": " + values);
+  }
+
+  /**
+   * Returns the change as people read it: with sizes in their usual units, and without a power
+   * state that the action implies. The journal only has the values as text.
+   */
+  public ChangeSummary shown() {
+    boolean switches =
+        action == ChangeAction.START
+            || action == ChangeAction.STOP
+            || action == ChangeAction.RESTART;
+    List<String> parts = new ArrayList<>();
+    for (String part : values.split(", ", -1)) {
+      Matcher field = FIELD.matcher(part);
+      if (!field.matches()) {
+        parts.add(part);
+      } else if (!field.group(1).equals("power")
+          || !(switches || field.group(2).equals(field.group(3)))) {
+        parts.add(
+            new FieldChange(field.group(1), field.group(2), field.group(3), ChangeEffect.NONE, "")
+                .text());
+      }
+    }
+    return new ChangeSummary(about, action, String.join(", ", parts));
   }
 }

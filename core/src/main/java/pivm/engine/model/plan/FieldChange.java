@@ -1,6 +1,9 @@
 package pivm.engine.model.plan;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.MemoryKeys;
+import pivm.engine.model.manifest.Size;
 import pivm.proxmox.config.RedactedValue;
 
 /**
@@ -21,6 +24,9 @@ public record FieldChange(
     @Fingerprint.Omitted String why) {
 
   private static final int LONGEST = 60;
+  private static final Pattern MEMORY = Pattern.compile("\\d{1,12}");
+  private static final Pattern DISK =
+      Pattern.compile("\\d{1,9}(?:\\.\\d+)?[KMG]|\\d{1,6}(?:\\.\\d+)?T");
 
   public FieldChange {
     from = from == null ? null : RedactedValue.of(path, from);
@@ -34,22 +40,52 @@ public record FieldChange(
     return effect == ChangeEffect.REPORTED && to != null;
   }
 
-  /** The unit of the values, {@code MiB}; empty if the values already include it. */
-  public String unit() {
-    return path.equals("memory") || path.equals("swap") ? "MiB" : "";
-  }
-
-  /** Returns a value with its unit: {@code 8192 MiB}. */
+  /** Returns a value for people: {@code 8 GiB} for the memory {@code 8192}. */
   public String counted(String value) {
-    return unit().isEmpty() ? value : value + " " + unit();
+    Long bytes = bytes(value);
+    return bytes == null ? value : SizeText.of(bytes);
   }
 
-  /** Describes the change, omitting long values: {@code memory 1024 → 1536 MiB}. */
+  /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
+  public String values() {
+    Long before = from == null ? null : bytes(from);
+    Long after = to == null ? null : bytes(to);
+    return before != null && after != null
+        ? SizeText.change(before, after)
+        : (from == null ? "none" : counted(from)) + " → " + (to == null ? "none" : counted(to));
+  }
+
+  /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */
+  public String text() {
+    return withPath(values());
+  }
+
+  /** Returns null if the value isn't a size. */
+  private @Nullable Long bytes(String value) {
+    boolean isSize =
+        MemoryKeys.contains(path)
+            ? MEMORY.matcher(value).matches()
+            : path.endsWith(".size") && DISK.matcher(value).matches();
+    return isSize ? Size.parseMemory(value) : null;
+  }
+
+  /** Returns a value as it appears in stored data and in JSON: {@code 8192 MiB}. */
+  public String recorded(String value) {
+    return path.equals("memory") || path.equals("swap") ? value + " MiB" : value;
+  }
+
+  /**
+   * Describes the change for journals, JSON and approvals, so it can't be reworded: {@code memory
+   * 1024 → 1536 MiB}.
+   */
   public String sentence() {
-    String words =
-        (from == null ? "none" : to == null ? counted(from) : from)
+    return withPath(
+        (from == null ? "none" : to == null ? recorded(from) : from)
             + " → "
-            + (to == null ? "none" : counted(to));
+            + (to == null ? "none" : recorded(to)));
+  }
+
+  private String withPath(String words) {
     boolean fits = words.length() <= LONGEST && words.indexOf('\n') < 0;
     return fits ? path + " " + words : path;
   }

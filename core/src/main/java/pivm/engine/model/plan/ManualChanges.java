@@ -62,6 +62,6 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
         value.length() <= LONGEST
             && value.matches("[\\w.,:;=/-]*")
             && !field.path().matches("description|comment|notes.*");
-    return fits ? field.path() + " " + field.counted(value) : field.path();
+    return fits ? field.path() + " " + field.recorded(value) : field.path();
   }
 }

@@ -111,7 +111,7 @@ final class PlanWords {
             };
   }
 
-  /** {@code 4096 → 8192 MiB}; only the new value for a new guest. */
+  /** {@code 4 → 8 GiB}; only the new value for a new guest. */
   static String values(Change change, FieldChange field) {
     String to = field.to() == null ? "(unset)" : field.counted(PrintableText.line(field.to()));
     if (change.action() == ChangeAction.CREATE && field.from() == null) {
@@ -120,11 +120,11 @@ final class PlanWords {
     String from = field.from() == null ? "(none)" : PrintableText.line(field.from());
     if (field.effect() == ChangeEffect.REPORTED) {
       return field.counted(from)
-          + (field.to() == null ? " (not declared)" : " (declared: " + field.to() + ")");
+          + (field.to() == null ? " (not declared)" : " (declared: " + to + ")");
     }
     return field.to() == null && field.from() != null
         ? field.counted(from) + " → (none)"
-        : from + " → " + to;
+        : field.from() == null ? from + " → " + to : PrintableText.line(field.values());
   }
 
   /** {@code lxc 210 proxy-01 on pve-02}. */

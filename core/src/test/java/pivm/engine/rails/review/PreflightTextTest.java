@@ -66,9 +66,9 @@ class PreflightTextTest {
 
   @ParameterizedTest
   @CsvSource({
-    "512,   4096,  512 MiB of 4096 MiB",
-    "10239, 10240, 10239 MiB of 10.0 GiB",
-    ",      4096,  unknown of 4096 MiB",
+    "512,   4096,  512 MiB of 4 GiB",
+    "10239, 10240, 10239 MiB of 10 GiB",
+    ",      4096,  unknown of 4 GiB",
     "512,   ,      unknown"
   })
   void memoryIsToldAsFarAsItIsKnown(@Nullable Long used, @Nullable Long memory, String words) {

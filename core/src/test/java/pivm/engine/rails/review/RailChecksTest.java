@@ -58,7 +58,7 @@ class RailChecksTest {
     List<RailCheck> checks = checks(world);
     assertThat(checks.getFirst().state()).isEqualTo(State.FORBIDS);
     assertThat(said(checks, Rail.RAM))
-        .startsWith("FORBIDS: new-400: 95.0 GiB more would leave")
+        .startsWith("FORBIDS: new-400: 95 GiB more would leave")
         .doesNotContain("free afterwards");
     assertThat(said(checks, Rail.DESTRUCTIVE)).isEqualTo("ASKS: web needs a person’s approval");
   }

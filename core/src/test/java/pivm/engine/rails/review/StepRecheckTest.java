@@ -188,7 +188,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, less, "211/start"))
         .singleElement()
         .asString()
-        .startsWith("blocked: 30.0 GiB more would leave pve-01");
+        .startsWith("blocked: 30 GiB more would leave pve-01");
     ledger.release("210/start");
     assertThat(again(reviewed, less, "211/start")).isEmpty();
   }

@@ -66,7 +66,7 @@ class MemoryLedgerTest {
     reserve("start", 210, 50, BEFORE);
     assertThat(reserve("start", 210, 50, BEFORE)).isNull();
     assertThat(promised(BEFORE, 0)).isEqualTo(50);
-    assertThat(reserve("other", 211, 50, BEFORE)).startsWith("50.0 GiB more would leave pve-01");
+    assertThat(reserve("other", 211, 50, BEFORE)).startsWith("50 GiB more would leave pve-01");
   }
 
   @Test

@@ -42,9 +42,9 @@ class RamRailTest extends RamRailFixture {
     ReviewedPlan reviewed = world(10).create(210, "pve-01", 70 * 1024 + 1).review();
     assertThat(reviewed.blocked()).isTrue();
     assertThat(said(reviewed, Rail.RAM, "210/start"))
-        .startsWith("blocked: 70.0 GiB more would leave pve-01 19 % free of 100.0 GiB")
+        .startsWith("blocked: 70 GiB more would leave pve-01 19 % free of 100 GiB")
         .contains("at least 20 % must stay free")
-        .contains("10.0 GiB is already allocated; another 1 MiB is needed");
+        .contains("10 GiB is already allocated; another 1 MiB is needed");
   }
 
   @Test
@@ -151,7 +151,7 @@ class RamRailTest extends RamRailFixture {
   void aMemoryIncreaseOfARunningContainerIsJudged() {
     World world = world(70).lxc(210, "web", "pve-01", true, "memory: 1024", "rootfs: local:x");
     world.configure(210, "memory=" + 12 * 1024);
-    assertThat(said(world.review(), Rail.RAM, "210/configure")).startsWith("blocked: 11.0 GiB");
+    assertThat(said(world.review(), Rail.RAM, "210/configure")).startsWith("blocked: 11 GiB");
   }
 
   @Test
@@ -167,7 +167,7 @@ class RamRailTest extends RamRailFixture {
     world.step("reboot", new Operation.Reboot(GuestType.QEMU, 310, 60), "configure");
     ReviewedPlan reviewed = world.review();
     assertThat(said(reviewed, Rail.RAM, "310/configure")).isEmpty();
-    assertThat(said(reviewed, Rail.RAM, "310/reboot")).startsWith("blocked: 11.0 GiB more");
+    assertThat(said(reviewed, Rail.RAM, "310/reboot")).startsWith("blocked: 11 GiB more");
   }
 
   @Test
@@ -185,7 +185,7 @@ class RamRailTest extends RamRailFixture {
                   new GuestConfig(config.type(), config.values(), pending, config.digest()));
         });
     world.step("start", new Operation.Start(GuestType.QEMU, 310));
-    assertThat(said(world.review(), Rail.RAM, "310/start")).startsWith("blocked: 11.0 GiB");
+    assertThat(said(world.review(), Rail.RAM, "310/start")).startsWith("blocked: 11 GiB");
   }
 
   @Test
@@ -193,7 +193,7 @@ class RamRailTest extends RamRailFixture {
     World world = world(10).node("pve-02", 10, 7).vm(310, "db", "pve-01", true, "memory: 2048");
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     assertThat(said(world.review(), Rail.RAM, "310/migrate"))
-        .startsWith("blocked: 2048 MiB more would leave pve-02 10 % free");
+        .startsWith("blocked: 2 GiB more would leave pve-02 10 % free");
   }
 
   @Test
@@ -209,7 +209,7 @@ class RamRailTest extends RamRailFixture {
       ReviewedPlan reviewed = world.review();
       assertThat(said(reviewed, Rail.RAM, "210/start"))
           .isEqualTo(
-              "allowed: pve-01 40 % free after (at least 20 %), once 70.0 GiB has been freed on that node");
+              "allowed: pve-01 40 % free after (at least 20 %), once 70 GiB has been freed on that node");
       assertThat(after(reviewed, "210/start")).containsExactly("100/stop", "210/create");
     }
   }
@@ -220,8 +220,8 @@ class RamRailTest extends RamRailFixture {
     world.lxc(101, "stays", "pve-01", true, "memory: " + 30 * 1024);
     world.step("stop", new Operation.Stop(GuestType.LXC, 100));
     assertThat(said(world.create(210, "pve-01", 60 * 1024).review(), Rail.RAM, "210/start"))
-        .startsWith("blocked: 60.0 GiB more would leave pve-01 10 % free")
-        .contains("30.0 GiB is already allocated; another 10.0 GiB is needed");
+        .startsWith("blocked: 60 GiB more would leave pve-01 10 % free")
+        .contains("30 GiB is already allocated; another 10 GiB is needed");
   }
 
   @Test
@@ -290,7 +290,7 @@ class RamRailTest extends RamRailFixture {
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     ReviewedPlan reviewed = world.create(210, "pve-01", 60 * 1024).review();
     assertThat(said(reviewed, Rail.RAM, "210/start"))
-        .endsWith("once 70.0 GiB has been freed on that node");
+        .endsWith("once 70 GiB has been freed on that node");
     assertThat(after(reviewed, "210/start")).contains("310/migrate");
   }
 
@@ -326,7 +326,7 @@ class RamRailTest extends RamRailFixture {
     assertThat(
             said(world.configure(310, "memory=" + 101 * 1024).review(), Rail.RAM, "310/configure"))
         .startsWith(
-            "blocked: with 101.0 GiB of memory, it could not be restarted: pve-01 has 100.0 GiB;");
+            "blocked: with 101 GiB of memory, it could not be restarted: pve-01 has 100 GiB;");
     World fits = world(10).vm(310, "db", "pve-01", true, "memory: 2048");
     assertThat(fits.configure(310, "memory=" + 99 * 1024).review().blocked()).isFalse();
     World stopped = world(10).lxc(210, "web", "pve-01", false, "memory: 2048");

@@ -159,7 +159,7 @@ public class PlanReportTest {
     String page = PlanHtml.of(REPORT);
 
     assertThat(page)
-        .contains("1 to create", "lxc 210 proxy-01 on pve-02", "4096 → 8192 MiB")
+        .contains("1 to create", "lxc 210 proxy-01 on pve-02", "4 → 8 GiB")
         .contains("waits for a restart (restart: never; memory is not in hotplug)")
         .contains("✗ blocked:", "pve-02 is full", "ab12  stop vm 310")
         .contains("node pve-03: offline", "lxc 105 dns on pve-01", "qm delsnapshot 310 a")

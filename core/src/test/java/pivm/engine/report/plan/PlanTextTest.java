@@ -36,17 +36,17 @@ class PlanTextTest {
                              1 snapshot is lost too. Last backup: 6 Nov, 41 days old. Never
                              tested in a rehearsal.
                              Up for 41 days: jenkins, ssh; ports tcp/22, tcp/8080.
-              ! restarts   db-01               memory 32768 → 49152 MiB  vm 203, pve-1
+              ! restarts   db-01               memory 32 → 48 GiB  vm 203, pve-1
                              Up for 41 days: postgresql; ports tcp/5432. Last time it was
                              down for 41 s.
 
             Blocked
-              x no memory  build-07            new, 8192 MiB             vm 227, pve-5
+              x no memory  build-07            new, 8 GiB             vm 227, pve-5
                              9.9 GiB are missing to keep 20 % free on pve-5.
 
             Scheduled for tonight 22:00
-              ~ live       web-01 to web-34    memory 1024 → 1536 MiB    34 lxc, 4 nodes
-              + created    cache-03, cache-04  4096 MiB, 2 cores         lxc 412-413, pve-4
+              ~ live       web-01 to web-34    memory 1 → 1.5 GiB    34 lxc, 4 nodes
+              + created    cache-03, cache-04  4 GiB, 2 cores         lxc 412-413, pve-4
               ~ live       erp-01              node pve-2 → pve-4        vm 231, pve-2
               ~ live       mail-01             scsi1 400 → 600 GiB       vm 118, pve-3
 
@@ -109,7 +109,7 @@ class PlanTextTest {
     String text = PlanText.of(Plans.ofADay(), Plans.pipe(), TONIGHT);
 
     assertThat(text.lines())
-        .contains("live  lxc 307  web-07  pve-4  memory 1024 → 1536 MiB")
+        .contains("live  lxc 307  web-07  pve-4  memory 1 → 1.5 GiB")
         .filteredOn(line -> line.startsWith("live  lxc "))
         .hasSize(34);
     assertThat(text).contains("vm 147  jenkins-old  pve-3  scsi0, 32 GiB  needs approval");
@@ -135,7 +135,7 @@ class PlanTextTest {
     assertThat(text.replaceAll("\u001b\\[[0-9;]*m", ""))
         .isEqualTo(PlanText.of(Plans.ofADay(), plain, null));
     assertThat(PlanText.of(Plans.ofADay(), old, null))
-        .contains("memory 1024 -> 1536 MiB    34 lxc, 4 nodes")
+        .contains("memory 1024 -> 1.5 GiB    34 lxc, 4 nodes")
         .matches(Pattern.compile("[\\x00-\\x7f]+"));
   }
 
@@ -151,7 +151,7 @@ class PlanTextTest {
             1 guest to change. 41 could not be checked.
 
             Scheduled for tonight 22:00
-              ~ live     cache-01          memory 6144 → 4096 MiB  lxc 210, pve-1
+              ~ live     cache-01          memory 6 → 4 GiB  lxc 210, pve-1
 
             Not checked
               ? offline  app-01 to app-41                          lxc 501-541
@@ -172,7 +172,7 @@ class PlanTextTest {
             """
             1 change waits for a restart.
 
-              ! waits  db-01  memory 32768 → 49152 MiB  vm 203, pve-1
+              ! waits  db-01  memory 32 → 48 GiB  vm 203, pve-1
             """);
   }
 

@@ -212,7 +212,7 @@ public record UnfinishedRuns(Store store) {
             "%s was changed after the run began, so resume leaves out: %s."
                 .formatted(
                     change.subject(),
-                    fields.stream().map(FieldChange::sentence).collect(Collectors.joining(", "))));
+                    fields.stream().map(FieldChange::text).collect(Collectors.joining(", "))));
       }
     }
     if (!spared.isEmpty()) {

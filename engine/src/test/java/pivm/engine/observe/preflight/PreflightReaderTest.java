@@ -160,7 +160,7 @@ class PreflightReaderTest {
             "Pre-flight check of lxc 210 web on pve-01",
             "  state       running",
             "  uptime      2 h",
-            "  load        CPU 3 %, memory 100 MiB of 1024 MiB",
+            "  load        CPU 3 %, memory 100 MiB of 1 GiB",
             "  addresses   10.20.0.10",
             "  services    cron, nginx",
             "  ports       udp/53, tcp/443",
