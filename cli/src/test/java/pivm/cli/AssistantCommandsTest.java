@@ -162,6 +162,7 @@ class AssistantCommandsTest {
   @Test
   void theCharterGoesAlongWithAnExtensionAndWithANewFolder() throws IOException {
     SafeFile.write(folder.resolve("GEMINI.md"), "# GEMINI.md: PIVM\n\nOnly people approve.\n");
+    SafeFile.write(folder.resolve("AGENTS.md"), "How to build PIVM, which users don't need.\n");
     String[] connect = {"assistant", "connect", "gemini", "--extension", "pivm"};
     InProcess.Result made = person("").run(connect);
     assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);

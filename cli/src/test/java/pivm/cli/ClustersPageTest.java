@@ -56,7 +56,12 @@ class ClustersPageTest {
 
   @Test
   void thePageShowsWhatItsCommandsPrint() throws IOException {
-    new ConsolePage(PAGE).check(this::run);
+    var page = new ConsolePage(PAGE);
+    // The page adds the clusters without showing the output.
+    page.lines().stream()
+        .filter(line -> line.startsWith("pivm gitops enable"))
+        .forEach(line -> run(line + " --yes"));
+    page.check(this::run);
   }
 
   private String run(String command) {

@@ -1,22 +1,31 @@
 package pivm.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import pivm.engine.report.WrappedText;
+import pivm.cli.terminal.CommandEnvironment;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -25,9 +34,6 @@ import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
-import pivm.simulator.config.Kind;
-import pivm.simulator.state.Cluster;
-import pivm.simulator.state.ExtraLoad;
 
 /**
  * Verifies the commands and output in {@code docs/first-hour.md}, {@code docs/daily.md}, {@code
@@ -40,9 +46,18 @@ class FirstHourTest {
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j me";
 
+  /** What the tutorial tells the reader to type. No other command may ask anything. */
+  private static final Map<String, String> ANSWERS =
+      Map.of(
+          "pivm init infra",
+          "",
+          "pivm rollback 100",
+          "ct100",
+          "pivm guest remove 103 --backup-first",
+          "vm103");
+
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();
-  private final Map<String, String> tokens = new HashMap<>();
   private Simulation simulation;
   private Proxmox colleague;
   private Path directory;
@@ -57,28 +72,13 @@ class FirstHourTest {
                 URI.create(simulation.endpoint()),
                 Credentials.ApiToken.parse(simulation.token()),
                 CertificateFingerprint.parse(simulation.fingerprint())));
-    user("reader@pve", "PVEAuditor");
-    user("operator@pve", "PVEAdmin");
-    environment.put("PIVM_ENDPOINT", simulation.endpoint());
-    environment.put("PIVM_FINGERPRINT", simulation.fingerprint());
+    environment.putAll(InProcess.over(simulation));
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     environment.put("PIVM_ACTOR", "human");
     environment.put("USER", "root");
     directory = folder.resolve("home");
     environment.put("HOME", directory.toString());
     SafeFile.write(folder.resolve("home/.ssh/id_ed25519.pub"), KEY + "\n");
-  }
-
-  private void user(String user, String role) {
-    colleague.call(ApiCall.post("/access/users").with("userid", user));
-    String secret =
-        colleague
-            .call(ApiCall.post("/access/users/" + user + "/token/pivm").with("privsep", false))
-            .asObject()
-            .text("value", "");
-    colleague.call(
-        ApiCall.put("/access/acl").with("path", "/").with("users", user).with("roles", role));
-    tokens.put(user, user + "!pivm=" + secret);
   }
 
   @AfterEach
@@ -92,40 +92,28 @@ class FirstHourTest {
   void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
     // Each page continues with the cluster that the previous one leaves.
     for (String page : pages.split(" ", -1)) {
-      new ConsolePage(DOCS.resolve(page)).check(this::run);
+      new ConsolePage(DOCS.resolve(page)).check(this::run, FirstHourTest::words);
     }
+  }
+
+  /** Ignores line breaks, which depend on the lengths of dates, names and folders. */
+  private static List<String> words(List<String> page) {
+    String text = String.join(" ", ConsolePage.withoutChance(page));
+    return List.of(ConsolePage.withoutChance(List.of(text)).getFirst().split("\\$ ", -1));
   }
 
   private String run(String command) {
     List<String> words = Arrays.asList(command.split(" "));
-    if (command.equals("pivm guest show ct100")) {
-      simulation.cluster().change(FirstHourTest::strain);
-    }
     return switch (words.getFirst()) {
-      case "export" -> export(command);
       case "cd" -> {
-        directory = directory.resolve(words.get(1));
+        directory =
+            words.get(1).equals("~") ? folder.resolve("home") : directory.resolve(words.get(1));
         yield "";
       }
       case "pvesh" -> pvesh(words);
-      case "pivm" -> pivm(words.subList(1, words.size()));
+      case "pivm" -> pivm(words.subList(1, words.size()), ANSWERS.get(command));
       default -> throw new AssertionError("the page runs " + command);
     };
-  }
-
-  /** Lets a guest wait for its disk, for 40 minutes already. */
-  private static void strain(Cluster cluster) {
-    long since = cluster.time().millis() - Duration.ofMinutes(40).toMillis();
-    cluster.guest(Kind.LXC, "pve-1", 100).extraLoad(new ExtraLoad(ExtraLoad.Resource.DISK, since));
-  }
-
-  private String export(String command) {
-    tokens.forEach((user, token) -> {
-      if (command.contains("PIVM_TOKEN='" + user)) {
-        environment.put("PIVM_TOKEN", token);
-      }
-    });
-    return "";
   }
 
   private String pvesh(List<String> words) {
@@ -137,24 +125,27 @@ class FirstHourTest {
     return "";
   }
 
-  private String pivm(List<String> words) {
-    InProcess pivm = InProcess.in(directory).with(environment);
-    String home = folder.resolve("home").toString();
-    String[] line = words.toArray(String[]::new);
-    if (words.contains("init")) {
-      // Replaces the folder's name, whose length would affect line breaks.
-      return pivm.run(line)
-          .out()
-          .replace(home, "~")
-          .lines()
-          .map(said -> WrappedText.fit(said, 120))
-          .collect(Collectors.joining("\n"));
-    }
-    return pivm.onScreen()
-        .run(line)
-        .screen()
-        .replace(simulation.endpoint(), "https://pve-1:8006")
-        .replace(home, "~")
+  /** Runs a command in an interactive terminal of 80 columns, which echoes the answer. */
+  private String pivm(List<String> words, @Nullable String answer) {
+    var screen = new ByteArrayOutputStream();
+    var shown = new PrintStream(screen, true, StandardCharsets.UTF_8);
+    var asked = new AtomicInteger();
+    Supplier<String> typed =
+        () -> {
+          shown.println(asked.incrementAndGet() == 1 ? answer : "");
+          return Objects.requireNonNullElse(answer, "");
+        };
+    var reader = new Typist(new Typist.Line("", typed), new Typist.Line("", typed));
+    var terminal = new Terminal(true, true, true, 80, false, true, true);
+    var shell =
+        new CommandEnvironment(
+            directory, directory, directory, environment, reader, shown, shown, terminal);
+    ExitCode exit = new CommandLineInterface(shell).run(words.toArray(String[]::new));
+    String text = new InProcess.Result(exit, "", screen.toString(StandardCharsets.UTF_8)).screen();
+    assertThat(asked).as("questions in:%n%s", text).hasValue(answer == null ? 0 : 1);
+    assertThat(exit).as("%s", text).isIn(ExitCode.DONE, ExitCode.DIFFERENCES);
+    return text.replace(simulation.endpoint(), "https://pve-1:8006")
+        .replace(folder.resolve("home").toString(), "~")
         // The pages show the user root. The columns' width is the same for other names with four
         // letters.
         .replaceAll("\\b" + Pattern.quote(System.getProperty("user.name")) + "\\b", "root");

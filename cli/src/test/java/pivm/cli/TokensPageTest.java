@@ -38,7 +38,6 @@ class TokensPageTest {
 
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();
-  private final Map<String, String> tokens = new HashMap<>();
   private Simulation simulation = cluster();
   private boolean byHand;
 
@@ -69,18 +68,11 @@ class TokensPageTest {
     }
     String printed =
         switch (words.getFirst()) {
-          case "export" -> export(command.substring(command.indexOf('\'') + 1));
           case "pveum" -> pveum(words.subList(1, words.size()));
           case "pivm" -> pivm(words.subList(1, words.size()));
           default -> throw new AssertionError("the page runs " + command);
         };
     return SECRET.matcher(printed).replaceAll("…");
-  }
-
-  private String export(String token) {
-    String name = token.substring(0, token.indexOf('='));
-    environment.put("PIVM_TOKEN", name + "=" + tokens.get(name));
-    return "";
   }
 
   /** Maps the arguments to the API like src/PVE/CLI/pveum.pm in pve-access-control. */
@@ -101,7 +93,6 @@ class TokensPageTest {
           case "user add" -> ApiCall.post("/access/users").with("userid", given.get(2));
           case "acl modify" -> ApiCall.put("/access/acl").with("path", given.get(2));
           case "user token add" -> ApiCall.post(token(given));
-          case "user token remove" -> ApiCall.delete(token(given));
           default -> throw new AssertionError("the page runs pveum " + words);
         };
     for (int i = options; i + 1 < words.size(); i += 2) {
@@ -111,10 +102,9 @@ class TokensPageTest {
     }
     try (Proxmox root = root()) {
       var answer = root.call(call);
-      if (!given.get(1).equals("token") || given.get(2).equals("remove")) {
+      if (!given.get(1).equals("token")) {
         return "";
       }
-      tokens.put(answer.asObject().text("full-tokenid", ""), answer.asObject().text("value", ""));
       return JsonText.write(answer);
     }
   }

@@ -17,7 +17,12 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.text.calendar.CalendarExpression;
 
-/** Compares guests' backups with what their jobs should have made. */
+/**
+ * Compares guests' backups with what their jobs should have made.
+ *
+ * <p>Schedules are in the node's time zone. VMIDs are reused, so a rehearsal's result is matched to
+ * its guest by the VM's SMBIOS UUID or the container's first MAC address.
+ */
 final class GuestBackups {
   /** A job backs up one guest at a time, so some backups finish long after the job starts. */
   private static final Duration LONGEST_RUN = Duration.ofHours(12);

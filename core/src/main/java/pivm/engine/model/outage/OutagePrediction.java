@@ -25,6 +25,9 @@ import pivm.proxmox.config.GuestConfig;
  * Simulates what Proxmox does after an outage: HA's recovery (pve-ha-manager,
  * src/PVE/HA/Manager.pm) and the start of guests at boot (pve-manager, PVE/API2/Nodes.pm {@code
  * startall}).
+ *
+ * <p>Tests compare the predictions with nodes that lose power in the simulator, and with recorded
+ * decisions of Proxmox's HA manager.
  */
 final class OutagePrediction {
   /** The locks that HA removes when it recovers a guest. */

@@ -16,7 +16,14 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SnapshotTree;
 
-/** Creates the steps that take and remove PIVM's snapshots of a guest. */
+/**
+ * Creates the steps that take and remove PIVM's snapshots of a guest.
+ *
+ * <p>Proxmox can't rename snapshots, so a temporary {@code pre_automation_backup_new} protects the
+ * guest while its snapshot is replaced. On volume chains, and where the VM pauses, the new snapshot
+ * gets a free name instead, which halves the work. A snapshot from an earlier release is kept like
+ * one from before an update, since it may be one; an update that upgraded nothing doesn't count.
+ */
 final class SnapshotSteps {
 
   private final ObservedGuest guest;

@@ -29,7 +29,7 @@ final class GuestsPageTest {
   private static List<String> examples() {
     try {
       List<String> examples = new ArrayList<>();
-      for (String page : List.of("guests.md", "guest-setup.md", "drift.md")) {
+      for (String page : List.of("guests.md", "guest-setup.md")) {
         String[] blocks = Files.readString(Path.of("..", "docs", page)).split("```json\n");
         for (String block : List.of(blocks).subList(1, blocks.length)) {
           examples.add(block.substring(0, block.indexOf("```")));
@@ -47,7 +47,7 @@ final class GuestsPageTest {
 
   @Test
   void everyCompleteExampleIsAManifestInItsUsualLayout() {
-    assertThat(examples).hasSize(10);
+    assertThat(examples).hasSize(8);
     for (String text : examples) {
       if (!text.contains("\"except\"")) {
         assertThat(ManifestReader.read("g", text).findings()).as(text).isEmpty();

@@ -26,6 +26,11 @@ import pivm.proxmox.TimeSource;
 /**
  * The approved plans that are waiting for their scheduled start time ({@link LaterStart}). They are
  * started by whichever process gets to them first: the web server, the git agent or a timer.
+ *
+ * <p>A plan that was set up with {@code systemd-run} only starts through that timer. On an
+ * installed machine, updates are left to {@code pivm-scheduled}, because the other sandboxes don't
+ * allow package upgrades. Stopping the process lets running steps finish; a plan whose process was
+ * killed is reported as failed after about 20 minutes.
  */
 public record ScheduledPlans(Store store) {
   /** A plan that is overdue by more than this isn't started, because people no longer expect it. */

@@ -25,6 +25,9 @@ import pivm.proxmox.command.NodeShell;
  * Powers off the nodes. A UPS cuts the power soon after the node that controls it has halted, so
  * the last node waits until the others have left the cluster.
  *
+ * <p>Waiting without quorum needs {@code --unattended} and a disarmed HA. Nothing waits if a guest
+ * still runs on a Ceph monitor's node or on the last node.
+ *
  * @param urgent true if the run continues when it can no longer renew its lock
  */
 record NodesPowerOff(

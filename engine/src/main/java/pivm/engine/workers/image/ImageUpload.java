@@ -5,7 +5,12 @@ import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
-/** Downloads files through PIVM's cache and uploads them under an unused name. */
+/**
+ * Downloads files through PIVM's cache and uploads them under an unused name.
+ *
+ * <p>The name is checked again just before the upload completes. Another program can still take it
+ * at that moment, so the stored file is checked afterwards.
+ */
 final class ImageUpload {
   private final StoredImages stored;
   private final ImageDeletion deletions;

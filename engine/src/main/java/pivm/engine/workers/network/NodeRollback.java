@@ -9,7 +9,12 @@ import pivm.engine.kinds.network.NodeNetwork;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
 
-/** Controls the automatic rollback on a node through a root shell. */
+/**
+ * Controls the automatic rollback on a node through a root shell.
+ *
+ * <p>Arming it copies the interfaces file, and installs a timer and a service that runs at boot
+ * before networking starts. If that fails, nothing is applied.
+ */
 public final class NodeRollback {
   private static final Duration SHORT = Duration.ofSeconds(20);
   private static final Duration RELOAD = Duration.ofMinutes(3);
