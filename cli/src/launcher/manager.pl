@@ -90,7 +90,8 @@ sub accepted {
 # A shell that differs in any of it doesn't find the socket.
 sub standby_name {
   my $context = join "\0", $java[0], $), (map { readlink("/proc/self/ns/$_") || '' } qw(mnt net user)),
-    map { $ENV{$_} // '' } qw(PATH HOME SSH_AUTH_SOCK TZ);
+    (stat '/etc/ssl/certs')[9] // '', map { "$_=$ENV{$_}" }
+    sort grep { /^(PATH|HOME|SSH_AUTH_SOCK|TZ|GNUPGHOME|XDG_CONFIG_HOME)$|^(GIT|SSL|LD)_|JAVA.*OPTIONS|_proxy$/i } keys %ENV;
   my $hash = 0;
   $hash = ($hash * 31 + $_) % 4294967291 for unpack 'C*', $context;
   return sprintf '%08x', $hash;

@@ -14,16 +14,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.settings.SettingSource;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.StateFolder;
 
@@ -135,12 +138,24 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   private boolean isReadOnly(ForwardedCommand command) {
+    Predicate<String> ownFile = text -> ProcessFiles.isNamedIn(text, command.directory());
+    Stream<String> variables =
+        command.environment().entrySet().stream()
+            .filter(one -> one.getKey().startsWith("PIVM_"))
+            .map(Map.Entry::getValue);
+    if (Stream.concat(Stream.of(command.arguments()), variables).anyMatch(ownFile)) {
+      return false;
+    }
     var discard = OutputStream.nullOutputStream();
     try {
       CommandCall call =
           new CommandLineInterface(command.shell(discard, discard))
               .parseReadOnly(command.arguments());
-      return call != null && suitable.test(call);
+      return call != null
+          && suitable.test(call)
+          && call.settings().all().stream()
+              .filter(one -> one.source() instanceof SettingSource.File)
+              .noneMatch(one -> ownFile.test(String.valueOf(one.text())));
     } catch (PivmException wrong) {
       return false;
     }

@@ -1,6 +1,7 @@
 package pivm.cli.serve;
 
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import pivm.proxmox.TimeSource;
 
@@ -19,6 +20,9 @@ public final class Standby {
    * @param args the path of the socket
    */
   public static void main(String[] args) throws InterruptedException {
+    // A new process wouldn't remember addresses either.
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
     try (var socket = CommandSocket.open(Path.of(args[0]), _ -> true)) {
       if (socket != null) {
         serve(socket, TimeSource.system());
