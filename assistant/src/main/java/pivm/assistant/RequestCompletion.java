@@ -9,19 +9,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
-import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Completes an assistant's request by filling in the details of new guests and resolving guest
@@ -49,7 +47,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
             new NewGuestCompletion(context, planned, asked.edits().size() == 1)
                 .created(named(edit)));
       } else if (edit.verb() == Edit.Verb.CHANGE) {
-        Edit resolved = resolveTargets(renamed(named(edit)));
+        Edit resolved = resolveTargets(named(edit));
         keepsStorage(resolved);
         edits.addAll(adopted(resolved));
         edits.addAll(absolute(resolved, edits));
@@ -115,29 +113,17 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
                 .anyMatch(one -> DiskGrowth.of(guest, one).byAgent());
   }
 
-  /** Accepts {@code name} as an alias for the field {@code hostname}. */
-  private static Edit renamed(Edit change) {
-    return change.with(
-        change.set().stream()
-            .map(word -> word.replaceFirst("^options[.]name=", "hostname="))
-            .toList());
-  }
-
   /**
-   * Accepts Proxmox's keys with or without the prefix {@code options.}, and converts them to the
-   * form used in manifest entries.
+   * Uses the fields' names in entries. For a new guest, name and image have meanings of their own.
    */
   private static Edit named(Edit change) {
-    List<String> words = new ArrayList<>();
-    for (String given : change.set()) {
-      String word = given.replaceFirst("(?i)^ha=(true|1|yes|on|started)$", "ha.state=started");
-      String plain = word.replaceFirst("^options[.]", "");
-      String name = plain.replaceFirst("[.=].*", "");
-      boolean key =
-          Stream.of(GuestType.values()).anyMatch(type -> GuestKeys.of(type).find(name) != null);
-      words.add(!key ? word : SchemaFields.ENTRY.find(name) != null ? plain : "options." + plain);
-    }
-    return change.with(words);
+    return change.with(
+        change.set().stream()
+            .map(word ->
+                change.createsGuest() && word.matches("(?s)(image|(options[.])?name)=.*")
+                    ? word.replaceFirst("^name=", "options.name=")
+                    : FieldNames.assignment(word))
+            .toList());
   }
 
   /**

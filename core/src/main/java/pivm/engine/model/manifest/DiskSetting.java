@@ -45,6 +45,28 @@ public sealed interface DiskSetting {
     return null;
   }
 
+  /** Returns the same disk with another size; null if this kind of disk has none. */
+  default @Nullable DiskSetting withSize(long size) {
+    return switch (this) {
+      case Allocate(String storage, _, var options) -> new Allocate(storage, size, options);
+      case Import(String storage, _, String source, var options) ->
+          new Import(storage, size, source, options);
+      case Attach(String volume, _, var options) -> new Attach(volume, size, options);
+      case CdRom _, Passthrough _, BindMount _ -> null;
+    };
+  }
+
+  /** Returns the same disk on a storage; null if this kind of disk can't be moved. */
+  default @Nullable DiskSetting onStorage(String target) {
+    return switch (this) {
+      case Allocate _, Attach _ ->
+          target.equals(storage()) ? this : new Allocate(target, bytes(), options());
+      case Import(_, Long bytes, String source, var options) ->
+          new Import(target, bytes, source, options);
+      case CdRom _, Passthrough _, BindMount _ -> null;
+    };
+  }
+
   /** True if this setting creates a volume. */
   default boolean makesVolume() {
     return this instanceof Allocate || this instanceof Import;

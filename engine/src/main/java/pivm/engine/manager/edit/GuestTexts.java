@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -57,7 +58,12 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
   }
 
   private List<Finding> guestFaults(String name, String before, String after) {
-    return ManifestReader.faults(read(name, after), read(name, before));
+    // The edited text isn't saved, so its line numbers would mislead.
+    return ManifestReader.faults(read(name, after), read(name, before)).stream()
+        .map(one ->
+            new Finding(
+                one.severity(), new Place(name, 0, 0), one.subject(), one.message(), one.address()))
+        .toList();
   }
 
   private ReadManifest<DesiredState> read(String name, String text) {

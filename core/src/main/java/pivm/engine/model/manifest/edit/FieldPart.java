@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -17,12 +19,23 @@ import pivm.proxmox.schema.GuestKeys;
 final class FieldPart {
   private static final Pattern PART =
       Pattern.compile(
-          "(net\\d+|storage|options\\.\\w+|cloud_init\\.ipconfig\\d+)\\.([\\w-]+)=(.*)");
+          "(net\\d+|storage|cpu|memory|options\\.\\w+|cloud_init\\.ipconfig\\d+)\\.([\\w-]+)=(.*)");
 
+  private static final Pattern DISK_SIZE =
+      Pattern.compile(
+          "(storage|options\\.(?:scsi|virtio|sata|ide|mp)\\d+)=([\\d.]+ ?[KMGTiB]*)",
+          Pattern.CASE_INSENSITIVE);
+  private static final Pattern CLOUD_INIT =
+      Pattern.compile(
+          "(?s)options\\.(ciuser|cicustom|sshkeys|nameserver|searchdomain|ipconfig\\d+)([.=].*)");
+  private static final Pattern ADDRESS = Pattern.compile("net(\\d+)\\.((?:ip|gw)6?=.*)");
   private static final List<String> STORAGE = List.of("storage");
 
+  /** True if the field's full form depends on what a guest declares. */
   static boolean isPart(String field) {
-    return PART.matcher(field).matches();
+    return PART.matcher(field).matches()
+        || DISK_SIZE.matcher(field).matches()
+        || CLOUD_INIT.matcher(field).matches();
   }
 
   /**
@@ -31,7 +44,10 @@ final class FieldPart {
    * @param text the manifest's text
    * @throws IllegalArgumentException if the guest doesn't declare the field
    */
-  static String toFullField(String text, int vmid, String field) {
+  static String toFullField(String text, int vmid, String typed) {
+    Matcher size = DISK_SIZE.matcher(typed);
+    String field =
+        size.matches() ? size.replaceFirst("$1.size=$2") : inCloudInit(text, vmid, typed);
     if (field.matches("options\\.(rootfs|scsi0)=.+")
         && FieldSource.of(text, vmid, STORAGE) != null) {
       // The entry declares this disk under its other name.
@@ -62,10 +78,12 @@ final class FieldPart {
               + name
               + "; write the whole value: "
               + name
-              + "=PART=VALUE,…");
+              + (DiskSetting.isDisk(guest.type(), keyName) ? "=STORAGE:SIZE" : "=PART=VALUE,…"));
     }
     String value = part.group(3);
-    if (!key.parts().containsKey(part.group(2)) || value.contains(",")) {
+    boolean placed =
+        DiskSetting.isDisk(guest.type(), keyName) && part.group(2).matches("size|storage");
+    if (!(placed || key.parts().containsKey(part.group(2))) || value.contains(",")) {
       throw new IllegalArgumentException(
           field
               + " is not a part of "
@@ -79,7 +97,10 @@ final class FieldPart {
               && FieldSource.of(text, vmid, STORAGE) != null;
       return (asStorage ? "storage" : "options." + keyName)
           + "="
-          + disk(declared, part.group(2), value, name);
+          + (placed
+              ? placed(
+                  DiskSetting.parse(guest.type(), keyName, declared), part.group(2), value, name)
+              : disk(declared, part.group(2), value, name));
     }
     return name
         + "="
@@ -90,7 +111,7 @@ final class FieldPart {
 
   /** A manifest writes a disk's volume and size in a form of its own, which is left as it is. */
   private static String disk(String declared, String part, String value, String name) {
-    if (Set.of("file", "volume", "size").contains(part)) {
+    if (Set.of("file", "volume").contains(part)) {
       throw new IllegalArgumentException(
           "the "
               + part
@@ -104,6 +125,36 @@ final class FieldPart {
       parts.add(part + "=" + value);
     }
     return String.join(",", parts);
+  }
+
+  /** Changes the size or the storage of a disk. */
+  private static String placed(DiskSetting disk, String part, String value, String name) {
+    DiskSetting changed =
+        part.equals("size") ? disk.withSize(Size.parse(value)) : disk.onStorage(value);
+    if (changed == null) {
+      throw new IllegalArgumentException(
+          name + " is not a disk on a storage, so it has no " + part);
+    }
+    return changed.text();
+  }
+
+  /** Moves a VM's field to {@code cloud_init} if the entry declares it there. */
+  private static String inCloudInit(String text, int vmid, String typed) {
+    Matcher address = ADDRESS.matcher(typed);
+    DesiredGuest guest =
+        address.matches() ? ManifestReader.read("", text).value().guest(vmid) : null;
+    String field =
+        guest != null && guest.type() == GuestType.QEMU
+            ? address.replaceFirst("options.ipconfig$1.$2")
+            : typed;
+    Matcher key = CLOUD_INIT.matcher(field);
+    if (!key.matches()) {
+      return field;
+    }
+    String name = key.group(1).replace("ciuser", "user");
+    return FieldSource.of(text, vmid, List.of("cloud_init", name)) == null
+        ? field
+        : "cloud_init." + name + key.group(2);
   }
 
   private FieldPart() {}

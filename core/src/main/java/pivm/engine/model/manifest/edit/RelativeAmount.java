@@ -152,17 +152,12 @@ record RelativeAmount(List<String> path, String amount) {
                   ? ": a disk can only grow"
                   : " is not a valid size increase; use an amount such as +10G"));
     }
-    long more = Size.parse(size);
-    return switch (disk) {
-      case DiskSetting.Allocate(String storage, Long bytes, var options) when bytes != null ->
-          new DiskSetting.Allocate(storage, bytes + more, options).text();
-      case DiskSetting.Import(String storage, Long bytes, String source, var options)
-          when bytes != null ->
-          new DiskSetting.Import(storage, bytes + more, source, options).text();
-      case DiskSetting.Attach(String volume, Long bytes, var options) when bytes != null ->
-          new DiskSetting.Attach(volume, bytes + more, options).text();
-      default -> throw refused(vmid, "declares no size for it");
-    };
+    Long bytes = disk.bytes();
+    DiskSetting larger = bytes == null ? null : disk.withSize(bytes + Size.parse(size));
+    if (larger == null) {
+      throw refused(vmid, "declares no size for it");
+    }
+    return larger.text();
   }
 
   private IllegalArgumentException refused(int vmid, String why) {

@@ -5,6 +5,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
@@ -71,6 +72,11 @@ public final class MemberCheck {
         name ->
             fields.find(name) != null
                 ? null
-                : "unknown field " + prefix + name + NearestName.hint(name, fields.names()));
+                : "unknown field "
+                    + prefix
+                    + name
+                    + (fields.equals(SchemaFields.ENTRY)
+                        ? FieldNames.hint(name)
+                        : NearestName.hint(name, fields.names())));
   }
 }

@@ -89,7 +89,15 @@ final class OriginReader {
         type == GuestType.LXC
             ? "STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING"
             : "STORAGE:iso/FILE, STORAGE:import/FILE.qcow2, the VMID of a VM to clone, or EXISTING";
-    findings.error(value.start(), "template " + problem + "; write " + forms);
+    boolean imageName =
+        value instanceof JsonTree.Text text && text.value().matches("[a-z][\\w.-]+");
+    findings.error(
+        value.start(),
+        "template "
+            + problem
+            + "; write "
+            + forms
+            + (imageName ? ". To find the image's file: pivm images list" : ""));
     return null;
   }
 }
