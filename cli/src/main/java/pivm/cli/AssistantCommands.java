@@ -3,6 +3,7 @@ package pivm.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import pivm.cli.objects.ObjectEditCommand;
 import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
@@ -34,9 +35,7 @@ final class AssistantCommands {
           "health",
           "metrics",
           "preflight",
-          "guest list",
-          "guest show",
-          "images list",
+          "approvals",
           "network plan",
           "gitops status",
           "validate",
@@ -57,13 +56,13 @@ final class AssistantCommands {
           "sim fault");
 
   private static final Set<String> EDITING_GUESTS =
-      Set.of("guest add", "guest set", "import", "secret encrypt");
+      Set.of("guest add", "guest clone", "guest set", "guest resize", "import", "secret encrypt");
 
   /**
    * These take away safeguards or bypass the rails, and have no plan that a person could approve.
    */
   private static final Set<String> FOR_PEOPLE =
-      Set.of("uninstall", "guest console", "network confirm", "approve");
+      Set.of("uninstall", "guest console", "guest forget", "network confirm", "approve");
 
   private AssistantCommands() {}
 
@@ -73,6 +72,8 @@ final class AssistantCommands {
     Actor actor = Actors.of(call.shell());
     boolean harmless =
         (HARMLESS.contains(name) && !call.parsed().has("--withdraw"))
+            || name.endsWith(" list")
+            || name.endsWith(" show")
             || call.parsed().has("--dry-run")
             || call.parsed().has("--last");
     if (harmless || !(actor instanceof Actor.Assistant)) {
@@ -82,6 +83,10 @@ final class AssistantCommands {
     stores.forEach(AssistantGate::check);
     if (FOR_PEOPLE.contains(name)) {
       Actors.needPerson(call, "do this");
+    }
+    if (command instanceof ObjectEditCommand) {
+      // A timer would apply the edit without the approval that assistants need.
+      Actors.needPerson(call, "do this in a shell (assistants have the tool plan_change)");
     }
     if (!EDITING_GUESTS.contains(name)) {
       return command.run(call);

@@ -4,16 +4,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
 import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.AssistantShell;
-import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandEnvironment;
@@ -22,7 +18,6 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.Workspace;
 
@@ -132,26 +127,49 @@ public final class CommandLineInterface {
   private ExitCode dispatch(List<String> args) throws IOException, InterruptedException {
     List<String> words = namesFirst(args);
     if (!words.isEmpty() && words.getFirst().equals("help")) {
+      String topic = words.size() == 2 ? help().topic(words.getLast()) : null;
+      if (topic != null) {
+        shell.out().print(topic);
+        return ExitCode.DONE;
+      }
       words = new ArrayList<>(words.subList(1, words.size()));
       words.add("--help");
     }
     if (words.isEmpty() || words.getFirst().startsWith("-")) {
       return withoutCommand(words);
     }
+    if (GuessedCommand.takesSnapshot(words)) {
+      return run(catalogue.entry("snapshot"), words.subList(1, words.size()));
+    }
     CommandEntry entry = catalogue.find(words);
-    if (entry != null) {
-      return run(entry, words.subList(entry.name().split(" ").length, words.size()));
-    }
-    String first = words.getFirst();
-    if (!catalogue.isGroup(first)) {
-      throw catalogue.unknown(words);
-    }
-    if (words.size() > 1 && !words.get(1).startsWith("-")) {
-      throw catalogue.unknown(words);
-    }
+    return entry != null && !GuessedCommand.mayMeanOther(entry, words)
+        ? run(entry, entry.arguments(words))
+        : guess(words, entry);
+  }
+
+  /**
+   * @param literal the command that the first word names; null if there is none
+   */
+  private ExitCode guess(List<String> words, @Nullable CommandEntry literal)
+      throws IOException, InterruptedException {
+    var guessed = new GuessedCommand(catalogue);
+    String group = guessed.group(words.getFirst());
     boolean asked = asksForHelp(words);
-    (asked ? shell.out() : shell.err()).print(overview(first));
-    return asked ? ExitCode.DONE : ExitCode.WRONG_USAGE;
+    if (group != null
+        && (words.size() == 1 || words.get(1).startsWith("-"))
+        && (asked || group.equals(words.getFirst()))) {
+      (asked ? shell.out() : shell.err()).print(help().group(group));
+      return asked ? ExitCode.DONE : ExitCode.WRONG_USAGE;
+    }
+    List<String> meant = guessed.translate(words);
+    if (meant != null) {
+      CommandEntry entry = Objects.requireNonNull(catalogue.find(meant));
+      return run(entry, entry.arguments(meant));
+    }
+    if (literal == null) {
+      throw guessed.unknown(words);
+    }
+    return run(literal, literal.arguments(words));
   }
 
   /**
@@ -173,7 +191,7 @@ public final class CommandLineInterface {
 
   private ExitCode withoutCommand(List<String> options) throws IOException, InterruptedException {
     if (asksForHelp(options)) {
-      shell.out().print(overview(null));
+      shell.out().print(help().overview());
       return ExitCode.DONE;
     }
     if (options.contains("--version") || options.contains("-V")) {
@@ -182,8 +200,8 @@ public final class CommandLineInterface {
     return run(catalogue.entry("status"), options);
   }
 
-  private String overview(@Nullable String group) {
-    return new HelpText(shell.terminal()).overview(catalogue, group);
+  private HelpText help() {
+    return new HelpText(shell.terminal(), catalogue);
   }
 
   private static boolean asksForHelp(List<String> words) {
@@ -192,31 +210,27 @@ public final class CommandLineInterface {
 
   private ExitCode run(CommandEntry entry, List<String> args)
       throws IOException, InterruptedException {
-    Command command = entry.command().get();
-    CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
-    CommandOptions options = CommandOptions.of(command, spec);
-    CommandLine line = new CommandLine(spec);
+    var parser = new CommandParser(entry);
     if (asksForHelp(args)) {
-      shell.out().print(new HelpText(shell.terminal()).of(entry, line));
+      shell.out().print(help().of(entry, parser.line()));
       return ExitCode.DONE;
     }
-    var call = new CommandCall(shell, parse(entry, options, line, args));
+    var call = new CommandCall(shell, parser.parse(args));
     if (assistant != null) {
       var silent = new CommandCall(shell.silent(), call.parsed());
       assistant.recordWith(() -> AssistantPolicy.read(ReadOnlyStore.of(silent).store(), true));
     }
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
-      return AssistantCommands.run(entry.name(), command, call);
+      return AssistantCommands.run(entry.name(), parser.command(), call);
     }
     return new AllClusters(call, entry, cluster -> onCluster(entry, args, cluster)).run();
   }
 
   private static ParsedArguments onCluster(CommandEntry entry, List<String> args, String cluster) {
-    CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
-    CommandOptions options = CommandOptions.of(entry.command().get(), spec);
+
     List<String> words = new ArrayList<>(List.of(Workspace.CLUSTER, cluster));
     args.stream().filter(word -> !word.equals(CommandOptions.ALL_CLUSTERS)).forEach(words::add);
-    return parse(entry, options, new CommandLine(spec), words);
+    return new CommandParser(entry).parse(words);
   }
 
   /**
@@ -227,61 +241,25 @@ public final class CommandLineInterface {
     List<String> words = namesFirst(Arrays.asList(args));
     boolean named = !words.isEmpty() && !words.getFirst().startsWith("-");
     CommandEntry entry = named ? catalogue.find(words) : catalogue.entry("status");
-    if (entry == null || !READ_ONLY_COMMANDS.contains(entry.name()) || asksForHelp(words)) {
+    if (entry == null
+        || !READ_ONLY_COMMANDS.contains(entry.name())
+        || asksForHelp(words)
+        || GuessedCommand.mayMeanOther(entry, words)) {
       return null;
     }
     // A process with warm caches wouldn't read, and so wouldn't notice, all of others' text.
     if (marksOthersText(args)) {
       return null;
     }
-    CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
-    CommandOptions options = CommandOptions.of(entry.command().get(), spec);
-    List<String> rest = words.subList(named ? entry.name().split(" ").length : 0, words.size());
+
+    List<String> rest = named ? entry.arguments(words) : words;
     try {
-      ParsedArguments parsed = parse(entry, options, new CommandLine(spec), rest);
+      ParsedArguments parsed = new CommandParser(entry).parse(rest);
       return NON_READ_ONLY_OPTIONS.stream().anyMatch(parsed::has)
           ? null
           : new CommandCall(shell, parsed);
     } catch (PivmException wrong) {
       return null;
     }
-  }
-
-  private static ParsedArguments parse(
-      CommandEntry entry, CommandOptions options, CommandLine line, List<String> args) {
-    ParsedArguments parsed = parse(entry, line, args);
-    String fault = options.fault(parsed.parameters());
-    if (fault != null) {
-      throw parsed.usage(fault);
-    }
-    return parsed;
-  }
-
-  private static ParsedArguments parse(CommandEntry entry, CommandLine line, List<String> args) {
-    try {
-      return new ParsedArguments(entry.name(), line.parseArgs(args.toArray(String[]::new)));
-    } catch (ParameterException wrong) {
-      throw ParsedArguments.usage(entry.name(), sentence(wrong), wrong);
-    }
-  }
-
-  private static String sentence(ParameterException wrong) {
-    return switch (wrong) {
-      case UnmatchedArgumentException unmatched -> {
-        String word = unmatched.getUnmatched().getFirst();
-        String near = nearest(unmatched);
-        yield (word.startsWith("-") ? "there is no option " : "too many arguments: ")
-            + word
-            + (near == null ? "" : "; did you mean " + near + "?");
-      }
-      default -> String.valueOf(wrong.getMessage());
-    };
-  }
-
-  private static @Nullable String nearest(UnmatchedArgumentException unmatched) {
-    String word = unmatched.getUnmatched().getFirst();
-    return word.startsWith("-")
-        ? NearestName.find(word, unmatched.getCommandLine().getCommandSpec().optionsMap().keySet())
-        : null;
   }
 }

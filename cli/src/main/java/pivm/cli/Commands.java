@@ -1,7 +1,7 @@
 package pivm.cli;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.cli.actions.ActionCommand;
 import pivm.cli.assistant.AssistantConnectCommand;
 import pivm.cli.assistant.AssistantDisconnectCommand;
@@ -27,6 +27,7 @@ import pivm.cli.nodes.InspectionCommands;
 import pivm.cli.nodes.NetworkCommands;
 import pivm.cli.nodes.PowerCommands;
 import pivm.cli.nodes.UpdateCommands;
+import pivm.cli.objects.ObjectCommands;
 import pivm.cli.plan.PlanCommands;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.model.action.Action;
@@ -34,32 +35,40 @@ import pivm.engine.model.action.Action;
 /** Defines the commands with their summaries and examples. */
 final class Commands {
 
+  /** The sections, in the order of the help. */
   static List<CommandCatalogue.Section> sections() {
+    var followed = new FollowedRepository();
     return List.of(
+        new CommandCatalogue.Section("Plan and apply", () -> PlanCommands.entries(followed)),
+        new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
         new CommandCatalogue.Section(
-            "Plan and apply", PlanCommands.entries(new FollowedRepository())),
-        new CommandCatalogue.Section("Git", GitopsCommands.entries()),
-        new CommandCatalogue.Section("AI assistants", assistants()),
-        new CommandCatalogue.Section("Updates", withActions(UpdateCommands.entries(), true)),
-        new CommandCatalogue.Section("Power cuts", PowerCommands.entries()),
-        new CommandCatalogue.Section("Status and history", InspectionCommands.entries()),
+            "Guests", () -> withActions(GuestCommands.entries(followed), false)),
+        new CommandCatalogue.Section("Updates", () -> withActions(UpdateCommands.entries(), true)),
         new CommandCatalogue.Section(
-            "Manifests", ManifestCommands.entries(new FollowedRepository())),
+            "Storages, pools and jobs", () -> ObjectCommands.collections(followed)),
         new CommandCatalogue.Section(
-            "Guests", withActions(GuestCommands.entries(new FollowedRepository()), false)),
-        new CommandCatalogue.Section("Node networks", NetworkCommands.entries()),
-        new CommandCatalogue.Section("Images", ImageCommands.entries()),
-        new CommandCatalogue.Section("Installation and testing", checking()));
+            "Node networks",
+            () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),
+        new CommandCatalogue.Section(
+            "Images", () -> both(ImageCommands.entries(), ObjectCommands.images(followed))),
+        new CommandCatalogue.Section("Power cuts", PowerCommands::entries),
+        new CommandCatalogue.Section("Manifests", () -> ManifestCommands.entries(followed)),
+        new CommandCatalogue.Section("Git", GitopsCommands::entries),
+        new CommandCatalogue.Section("AI assistants", Commands::assistants),
+        new CommandCatalogue.Section("Installation and testing", Commands::checking));
+  }
+
+  private static List<CommandEntry> both(List<CommandEntry> some, List<CommandEntry> more) {
+    return Stream.concat(some.stream(), more.stream()).toList();
   }
 
   /** Adds the commands of the declared actions: either those on nodes, or all others. */
   private static List<CommandEntry> withActions(List<CommandEntry> entries, boolean onNodes) {
-    var all = new ArrayList<>(entries);
-    all.addAll(
+    return both(
+        entries,
         ActionCommand.entries(
             new FollowedRepository(),
             action -> (action.target() == Action.Target.NODE) == onNodes));
-    return all;
   }
 
   private static List<CommandEntry> assistants() {

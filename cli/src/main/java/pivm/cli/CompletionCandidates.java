@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import pivm.cli.objects.ObjectEditCommand;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
@@ -71,7 +72,9 @@ final class CompletionCandidates {
     }
     String label = options.label(index);
     List<String> all = new ArrayList<>();
-    if (label.equals("FIELD=VALUE")) {
+    if (label.equals("FIELD=VALUE") && entry.command().get() instanceof ObjectEditCommand edit) {
+      edit.kind().format().fields().names().forEach(field -> all.add(field + "="));
+    } else if (label.equals("FIELD=VALUE")) {
       EntryFields.names().forEach(field -> all.add(field + "="));
     } else if (label.equals("[FIELD]")) {
       all.addAll(EntryFields.names());

@@ -1,6 +1,8 @@
 package pivm.cli;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +15,44 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.report.LineWrapper;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
 
 /** Formats the help for a single command, and the overview of all commands. */
 final class HelpText {
-  private final Terminal terminal;
+  /** Fits a terminal of 80 columns and 24 lines, together with the next prompt. */
+  private static final String OVERVIEW =
+      """
+      Usage: pivm COMMAND [OPTIONS]       PIVM manages Proxmox VE from JSON manifests.
 
-  HelpText(Terminal terminal) {
+      Every day
+        status                      how the cluster is, and what to do next
+        guest list                  all guests; guest show GUEST for one
+        guest add NAME --image OS   create a container, or a VM with --vm
+        guest set GUEST memory=2G   change a guest in the manifest
+        plan                        show what would change
+        apply                       change it, within the safety rails
+        undo                        undo the last run
+        approvals                   what waits for you
+        health                      what is at risk
+        update all                  update guests and nodes
+
+      Nouns, each with list, show and more: pivm NOUN --help
+        guest  snapshot  backup  node  storage  pool  backup-job  images  network
+
+      New here
+        demo                        take a tour on a simulated cluster
+        init --import               write your guests into a folder of manifests
+
+      More: pivm help all, pivm help options, pivm help exit-codes, pivm help COMMAND
+      """;
+
+  private final Terminal terminal;
+  private final CommandCatalogue catalogue;
+
+  HelpText(Terminal terminal, CommandCatalogue catalogue) {
+    this.catalogue = catalogue;
     this.terminal = terminal;
   }
 
@@ -28,9 +60,8 @@ final class HelpText {
   String of(CommandEntry entry, CommandLine line) {
     UsageMessageSpec message = line.getCommandSpec().usageMessage();
     message.width(Math.clamp(terminal.width(), 60, 100));
-    String more = entry.description().isEmpty() ? "." : ". " + entry.description();
-    String description = capital(entry.summary()) + more;
-    message.header(CommandOptions.escape(WrappedText.fit(description, message.width()) + "\n"));
+    message.header(
+        CommandOptions.escape(WrappedText.fit(description(entry), message.width()) + "\n"));
     message.abbreviateSynopsis(true);
     message.parameterListHeading("%n");
     message.optionListHeading("%n");
@@ -39,7 +70,11 @@ final class HelpText {
     examples.append(System.lineSeparator()).append("Examples:").append(System.lineSeparator());
     for (CommandEntry.Example example : entry.examples()) {
       examples.append("  ").append(example.line()).append(System.lineSeparator());
-      examples.append("      ").append(example.purpose()).append(System.lineSeparator());
+      LineWrapper.fold(example.purpose(), message.width() - 6)
+          .forEach(part -> examples.append("      ").append(part).append('\n'));
+    }
+    if (!entry.name().contains(" ") && catalogue.isGroup(entry.name())) {
+      examples.append("\nRelated commands:\n").append(rows(verbs(entry.name())));
     }
     examples.append('\n').append(common(line.getCommandSpec()));
     return examples.toString();
@@ -84,53 +119,91 @@ final class HelpText {
         Stream.of("--json", "--manifest", "--endpoint", "--token")
             .filter(spec.optionsMap()::containsKey)
             .collect(Collectors.joining(", "));
-    return "Common options (" + some + " ...): pivm --help\n";
+    return "Common options (" + some + "): pivm help options\n";
+  }
+
+  static String description(CommandEntry entry) {
+    return (capital(entry.summary()) + ". " + entry.description()).strip();
   }
 
   private static String capital(String sentence) {
     return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
   }
 
-  /**
-   * Returns the list of commands.
-   *
-   * @param group the group whose commands are listed; null for all
-   */
-  String overview(CommandCatalogue catalogue, @Nullable String group) {
-    var text = new StringBuilder();
-    if (group == null) {
-      text.append(
-          "PIVM manages Proxmox VE from JSON manifests: plan, apply and verify changes, within"
-              + " safety rails.\n\n");
-    }
-    text.append("Usage: pivm ").append(group == null ? "COMMAND" : group + " COMMAND");
-    text.append(" [OPTIONS]\n");
-    int width = catalogue.longestName() + 4;
+  String overview() {
+    return OVERVIEW;
+  }
+
+  /** Returns the help on something that isn't a command; null if there is no such topic. */
+  @Nullable String topic(String word) {
+    return switch (word) {
+      case "all", "--all", "commands" -> all();
+      case "options" -> options();
+      case "exit-codes" ->
+          Stream.of(ExitCode.values())
+              .map(exit -> String.format("  %2d  %s\n", exit.code(), exit.words()))
+              .collect(Collectors.joining("", "Exit codes\n", ""));
+      default -> null;
+    };
+  }
+
+  private String all() {
+    var text = new StringBuilder("Usage: pivm COMMAND [OPTIONS]\n");
     for (CommandCatalogue.Section section : catalogue.sections()) {
-      List<CommandEntry> entries =
-          section.entries().stream()
-              .filter(entry -> group == null || entry.name().startsWith(group + " "))
-              .toList();
-      if (!entries.isEmpty()) {
-        text.append('\n').append(section.title()).append('\n');
-        entries.forEach(entry -> {
-          text.append("  ").append(entry.name());
-          text.append(" ".repeat(width - entry.name().length()));
-          text.append(entry.summary()).append('\n');
-        });
+      Map<String, String> summaries = new LinkedHashMap<>();
+      section.entries().forEach(entry -> summaries.put(entry.name(), entry.summary()));
+      text.append('\n').append(section.title()).append('\n').append(rows(summaries));
+    }
+    return text + "\nHelp and examples: pivm COMMAND --help\n";
+  }
+
+  private String options() {
+    CommandSpec common = CommandOptions.common();
+    common.usageMessage().width(Math.clamp(terminal.width(), 60, 100));
+    return "Options of most commands\n"
+        + new CommandLine(common).setColorScheme(colours()).getHelp().optionList();
+  }
+
+  /** Lists the commands of a noun. */
+  String group(String noun) {
+    return "Usage: pivm "
+        + noun
+        + " COMMAND [OPTIONS]\n\n"
+        + rows(verbs(noun))
+        + "\nHelp and examples: pivm "
+        + noun
+        + " COMMAND --help\n";
+  }
+
+  /** Returns a noun's commands, and the synonyms that lead from it to other commands. */
+  private Map<String, String> verbs(String noun) {
+    Map<String, String> summaries = new LinkedHashMap<>();
+    catalogue.entries().stream()
+        .filter(entry -> entry.name().startsWith(noun + " "))
+        .forEach(entry -> summaries.put(entry.name(), entry.summary()));
+    for (Synonyms.Rule rule : new Synonyms().rules()) {
+      List<String> name = rule.name();
+      String verb = name.getLast().replaceFirst("\\|.*", "");
+      if (rule.runs()
+          && name.size() == 2
+          && name.getFirst().equals(noun)
+          && verb.matches("list|show|add|set|remove|restore|snapshot|rollback|update")) {
+        summaries.putIfAbsent(noun + " " + verb, "the same as pivm " + rule.target());
       }
     }
-    if (group == null) {
-      CommandSpec common = CommandOptions.common();
-      common.usageMessage().width(Math.clamp(terminal.width(), 60, 100));
-      text.append("\nOptions of most commands\n");
-      text.append(new CommandLine(common).setColorScheme(colours()).getHelp().optionList());
-      text.append("\nExit codes\n");
-      for (ExitCode exit : ExitCode.values()) {
-        text.append(String.format("  %2d  %s%n", exit.code(), exit.words()));
-      }
-    }
-    text.append("\nHelp and examples: pivm COMMAND --help\n");
+    return summaries;
+  }
+
+  private String rows(Map<String, String> summaries) {
+    int indent = summaries.keySet().stream().mapToInt(String::length).max().orElse(0) + 4;
+    int room = terminal.out() ? Math.max(20, terminal.width() - indent) : Integer.MAX_VALUE;
+    var text = new StringBuilder();
+    summaries.forEach((name, summary) ->
+        text.append("  ")
+            .append(name)
+            .append(" ".repeat(indent - 2 - name.length()))
+            .append(String.join("\n" + " ".repeat(indent), LineWrapper.fold(summary, room)))
+            .append('\n'));
     return text.toString();
   }
 }

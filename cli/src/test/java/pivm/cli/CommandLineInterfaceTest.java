@@ -32,7 +32,8 @@ class CommandLineInterfaceTest {
 
     assertThat(result.exit()).isEqualTo(ExitCode.DONE);
     assertThat(result.err()).isEmpty();
-    assertThat(result.out()).contains("Usage: pivm " + entry.name(), "Examples:", "--help");
+    assertThat(result.out())
+        .contains("Usage: pivm " + entry.name(), "Examples:", "pivm help options");
     assertThat(result.out()).doesNotContain("%%");
     assertThat(entry.examples()).isNotEmpty();
     assertThat(entry.examples())
@@ -59,8 +60,22 @@ class CommandLineInterfaceTest {
   }
 
   @Test
-  void theOverviewNamesEveryCommand() {
-    String out = InProcess.in(folder).run("--help").out();
+  void theOverviewFitsOneScreen() {
+    assertThat(InProcess.in(folder).run("--help").out().lines())
+        .hasSizeLessThan(24)
+        .allMatch(line -> line.length() <= 80)
+        .anyMatch(line -> line.contains("pivm help all"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("everyCommand")
+  void everyCommandIsFoundWithoutLoadingTheOthersFirst(CommandEntry entry) {
+    assertThat(new CommandCatalogue().entry(entry.name()).summary()).isEqualTo(entry.summary());
+  }
+
+  @Test
+  void theFullListNamesEveryCommand() {
+    String out = InProcess.in(folder).run("help", "all").out();
 
     assertThat(everyCommand()).allSatisfy(entry -> assertThat(out).contains("  " + entry.name()));
   }
@@ -72,8 +87,6 @@ class CommandLineInterfaceTest {
     assertThat(result.exit()).isEqualTo(ExitCode.WRONG_USAGE);
     assertThat(result.out()).isEmpty();
     assertThat(result.err()).contains("There is no command versoin; did you mean version?");
-    assertThat(InProcess.in(folder).run("list").err())
-        .contains("There is no command list; did you mean guest list or images list?");
     assertThat(InProcess.in(folder).run("guets", "list").err())
         .contains("did you mean guest list?");
     assertThat(InProcess.in(folder).run("guest", "lits").err())

@@ -167,6 +167,18 @@ class CommandSocketTest {
       assertThat(said(Map.of(), "status")).contains("No connection to Proxmox VE is configured");
       assertThat(said(Map.of(), "plan", "--save", "x")).isEqualTo(BY_ITSELF);
       assertThat(said(Map.of(), "guest", "set", "100", "memory=1")).isEqualTo(BY_ITSELF);
+      assertThat(said(Map.of(), "plan", "--manifest", "/dev/stdin")).isEqualTo(BY_ITSELF);
+      assertThat(said(Map.of(), "plan", "--token=file:/dev/fd/7")).isEqualTo(BY_ITSELF);
+      assertThat(said(Map.of("PIVM_TOKEN", "file:/proc/self/fd/7"), "plan")).isEqualTo(BY_ITSELF);
+      assertThat(said(Map.of(), "plan", "@arguments")).isEqualTo(BY_ITSELF);
+      assertThat(said(Map.of(), "nodes", "reboot", "pve-1")).isEqualTo(BY_ITSELF);
+      Path link = Files.createSymbolicLink(folder.resolve("piped.json"), Path.of("/dev/stdin"));
+      assertThat(said(Map.of(), "plan", "--manifest", "piped.json")).isEqualTo(BY_ITSELF);
+      Files.delete(link);
+      Path settings = folder.resolve("variables.json");
+      SafeFile.write(settings, "{\"proxmox\": {\"token\": \"file:/dev/stdin\"}}");
+      assertThat(said(Map.of(), "plan")).isEqualTo(BY_ITSELF);
+      Files.delete(settings);
       assertThat(said(Map.of("TZ", "Asia/Tokyo"), "status")).isEqualTo(BY_ITSELF);
       assertThat(said(Map.of("PIVM_ACTOR", "timer:x"), "status")).isEqualTo(BY_ITSELF);
       assertThat(Files.getPosixFilePermissions(socket))

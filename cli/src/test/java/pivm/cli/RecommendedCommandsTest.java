@@ -142,7 +142,8 @@ class RecommendedCommandsTest {
                 options(found.group(2)).stream()
                     .filter(option -> spec.findOption(option) == null)
                     .forEach(option -> wrong.add(file + ": " + found.group() + ": " + option));
-              } else if (!PROSE.contains(words.getFirst())
+              } else if (!words.getFirst().equals("help")
+                  && !PROSE.contains(words.getFirst())
                   && !COMMENTED.contains(found.group(1))
                   && !(words.size() == 1 && catalogue.isGroup(words.getFirst()))) {
                 wrong.add(file + ": " + found.group());

@@ -78,7 +78,7 @@ class ReleasedInterfaceTest {
   void everyCommandHasHelpThatListsItsOptions() throws IOException {
     var released = released("options");
     released.remove("*");
-    String common = InProcess.in(folder).run("--help").out();
+    String common = InProcess.in(folder).run("help", "options").out();
     // Still accepted, but the plan's record now names the file.
     released.computeIfPresent(
         "approve",

@@ -39,7 +39,7 @@ public final class GitopsProposeCommand implements Command {
             call.parsed().text(MESSAGE),
             words.getFirst() + ": " + String.join(" ", words.subList(1, words.size())));
     SortedSet<Integer> guests = proposals.guests(words.subList(0, 1));
-    List<String> fields = words.subList(1, words.size());
+    List<String> fields = GuestAddCommand.fields(call);
     boolean fresh =
         guests.size() == 1
             && new ManifestTexts(proposals.newest()).declaring(guests.first()) == null;

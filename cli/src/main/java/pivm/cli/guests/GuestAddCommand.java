@@ -10,9 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.EditFlow;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.ProposalPrinter;
-import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -28,10 +27,9 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
-import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -40,7 +38,7 @@ import pivm.proxmox.ProxmoxException;
  */
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =
-      "fields as in the manifest: memory=2048 storage=local-lvm:12 options.onboot=1;"
+      "fields as in the manifest or in plans: memory=2G storage=local-lvm:12 onboot=1;"
           + " memory=+256 adds to the declared value; FIELD= removes a field";
 
   private final boolean add;
@@ -53,7 +51,9 @@ public final class GuestAddCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.parameters("VMID|NAME FIELD=VALUE", 1, Integer.MAX_VALUE, FIELDS);
+    options
+        .parameters("VMID|NAME FIELD=VALUE", 1, Integer.MAX_VALUE, FIELDS)
+        .fields(GuestAddCommand::isField);
     if (!add) {
       options.connection().manifest();
       return;
@@ -70,53 +70,55 @@ public final class GuestAddCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    if (add && !call.parsed().parameters().getFirst().matches("\\d+")) {
-      return new NewGuest(call, followed.proposals(call)).make();
+    List<String> fields = fields(call);
+    String first = call.parsed().parameters().getFirst();
+    boolean created =
+        call.parsed().has("--image")
+            && fields.stream().noneMatch(field -> field.startsWith("template="));
+    if (add && (created || !first.matches("\\d+"))) {
+      return new NewGuest(call, followed.proposals(call), first, fields).make();
     }
     if (add && call.parsed().has("--like")) {
       throw call.parsed().usage("--like needs a name for the new guest, not a VMID");
     }
-    if (fields(call).isEmpty()) {
+    return write(call, fields);
+  }
+
+  /** Writes fields for the guests that the command's first parameter names. */
+  ExitCode write(CommandCall call, List<String> fields) throws IOException, InterruptedException {
+    if (fields.isEmpty()) {
       throw call.parsed().usage("FIELD=VALUE is missing");
     }
     List<String> guest = call.parsed().parameters().subList(0, 1);
-    GitProposals git = followed.proposals(call);
-    if (git != null) {
-      return propose(call, git, guest);
+    if (followed.proposals(call) != null) {
+      return propose(call, guest, fields);
     }
     if (add || GuestChoice.isPlain(guest)) {
-      return edit(call, new TreeSet<>(List.of(call.parsed().vmid(0))));
+      return edit(call, fields, new TreeSet<>(List.of(call.parsed().vmid(0))));
     }
     SortedSet<Integer> chosen;
     try (ClusterManager manager = call.manager()) {
       chosen = manager.guests(guest);
     }
-    return edit(call, chosen);
+    return edit(call, fields, chosen);
   }
 
-  private ManifestChange change(CommandCall call, SortedSet<Integer> vmids) {
+  private ManifestChange change(List<String> fields, SortedSet<Integer> vmids) {
     return add
-        ? new ManifestChange.AddGuest(vmids.first(), fields(call))
-        : new ManifestChange.SetFields(vmids, fields(call));
+        ? new ManifestChange.AddGuest(vmids.first(), fields)
+        : new ManifestChange.SetFields(vmids, fields);
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
-  private ExitCode propose(CommandCall call, GitProposals git, List<String> guest)
+  private ExitCode propose(CommandCall call, List<String> guest, List<String> fields)
       throws IOException, InterruptedException {
-    Workspace newest = git.newest();
+    var edit = new EditFlow(call, followed);
     SortedSet<Integer> vmids;
-    try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
+    try (ClusterManager manager = edit.manager()) {
       vmids = add ? new TreeSet<>(List.of(call.parsed().vmid(0))) : manager.guests(guest);
     }
-    String title = guest.getFirst() + ": " + String.join(" ", fields(call));
-    Proposals.Draft draft =
-        git.draft(
-            List.of(change(call, vmids)),
-            add ? "Add guest " + title : title,
-            Actors.of(call.shell()));
-    call.printProgress(
-        "This cluster follows a git repository, so the change is proposed in that repository:");
-    return new ProposalPrinter(call).send(git, draft);
+    String title = guest.getFirst() + ": " + String.join(" ", fields);
+    return edit.save(change(fields, vmids), add ? "Add guest " + title : title, "");
   }
 
   /** Returns the command that copies a guest's current settings to the manifest. */
@@ -124,9 +126,10 @@ public final class GuestAddCommand implements Command {
     return (git == null ? "pivm import " : "pivm gitops update ") + vmid;
   }
 
-  private ExitCode edit(CommandCall call, SortedSet<Integer> vmids) throws IOException {
-    List<ManifestChange> changes = actualTags(call, vmids);
-    changes.add(change(call, vmids));
+  private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
+      throws IOException {
+    List<ManifestChange> changes = actualTags(call, fields, vmids);
+    changes.add(change(fields, vmids));
     ManifestTexts.write(call.workspace(), changes);
     int vmid = vmids.first();
     Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(vmid));
@@ -140,10 +143,10 @@ public final class GuestAddCommand implements Command {
                     : "commit and push it, because the cluster follows git."));
     DesiredGuest entry =
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
-    if (!add && fields(call).contains("backup_job=")) {
+    if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
-    boolean moves = fields(call).stream().anyMatch(field -> field.startsWith("node="));
+    boolean moves = fields.stream().anyMatch(field -> field.startsWith("node="));
     if (!add && moves && entry != null && entry.node() != null && !entry.pinned()) {
       call.printProgress(
           "the \"node\" field only applies to new guests, so this guest stays where it is. To move it:"
@@ -155,15 +158,21 @@ public final class GuestAddCommand implements Command {
     return ExitCode.DONE;
   }
 
+  static boolean isField(String name) {
+    return FieldNames.find(name) != null;
+  }
+
+  /** Returns the parameters after the guest, with the names that the fields have in an entry. */
   public static List<String> fields(CommandCall call) {
     List<String> words = call.parsed().parameters();
-    return words.subList(1, words.size());
+    return words.stream().skip(1).map(FieldNames::assignment).toList();
   }
 
   /** Declares the tags that guests have, so that adding one doesn't remove the others. */
-  private static List<ManifestChange> actualTags(CommandCall call, SortedSet<Integer> vmids) {
+  private static List<ManifestChange> actualTags(
+      CommandCall call, List<String> fields, SortedSet<Integer> vmids) {
     List<ManifestChange> changes = new ArrayList<>();
-    List<String> relative = fields(call).stream().filter(EntryFields::isRelative).toList();
+    List<String> relative = fields.stream().filter(EntryFields::isRelative).toList();
     if (relative.isEmpty()) {
       return changes;
     }

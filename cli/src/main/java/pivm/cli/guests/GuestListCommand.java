@@ -63,6 +63,7 @@ public final class GuestListCommand implements Command {
         "--show",
         "FACT",
         "what to show: network, load (busiest first), weeks (average load of the last four, oldest first), start (boot order) or snapshots (oldest first)");
+    options.value("--type", "TYPE", "only guests of this type: vm or lxc");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
     options.allClusters().connection().manifest();
@@ -74,6 +75,15 @@ public final class GuestListCommand implements Command {
     String show = call.parsed().text("--show", "").toLowerCase(Locale.ROOT);
     if (!show.isEmpty() && !GuestAspect.WORDS.contains(show)) {
       throw call.parsed().usage("--show takes " + String.join(", ", GuestAspect.WORDS));
+    }
+    String type =
+        call.parsed()
+            .text("--type", "")
+            .toLowerCase(Locale.ROOT)
+            .replace("qemu", "vm")
+            .replace("ct", "lxc");
+    if (!type.matches("|vm|lxc")) {
+      throw call.parsed().usage("--type takes vm or lxc");
     }
     List<ObservedGuest> guests;
     GuestAspect aspect;
@@ -100,6 +110,7 @@ public final class GuestListCommand implements Command {
       aspect = listing.aspect();
       guests =
           listing.guests().stream()
+              .filter(guest -> type.isEmpty() || guest.type().manifestName().equals(type))
               .filter(guest -> isAsked(call, declared.contains(guest.vmid())))
               .toList();
       if (!call.output().json() && aspect == null) {

@@ -72,6 +72,11 @@ final class NewGuest {
   private final CommandCall call;
   private final @Nullable GitProposals git;
   private final boolean byAssistant;
+  private final List<String> typed;
+
+  /** The VMID that the user has chosen; 0 for the next free one. */
+  private final int chosen;
+
   private String name;
   private GuestType type;
 
@@ -82,16 +87,23 @@ final class NewGuest {
    * @param git set if the cluster follows git; the guest is then created after the proposal has
    *     been merged
    */
-  NewGuest(CommandCall call, @Nullable GitProposals git) {
+  NewGuest(CommandCall call, @Nullable GitProposals git, String nameOrVmid, List<String> typed) {
+    this.typed = new ArrayList<>(typed);
     this.call = call;
     this.git = git;
     this.byAssistant = Actors.of(call.shell()) instanceof Actor.Assistant;
-    this.name = call.parsed().parameters().getFirst();
-    this.type = call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC;
+    this.chosen = nameOrVmid.matches("[1-9]\\d{2,8}") ? Integer.parseInt(nameOrVmid) : 0;
+    String named = chosen == 0 ? nameOrVmid : take("hostname=.+");
+    if (named == null) {
+      throw call.parsed().usage("the new guest needs a name: add hostname=NAME");
+    }
+    this.name = named;
+    this.type =
+        call.parsed().has("--vm") || typed.contains("type=vm") ? GuestType.QEMU : GuestType.LXC;
     if (!name.matches("[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
       throw call.parsed().usage(name + " is neither a VMID nor a valid guest name");
     }
-    if (GuestAddCommand.fields(call).stream().anyMatch(one -> one.matches("(?i)vmid=.*"))) {
+    if (typed.stream().anyMatch(one -> one.matches("(?i)vmid=.*"))) {
       throw call.parsed()
           .usage(
               "a guest that is added by name gets the next free VMID; to choose the VMID: pivm guest add VMID hostname="
@@ -101,10 +113,12 @@ final class NewGuest {
   }
 
   ExitCode make() throws IOException, InterruptedException {
-    String image = call.parsed().text("--image");
-    String like = call.parsed().text("--like");
+    String image =
+        call.parsed().has("--image") ? call.parsed().text("--image") : take("template=[a-z][^:]*");
+    String like = call.parsed().given("--like");
     String source = source();
-    if (image == null && like == null && source == null) {
+    String file = image == null && like == null ? take("template=.+:.+\\..+") : null;
+    if (image == null && like == null && source == null && file == null) {
       throw call.parsed()
           .usage(
               "adding a guest by name requires --image, such as --image debian-13, or template=VMID for a clone");
@@ -123,7 +137,7 @@ final class NewGuest {
       vmid = waiting == null ? free(manager, seen) : waiting;
       again = waiting != null;
       name = byAssistant ? AutoName.closest(name, vmid) : name;
-      String template = like == null ? null : copy(manager, like);
+      String template = like == null ? file : copy(manager, like);
       if (source != null) {
         ObservedGuest cloned =
             NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place());
@@ -183,9 +197,18 @@ final class NewGuest {
         .orElse(null);
   }
 
+  /**
+   * Removes the typed field that matches a pattern, and returns its value; null if there is none.
+   */
+  private @Nullable String take(String pattern) {
+    String field = typed.stream().filter(one -> one.matches(pattern)).findFirst().orElse(null);
+    typed.removeIf(one -> one.equals(field));
+    return field == null ? null : field.substring(field.indexOf('=') + 1);
+  }
+
   /** Returns the VMID of the guest to clone; null if the command names none. */
   private @Nullable String source() {
-    return GuestAddCommand.fields(call).stream()
+    return typed.stream()
         .filter(field -> field.startsWith("template="))
         .map(field -> field.substring("template=".length()))
         .filter(NewGuestDefaults::isClone)
@@ -209,7 +232,7 @@ final class NewGuest {
   private List<String> fields() {
     List<String> fields = new ArrayList<>();
     copied.forEach((field, value) -> fields.add(field + "=" + value));
-    fields.addAll(GuestAddCommand.fields(call));
+    fields.addAll(typed);
     return fields;
   }
 
@@ -278,6 +301,16 @@ final class NewGuest {
     Set<Integer> taken = new HashSet<>(seen.guests().keySet());
     taken.addAll(seen.cluster().claims().keySet());
     manager.declared().guests().guests().forEach(one -> taken.add(one.vmid()));
+    if (taken.contains(chosen)) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "VMID " + chosen + " is taken. Nothing was changed.", "For a free one: pivm next-id"),
+          null);
+    }
+    if (chosen != 0) {
+      return chosen;
+    }
     int floor = call.settings().integer(SettingKeys.FIRST_VMID);
     Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : MERGING;
     return new ReservedVmids(manager.context().store())
@@ -328,11 +361,20 @@ final class NewGuest {
         new Request.Reconcile(
             resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
     try (ClusterManager manager = call.manager()) {
+      DesiredGuest guest = manager.declared().guests().guest(vmid);
+      if (guest != null && guest.power() != DesiredGuest.Power.RUNNING) {
+        ExitCode made = new ApplyFlow(call, manager, request).silentOnSuccess().apply();
+        if (made == ExitCode.DONE && call.output().json()) {
+          call.output().json(Json.object().put("vmid", vmid).build());
+        } else if (made == ExitCode.DONE) {
+          call.output().line(name + " was created as guest " + vmid + ", and isn't running.");
+        }
+        return made;
+      }
       Instant began = Instant.now();
       ExitCode exit = new ApplyFlow(call, manager, request).silentOnSuccess().apply();
       if (exit == ExitCode.DONE) {
         String address = address(manager, vmid);
-        DesiredGuest guest = manager.declared().guests().guest(vmid);
         boolean open = guest == null || NewGuestNotes.login(guest) == null;
         printResult(vmid, address, open, Duration.between(began, Instant.now()));
       }

@@ -32,7 +32,7 @@ public final class RollbackCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("GUEST", 1, 1, "its VMID or name")
+        .parameters("GUEST [SNAPSHOT]", 1, 2, "its VMID or name, and the snapshot as for --to")
         .value("--to", "SNAPSHOT", "default: the one that PIVM took before its last change");
     ApplyFlow.declare(options).manifest();
   }
@@ -40,9 +40,13 @@ public final class RollbackCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
 
+    List<String> words = call.parsed().parameters();
+    if (words.size() > 1 && call.parsed().has("--to")) {
+      throw call.parsed().usage("name the snapshot only once");
+    }
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      String named = call.parsed().text("--to", "");
+      String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       String snapshot = named.isEmpty() ? latest(vmid, manager) : named;
       Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
       Hold before = manager.answers().holds().get(vmid);

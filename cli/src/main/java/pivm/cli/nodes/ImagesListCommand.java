@@ -1,8 +1,10 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Command;
@@ -11,10 +13,9 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.query.StoredFiles;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.TextTable;
@@ -28,37 +29,59 @@ public final class ImagesListCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection().manifest();
+    options
+        .parameters("NAME", 0, 1, "only images whose name contains this")
+        .connection()
+        .manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    String name = String.join("", call.parsed().parameters());
     List<ImageState> states;
+    StoredFiles stored;
     try (ClusterManager manager = new FollowedRepository().manager(call)) {
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, inventory, manager.connection().user());
-      states = manager.imageStates(inventory);
+      states =
+          manager.imageStates(inventory).stream().filter(one -> one.os().contains(name)).toList();
+      stored =
+          call.output().json()
+              ? new StoredFiles(List.of(), List.of())
+              : StoredFiles.read(
+                  manager.connection().observer(), inventory, Set.of("iso", "vztmpl", "import"));
     }
     if (call.output().json()) {
       call.output().json(Json.array(states.stream().map(ImagesListCommand::form).toList()));
     } else if (states.isEmpty()) {
       call.output()
-          .line("No images are declared. To add some, edit " + ResourceKinds.IMAGES.path() + ".");
+          .line(
+              "No images are declared"
+                  + (name.isEmpty() ? "" : " by this name")
+                  + ". To add one: pivm images add NAME");
     } else {
       show(call, states);
-      call.printProgress("\nTo list all files on a storage: pivm storages " + storage(states));
     }
+    showUndeclared(call, stored, states, name);
     return ExitCode.DONE;
   }
 
-  private static String storage(List<ImageState> states) {
-    return states.stream()
-        .map(ImageState::at)
-        .filter(Objects::nonNull)
-        .map(ImagePlace::storage)
-        .findFirst()
-        .orElse("STORAGE");
+  private static void showUndeclared(
+      CommandCall call, StoredFiles stored, List<ImageState> declared, String name) {
+    var nodes = new TreeMap<String, List<String>>();
+    stored.files().stream()
+        .filter(file -> file.volume().id().contains(name))
+        .forEach(file ->
+            nodes.computeIfAbsent(file.volume().id(), _ -> new ArrayList<>()).add(file.node()));
+    declared.forEach(image -> nodes.remove(image.volume()));
+    if (!nodes.isEmpty()) {
+      TextTable.Builder table = TextTable.of("Also on the storages", "Nodes");
+      nodes.forEach((volume, names) -> table.row(volume, String.join(", ", names)));
+      call.output().line("");
+      call.output().table(table.build());
+    }
+    call.printUnread(stored.unread());
   }
 
   private static void show(CommandCall call, List<ImageState> states) {

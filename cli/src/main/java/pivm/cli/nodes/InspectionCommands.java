@@ -60,6 +60,13 @@ public final class InspectionCommands {
             "pivm nodes",
             "memory, CPU and guests of every node"),
         CommandEntry.of(
+            "node show",
+            "show a node's versions, storages and guests",
+            "",
+            NodeShowCommand::new,
+            "pivm node show pve-1",
+            "one node"),
+        CommandEntry.of(
             "storages",
             "free space and contents of storages",
             "",

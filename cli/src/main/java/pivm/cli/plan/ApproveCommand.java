@@ -161,6 +161,7 @@ public final class ApproveCommand implements Command {
                   .toList();
       if (approvals.isEmpty() && scheduled.isEmpty() && !call.output().json()) {
         call.output().line("No approved plan is waiting to be applied.");
+        call.printProgress("To list what needs approval: pivm approvals");
         return ExitCode.DONE;
       }
       TextTable.Builder table = TextTable.of("ID", "Approved", "By", "Until");

@@ -58,6 +58,13 @@ public final class PlanCommands {
             "pivm apply --confirm 1f2e3d4c",
             "approve a change, using an id that pivm apply printed in the last 15 minutes"),
         CommandEntry.of(
+            "approvals",
+            "list what waits for approval",
+            "",
+            () -> new ApprovalsCommand(followed),
+            "pivm approvals",
+            "from manifests, commits and assistants"),
+        CommandEntry.of(
             "approve",
             "approve a plan so an assistant or timer can apply it",
             "Only a person working in a terminal can approve a plan.",
@@ -76,7 +83,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "resume",
             "finish an interrupted run",
-            "Finds out how the run's last steps ended, then does the rest of that run, and nothing else.",
+            "Finds out how the run's last steps ended, then does the rest of that run, and nothing else. To end a pause instead, use pivm gitops resume or pivm assistant resume.",
             ResumeCommand::new,
             "pivm resume",
             "after a crash"));

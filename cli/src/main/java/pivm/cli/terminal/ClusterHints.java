@@ -14,7 +14,8 @@ public record ClusterHints(@Nullable String cluster) {
   /** The commands and command groups that operate on a cluster. */
   private static final String COMMANDS =
       "status|plan|apply|drift|undo|resume|approve|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
-          + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id";
+          + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id"
+          + "|approvals|storage|pool|backup|metric-server|volume";
 
   /**
    * Returns the text with the cluster added to each command: {@code pivm plan} becomes {@code pivm

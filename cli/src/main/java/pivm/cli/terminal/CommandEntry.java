@@ -26,6 +26,11 @@ public record CommandEntry(
     examples = List.copyOf(examples);
   }
 
+  /** Returns the words of a command line that follow this command's name. */
+  public List<String> arguments(List<String> line) {
+    return line.subList(name.contains(" ") ? 2 : 1, line.size());
+  }
+
   public static CommandEntry of(
       String name, String summary, String description, Supplier<Command> command, String... pairs) {
     var examples = new java.util.ArrayList<Example>();

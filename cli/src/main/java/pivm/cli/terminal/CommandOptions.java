@@ -1,6 +1,7 @@
 package pivm.cli.terminal;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -21,6 +22,7 @@ public final class CommandOptions {
   private String label = "";
   private int least;
   private int most;
+  private Predicate<String> fields = _ -> false;
 
   /**
    * @param showsCommonOptions true if the help should include the common options
@@ -115,6 +117,16 @@ public final class CommandOptions {
       return label.replaceFirst(" \\[.*", "") + " is missing";
     }
     return parameters.size() > most ? "too many arguments: " + parameters.get(most) : null;
+  }
+
+  /** Names the fields that {@code FIELD=VALUE} takes, so that they also work as options. */
+  public CommandOptions fields(Predicate<String> known) {
+    fields = known;
+    return this;
+  }
+
+  public boolean isField(String name) {
+    return fields.test(name);
   }
 
   /** Adds the options for connecting to Proxmox. */

@@ -2,6 +2,7 @@ package pivm.cli.terminal;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.DateText;
@@ -70,6 +71,15 @@ public final class CommandOutput {
     table(table, format);
   }
 
+  /** Writes a table, or tells a person that it has no rows. */
+  public void table(TextTable table, String ifEmpty) {
+    if (table.rows().isEmpty() && !json()) {
+      line(ifEmpty);
+    } else {
+      table(table);
+    }
+  }
+
   /** Writes a table in a format other than the requested one. */
   public void table(TextTable table, CommandCall.Format form) {
     if (tables != null) {
@@ -80,6 +90,19 @@ public final class CommandOutput {
       case TABLE -> text(table.text(tableWidth(), style()));
       case MARKDOWN -> text(table.markdown());
       case JSON -> json(table.json());
+    }
+  }
+
+  /** Writes the fields of one object: a row for each, or one JSON object. */
+  public void fields(Map<String, String> values) {
+    if (json()) {
+      Json.Builder object = Json.object();
+      values.forEach(object::put);
+      json(object.build());
+    } else {
+      TextTable.Builder table = TextTable.of("Field", "Value");
+      values.forEach((name, value) -> table.row(name, value));
+      table(table.build());
     }
   }
 

@@ -60,6 +60,11 @@ public record ResourceKind<T>(
   }
 
   /** Returns the plural used in sentences: {@code networks}. */
+  /** The first word of the kind's commands: {@code backup-job}. */
+  public String command() {
+    return entry().replace('_', '-');
+  }
+
   public String plural() {
     return noun().endsWith("s") ? noun() : noun() + "s";
   }

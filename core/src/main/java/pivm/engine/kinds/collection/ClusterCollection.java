@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
@@ -55,6 +56,7 @@ public final class ClusterCollection {
   private final String idParameter;
   private Addressing addressing = Addressing.PATH;
   private boolean listedBriefly;
+  private String example = "ID FIELD=VALUE";
   private String newIds = "[A-Za-z][A-Za-z0-9_-]+";
   private RequiredPrivileges toSee;
   private RequiredPrivileges toChange;
@@ -202,6 +204,16 @@ public final class ClusterCollection {
     return this;
   }
 
+  /** Sets the id and the fields of a typical object, for the help: {@code shop comment=Shop}. */
+  ClusterCollection example(String words) {
+    example = words;
+    return this;
+  }
+
+  public String example() {
+    return example;
+  }
+
   ClusterCollection rules(CollectionRules own) {
     rules = own;
     return this;
@@ -281,6 +293,16 @@ public final class ClusterCollection {
   /** The privileges needed to see all objects. */
   public RequiredPrivileges toSee() {
     return on(toSee, "");
+  }
+
+  /** Describes the gap in the list that someone without {@link #toSee()} gets. */
+  public UnreadPart hidden() {
+    return new UnreadPart(
+        kind.noun() + "s",
+        "listing all of them requires "
+            + toSee().privileges().getFirst()
+            + " on "
+            + toSee().paths().getFirst());
   }
 
   public RequiredPrivileges toSee(String id) {

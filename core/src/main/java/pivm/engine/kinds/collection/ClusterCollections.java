@@ -15,6 +15,7 @@ public final class ClusterCollections {
    */
   public static final ClusterCollection STORAGES =
       new ClusterCollection("storage", "/storage", "storage")
+          .example("nas type=nfs server=10.0.0.5 export=/backups content=backup")
           .seenWith("/storage/{id}", "Datastore.Audit", "Datastore.AllocateSpace")
           .changedWith("/storage", "Datastore.Allocate")
           .newIds("[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]")
@@ -60,6 +61,7 @@ public final class ClusterCollections {
    */
   public static final ClusterCollection POOLS =
       new ClusterCollection("pool", "/pools", "poolid")
+          .example("shop comment=Webshop")
           .addressed(ClusterCollection.Addressing.PARAMETER)
           .seenWith("/pool/{id}", "Pool.Audit")
           .changedWith("/pool/{id}", "Pool.Allocate")
@@ -71,6 +73,7 @@ public final class ClusterCollections {
   /** From pve-manager, {@code PVE/API2/Backup.pm}. */
   public static final ClusterCollection BACKUP_JOBS =
       new ClusterCollection("backup job", "/cluster/backup", "id")
+          .example("nightly storage=local all=true schedule=02:00")
           .seenWith("/", "Sys.Audit")
           .changedWith("/", "Sys.Modify")
           // Proxmox creates a job with a longer id, but then refuses to change or remove it.
@@ -110,6 +113,7 @@ public final class ClusterCollections {
    */
   public static final ClusterCollection METRIC_SERVERS =
       new ClusterCollection("metric server", "/cluster/metrics/server", "id")
+          .example("stats type=graphite server=10.0.0.9 port=2003")
           .addressed(ClusterCollection.Addressing.PATH_ALWAYS)
           .listedBriefly()
           .field("type", "Protocol of the server")

@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.action.Action;
 
 /** Lists where each command is offered, what PIVM can't do, and where to go instead. */
@@ -52,7 +54,29 @@ public final class Capabilities {
         offers.add(new Offer(usage.command(), "plan_task " + action.task(), page(action.target())));
       }
     }
+    for (ResourceKind<?> kind : ResourceKinds.COLLECTIONS) {
+      for (String verb : List.of("list", "show", "add", "set", "remove")) {
+        offers.add(
+            new Offer(
+                kind.command() + " " + verb,
+                (verb.matches("list|show") ? "show_infrastructure " : "plan_change ")
+                    + kind.entry(),
+                "/datacenter"));
+      }
+    }
+    offers.removeIf(offer -> offer.command().equals("storage list"));
     return offers;
+  }
+
+  /** Tells a person at a terminal what PIVM can't do about these words, and where to go instead. */
+  public static List<String> limitsOfCommands(List<String> words) {
+    return rows("limits.txt").stream()
+        .filter(row -> !Collections.disjoint(List.of(row.getFirst().split(" ")), words))
+        .map(row ->
+            row.size() > 3
+                ? row.get(3)
+                : "PIVM can't " + row.get(1) + ". Instead, " + row.get(2) + ".")
+        .toList();
   }
 
   private static String page(Action.Target target) {

@@ -55,13 +55,7 @@ public record ObjectAdoption(
       }
       RequiredPrivileges toSee = row.toSee();
       if (!toSee.holds(rights)) {
-        unread.add(
-            new UnreadPart(
-                row.kind().noun() + "s",
-                "listing all of them requires "
-                    + toSee.privileges().getFirst()
-                    + " on "
-                    + toSee.paths().getFirst()));
+        unread.add(row.hidden());
       }
       SortedMap<String, Json.Obj> seen = new TreeMap<>();
       try {

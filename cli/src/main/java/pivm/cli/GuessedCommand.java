@@ -1,0 +1,244 @@
+package pivm.cli;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandEntry;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.assistant.Capabilities;
+import pivm.engine.model.manifest.schema.NearestName;
+import pivm.proxmox.command.NodeCommand;
+
+/** Finds the command that someone means who has typed other words. */
+final class GuessedCommand {
+  /** The commands of one word that people also use as a noun, or with a guest. */
+  private static final Set<String> NOUN_LIKE =
+      Set.of(
+          "snapshot",
+          "nodes",
+          "storages",
+          "backups",
+          "history",
+          "config",
+          "status",
+          "approve",
+          "approvals");
+
+  private static final Set<String> READING =
+      Set.of("guest list", "guest show", "snapshot list", "backup list");
+
+  private final CommandCatalogue catalogue;
+  private final Synonyms synonyms = new Synonyms();
+
+  GuessedCommand(CommandCatalogue catalogue) {
+    this.catalogue = catalogue;
+  }
+
+  /** True if a line that starts with this command may mean another one. */
+  static boolean mayMeanOther(CommandEntry entry, List<String> words) {
+    int given = leading(words);
+    // One word after storages is a storage, whatever its name.
+    return NOUN_LIKE.contains(entry.name()) && given > (entry.name().equals("storages") ? 2 : 1);
+  }
+
+  /**
+   * True for {@code pivm snapshot GUEST NAME}; in a script, even if the guest is named like a verb.
+   */
+  static boolean takesSnapshot(List<String> words) {
+    return words.getFirst().equals("snapshot")
+        && leading(words) == 3
+        && (!words.get(1).matches("list|ls|show|add|create|remove|delete|rollback")
+            || words.stream().anyMatch(word -> word.matches("-y|--yes|--confirm.*|--delete")));
+  }
+
+  /** Counts the words before the first option. */
+  private static int leading(List<String> words) {
+    return (int) words.stream().takeWhile(word -> !word.startsWith("-")).count();
+  }
+
+  /** Returns the noun whose commands a word stands for; null if it has none. */
+  @Nullable String group(String word) {
+    String noun = synonyms.noun(word).replaceFirst("^(vm|ct)$", "guest");
+    return catalogue.isGroup(noun) ? noun : null;
+  }
+
+  /**
+   * Returns the line in PIVM's words; null if no command is meant for certain.
+   *
+   * @throws PivmException if there is an answer instead of a command
+   */
+  @Nullable List<String> translate(List<String> typed) {
+    List<String> words = new ArrayList<>(typed);
+    words.set(0, words.getFirst().toLowerCase(Locale.ROOT));
+    if (catalogue.find(typed) == null && catalogue.find(words) != null) {
+      return words;
+    }
+    if (words.getFirst().matches("kubectl|terraform|tofu") && leading(words) > 1) {
+      words.removeFirst();
+      return catalogue.find(words) != null ? words : translate(words);
+    }
+    if (!synonyms.isNoun(words.getFirst())) {
+      if (leading(words) > 1 && synonyms.isNoun(words.get(1)) && !words.getFirst().equals("top")) {
+        Collections.swap(words, 0, 1);
+      } else {
+        List<String> found = byRule(typed, words);
+        if (found != null || catalogue.find(words) != null) {
+          return found;
+        }
+        words.addFirst("guest");
+      }
+    }
+    String noun = synonyms.noun(words.getFirst());
+    words.set(0, noun.replaceFirst("^(vm|ct)$", "guest"));
+    if (leading(words) == 1) {
+      words.add(1, "list");
+    }
+    List<String> found = withVerb(typed, words);
+    if (found == null
+        && typed.getFirst().equals(noun + "s")
+        && catalogue.find(typed) == null
+        && leading(typed) == 2) {
+      // A plural with one word, such as "snapshots web-1", asks for a list.
+      words.add(1, "list");
+      found = withVerb(typed, words);
+    }
+    return found == null || noun.equals(words.getFirst())
+        ? found
+        : ofType(typed, noun.equals("vm"), found);
+  }
+
+  private @Nullable List<String> withVerb(List<String> typed, List<String> words) {
+    for (String verb : List.of(words.get(1), synonyms.verb(words.get(1)))) {
+      var line = new ArrayList<>(words);
+      line.set(1, verb);
+      CommandEntry entry = catalogue.find(line);
+      if (entry != null && entry.name().contains(" ")) {
+        return line;
+      }
+    }
+    return byRule(typed, words);
+  }
+
+  private @Nullable List<String> byRule(List<String> typed, List<String> given) {
+    var words = new ArrayList<>(given);
+    if (words.size() > 1) {
+      words.set(1, synonyms.verb(words.get(1)));
+    }
+    Synonyms.Rule rule = synonyms.find(words);
+    if (rule != null && rule.runs()) {
+      return rule.command(given);
+    }
+    if (rule != null) {
+      throw answer(typed, List.of(rule.sentence(given).split("(?<=\\S)\\. (?=[A-Z])")));
+    }
+    for (Synonyms.Rule named : synonyms.rules()) {
+      if (named.runs()
+          && named.isNamedBy(words)
+          && named.name().size() >= Math.min(2, leading(words))) {
+        throw answer(typed, List.of("Write: pivm " + named.target()));
+      }
+    }
+    return null;
+  }
+
+  /** A selection such as {@code all} must not reach containers when the line says VMs. */
+  private List<String> ofType(List<String> typed, boolean vm, List<String> found) {
+    var line = new ArrayList<>(found);
+    String name = Objects.requireNonNull(catalogue.find(line)).name();
+    if (name.equals("guest list")) {
+      line.addAll(List.of("--type", vm ? "vm" : "lxc"));
+    } else if (name.equals("guest add")) {
+      line.add(vm ? "type=vm" : "type=lxc");
+    } else if (!READING.contains(name)
+        && !name.equals("guest clone")
+        && !line.contains("--help")
+        && !namesSingleGuests(line)) {
+      throw answer(
+          typed,
+          List.of(
+              "PIVM has the same commands for VMs and containers, so this selects both:",
+              text(line)));
+    }
+    return line;
+  }
+
+  private boolean namesSingleGuests(List<String> line) {
+    List<String> words = Objects.requireNonNull(catalogue.find(line)).arguments(line);
+    return leading(words) > 0
+        && words.stream()
+            .noneMatch(word ->
+                word.matches("(?i)(.*,)?(all|\\d+-\\d+|(tag|pool|node):.*)(,.*)?|[^=]*[*?].*"));
+  }
+
+  private static String text(List<String> line) {
+    return "pivm "
+        + line.stream()
+            .takeWhile(word -> !word.startsWith("--token"))
+            .map(NodeCommand::quoted)
+            .collect(Collectors.joining(" "));
+  }
+
+  private static PivmException answer(List<String> typed, List<String> sentences) {
+    var lines = new ArrayList<>(sentences);
+    lines.addFirst(
+        "There is no command "
+            + String.join(" ", typed.subList(0, Math.min(2, leading(typed))))
+            + ".");
+    return new PivmException(ExitCode.WRONG_USAGE, lines, null);
+  }
+
+  /**
+   * Returns the error for a line that can't be translated: a similar command, or what to use
+   * instead of PIVM.
+   */
+  PivmException unknown(List<String> words) {
+    String first = words.getFirst();
+    String group = group(first);
+    String second = leading(words) > 1 ? words.get(1) : "";
+    List<String> limits = Capabilities.limitsOfCommands(List.of(group == null ? first : second));
+    if (!limits.isEmpty()) {
+      return answer(words, limits);
+    }
+    List<String> names = catalogue.entries().stream().map(CommandEntry::name).toList();
+    String near;
+    if (group != null) {
+      String verb =
+          NearestName.find(
+              second,
+              names.stream()
+                  .filter(name -> name.startsWith(group + " "))
+                  .map(name -> name.substring(group.length() + 1))
+                  .toList());
+      near = verb == null ? null : group + " " + verb;
+    } else {
+      String noun =
+          NearestName.find(
+              first, names.stream().map(name -> name.replaceFirst(" .*", "")).toList());
+      near =
+          names.contains(noun + " " + second)
+              ? noun + " " + second
+              : noun != null
+                  ? noun
+                  : names.stream()
+                      .filter(name -> name.endsWith(" " + first))
+                      .findFirst()
+                      .orElse(null);
+    }
+    return new PivmException(
+        ExitCode.WRONG_USAGE,
+        List.of(
+            "There is no command "
+                + (group == null ? first : first + " " + second)
+                + (near == null ? "." : "; did you mean " + near + "?"),
+            group == null
+                ? "All commands: pivm help all"
+                : "Its commands: pivm " + group + " --help"),
+        null);
+  }
+}

@@ -1,0 +1,46 @@
+package pivm.cli.guests;
+
+import java.io.IOException;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.cli.plan.EditFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.manifest.edit.ManifestChange;
+
+/** {@code pivm guest forget}: removes guests' entries, and leaves the guests as they are. */
+record GuestForgetCommand(FollowedCluster followed) implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, names, tag:NAME or pool:NAME")
+        .connection()
+        .manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    var edit = new EditFlow(call, followed);
+    SortedSet<Integer> vmids;
+    try (ClusterManager manager = edit.manager()) {
+      vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
+      vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
+    }
+    String named = String.join(" ", call.parsed().parameters());
+    if (vmids.isEmpty()) {
+      throw new PivmException(
+          ExitCode.FAILED, "No manifest declares " + named + ", so there is nothing to forget.");
+    }
+    String ids = vmids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    return edit.save(
+        new ManifestChange.RemoveGuests(vmids),
+        "Stop managing " + named,
+        "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
+  }
+}

@@ -1,0 +1,97 @@
+package pivm.cli.objects;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.CommandEntry;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.manager.order.Edit;
+
+/** Gives each kind of resource the usual verbs. */
+public final class ObjectCommands {
+  private static final String EDITS =
+      "This command only edits the manifest, or proposes the edit if the cluster follows git.";
+
+  private ObjectCommands() {}
+
+  /** Returns the commands for storages, pools and the other collections. */
+  public static List<CommandEntry> collections(FollowedCluster followed) {
+    return ClusterCollections.ALL.stream()
+        .flatMap(row ->
+            all(ResourceKinds.of(row), "a " + row.kind().noun(), row.example(), followed).stream())
+        // That is pivm storages, which also shows how full they are.
+        .filter(entry -> !entry.name().equals("storage list"))
+        .toList();
+  }
+
+  public static List<CommandEntry> networks(FollowedCluster followed) {
+    return all(
+        ResourceKinds.NETWORK,
+        "a node's interface",
+        "pve-1/vmbr9 type=bridge cidr=10.20.0.11/24",
+        followed);
+  }
+
+  public static List<CommandEntry> images(FollowedCluster followed) {
+    return edits(ResourceKinds.IMAGES, "images", "an image", "alpine keep=2", followed);
+  }
+
+  private static List<CommandEntry> all(
+      ResourceKind<?> kind, String noun, String example, FollowedCluster followed) {
+    String word = kind.command();
+    List<CommandEntry> entries = new ArrayList<>();
+    entries.add(
+        CommandEntry.of(
+            word + " list",
+            "list the " + kind.plural(),
+            "",
+            () -> new ObjectListCommand(kind, followed),
+            "pivm " + word + " list",
+            "whether or not a manifest declares them"));
+    entries.add(
+        CommandEntry.of(
+            word + " show",
+            "show " + noun,
+            "",
+            () -> new ObjectShowCommand(kind, followed),
+            "pivm " + word + " show " + id(example),
+            "its fields in Proxmox"));
+    entries.addAll(edits(kind, word, noun, example, followed));
+    return entries;
+  }
+
+  private static List<CommandEntry> edits(
+      ResourceKind<?> kind, String word, String noun, String example, FollowedCluster followed) {
+    String next = "then: pivm apply " + kind.word();
+    return List.of(
+        CommandEntry.of(
+            word + " add",
+            "add " + noun + " to the manifest",
+            EDITS,
+            () -> new ObjectEditCommand(kind, Edit.Verb.CREATE, followed),
+            "pivm " + word + " add " + example,
+            next),
+        CommandEntry.of(
+            word + " set",
+            "change " + noun + " in the manifest",
+            EDITS,
+            () -> new ObjectEditCommand(kind, Edit.Verb.CHANGE, followed),
+            "pivm " + word + " set " + id(example) + example.substring(example.lastIndexOf(' ')),
+            next),
+        CommandEntry.of(
+            word + " remove",
+            kind.equals(ResourceKinds.IMAGES)
+                ? "remove an image from the manifest"
+                : "mark " + noun + " for removal",
+            EDITS,
+            () -> new ObjectEditCommand(kind, Edit.Verb.REMOVE, followed),
+            "pivm " + word + " remove " + id(example),
+            next));
+  }
+
+  private static String id(String example) {
+    return example.substring(0, example.indexOf(' '));
+  }
+}

@@ -1,0 +1,136 @@
+package pivm.cli.objects;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.cli.plan.EditFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.edit.FoundImage;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditChanges;
+import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm storage add}, {@code set} and {@code remove}, and the same for other kinds. */
+public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCluster followed)
+    implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    if (verb == Edit.Verb.REMOVE) {
+      options.parameters("ID", 1, 1, "its id");
+    } else {
+      options
+          .parameters(
+              "ID FIELD=VALUE",
+              verb == Edit.Verb.CHANGE ? 2 : 1,
+              Integer.MAX_VALUE,
+              "its id, and fields as in the manifest; FIELD= removes a value")
+          .fields(name -> kind.format().fields().find(name) != null);
+    }
+    if (kind.equals(ResourceKinds.IMAGES) && verb == Edit.Verb.CREATE) {
+      options.flag("--vm", "without fields: find a cloud image instead of a container template");
+    }
+    options.connection().manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    List<String> words = call.parsed().parameters();
+    var asked = new Edit(verb, kind.entry(), words.getFirst(), words.subList(1, words.size()));
+    for (String field : asked.set()) {
+      if (field.indexOf('=') < 1) {
+        throw call.parsed()
+            .usage(
+                field
+                    + " is not FIELD=VALUE; the id comes first, and a type is written as type=TYPE");
+      }
+    }
+    var flow = new EditFlow(call, followed);
+    ManifestChange change;
+    try (ClusterManager manager = flow.manager()) {
+      change =
+          kind.equals(ResourceKinds.IMAGES)
+              ? image(call, manager, asked)
+              : change(checked(call, ObjectListing.read(manager, kind), asked));
+    }
+    return flow.save(
+        change,
+        call.parsed().command() + " " + String.join(" ", words),
+        "Next: pivm apply " + kind.word());
+  }
+
+  private static ManifestChange change(Edit edit) {
+    return EditChanges.of(List.of(edit)).getFirst();
+  }
+
+  private ManifestChange image(CommandCall call, ClusterManager manager, Edit asked) {
+    if (verb != Edit.Verb.CREATE
+        || !Collections.disjoint(asked.fields(), List.of("url", "source_page"))) {
+      return change(asked);
+    }
+    FoundImage found =
+        manager.image(asked.id(), call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC);
+    Json.Obj entry = found.declaration();
+    if (entry == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          asked.id() + " is already available as " + found.volume() + ". Nothing was changed.");
+    }
+    var image = ManifestChange.AddImage.of(entry);
+    return new ManifestChange.AddImage(
+        image.os(), Stream.concat(image.fields().stream(), asked.set().stream()).toList());
+  }
+
+  /** Makes sure that add never changes an object, and that set never creates one. */
+  private Edit checked(CommandCall call, ObjectListing listing, Edit asked) {
+    String id = asked.id();
+    boolean network = kind.equals(ResourceKinds.NETWORK);
+    if (network
+        && verb == Edit.Verb.CHANGE
+        && asked.fields().stream().allMatch(name -> name.startsWith("dns."))) {
+      return asked;
+    }
+    List<String> fields = new ArrayList<>(asked.set());
+    if (verb != Edit.Verb.CREATE) {
+      ObjectShowCommand.requireKnown(call, kind, listing, id);
+    } else if (listing.ids().contains(id)) {
+      throw refused(
+          id,
+          listing.existing().containsKey(id) ? "already exists" : "is already declared",
+          "To change it",
+          "FIELD=VALUE");
+    } else if (listing.isAbsent(id)) {
+      fields.addFirst("state=present");
+    }
+    if (verb == Edit.Verb.CHANGE && listing.isAbsent(id) && !asked.fields().contains("state")) {
+      throw refused(id, "is to be removed", "To keep it", "state=present");
+    }
+    String type = listing.existing().getOrDefault(id, new TreeMap<>()).get("type");
+    if (network && type != null && !listing.declared().containsKey(id)) {
+      fields.addFirst("type=" + type);
+    }
+    return asked.with(fields);
+  }
+
+  private PivmException refused(String id, String reason, String purpose, String field) {
+    return new PivmException(
+        ExitCode.FAILED,
+        List.of(
+            "The " + kind.noun() + " " + id + " " + reason + ". Nothing was changed.",
+            purpose + ": pivm " + kind.command() + " set " + id + " " + field),
+        null);
+  }
+}

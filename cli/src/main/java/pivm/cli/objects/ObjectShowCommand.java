@@ -1,0 +1,78 @@
+package pivm.cli.objects;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.report.PrintableText;
+
+/** {@code pivm storage show}, and the same for other kinds. */
+record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .parameters("ID", 1, 1, "its id, as in pivm " + kind.command() + " list")
+        .connection()
+        .manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    String id = call.parsed().parameters().getFirst();
+    try (ClusterManager manager = followed.acting(call)) {
+      ObjectListing listing = ObjectListing.read(manager, kind);
+      requireKnown(call, kind, listing, id);
+      call.output().fields(fields(kind, listing, id));
+      if (kind.word().equals(ClusterCollections.STORAGES.word())
+          && listing.existing().containsKey(id)) {
+        call.printProgress("\nTo list its contents: pivm storages " + id);
+      }
+      return call.printUnread(listing.unread());
+    }
+  }
+
+  static void requireKnown(
+      CommandCall call, ResourceKind<?> kind, ObjectListing listing, String id) {
+    if (!listing.ids().contains(id)) {
+      call.printUnread(listing.unread());
+      String hint =
+          listing.ids().stream()
+              .filter(known -> List.of(known.split("/")).contains(id))
+              .findFirst()
+              .map(known -> "; did you mean " + known + "?")
+              .orElse(NearestName.hint(id, listing.ids()));
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              PrintableText.ended("No " + kind.noun() + " " + id + " was found" + hint),
+              "All: pivm " + kind.command() + " list"),
+          null);
+    }
+  }
+
+  /** Returns an object's values in Proxmox, in the order of the manifest. */
+  static SequencedMap<String, String> fields(
+      ResourceKind<?> kind, ObjectListing listing, String id) {
+    SequencedMap<String, String> fields = new LinkedHashMap<>();
+    fields.put("id", id);
+    SortedMap<String, String> values = listing.existing().getOrDefault(id, new TreeMap<>());
+    kind.format().fields().names().stream()
+        .filter(values::containsKey)
+        .forEach(name -> fields.put(name, ""));
+    fields.putAll(values);
+    fields.put("manifest", listing.state(id));
+    return fields;
+  }
+}

@@ -1,0 +1,55 @@
+package pivm.cli.plan;
+
+import java.time.Instant;
+import java.util.List;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.CommitWork;
+
+/** {@code pivm approvals}: lists what waits for a person's approval. */
+record ApprovalsCommand(FollowedCluster followed) implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options.connection().manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    TextTable.Builder table = TextTable.of("Waiting", "From", "Next").noWrap("Next");
+    Workspace applied = followed.appliedWorkspace(call);
+    List<UnreadPart> unread = List.of();
+    try (ClusterManager manager =
+        ClusterManager.open(applied == null ? call.workspace() : applied, call.caller())) {
+      Instant now = manager.context().time().now();
+      new PlanRecords(manager.context().store())
+          .reviewable().stream()
+              .filter(plan -> plan.waitsForPerson() && !plan.isExpired(now))
+              .forEach(plan ->
+                  table.row(
+                      plan.words(), plan.by(), call.workspace().command("approve " + plan.id())));
+      PreparedPlan open =
+          applied != null
+              ? CommitWork.open(manager)
+              : manager.plan(SelectedResources.toApply(call, manager));
+      if (open != null) {
+        String next = call.workspace().command(applied == null ? "apply" : "gitops status");
+        open.planned()
+            .reviewed()
+            .undecided()
+            .forEach(one -> table.row(one.question(), applied == null ? "manifests" : "git", next));
+        unread = open.planned().inventory().unknown();
+      }
+    }
+    call.output().table(table.build(), "Found nothing that waits for approval.");
+    call.printProgress("To list what is already approved or declined: pivm approve");
+    return call.printUnread(unread);
+  }
+}

@@ -1,0 +1,219 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.Simulation;
+
+/** The verbs list, show, add, set and remove, judged by the simulated cluster. */
+class NounCommandsTest {
+  @TempDir Path folder;
+  private Simulation simulation;
+
+  @BeforeEach
+  void start() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(1000));
+    SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]\n");
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private InProcess as(String actor) {
+    return InProcess.in(folder)
+        .with(
+            InProcess.over(
+                simulation,
+                "PIVM_SETUP_STATE_DIR",
+                folder.resolve("state").toString(),
+                "PIVM_ACTOR",
+                actor));
+  }
+
+  private String done(String line) {
+    InProcess.Result result = as("human").confirmed(line.split(" "));
+    assertThat(result.exit()).as(line + ": " + result).isEqualTo(ExitCode.DONE);
+    return result.out();
+  }
+
+  private String refused(String line) {
+    InProcess.Result result = as("human").run(line.split(" "));
+    assertThat(result.exit()).as(line + ": " + result).isNotEqualTo(ExitCode.DONE);
+    return result.err();
+  }
+
+  private String value(int vmid, String key) {
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(vmid)).config().get(key, "none"));
+  }
+
+  @Test
+  void theExampleOfEachCollectionIsAddedShownAndRemoved() {
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      String noun = ResourceKinds.of(row).command();
+      List<String> example = List.of(row.example().split(" "));
+      String id = example.getFirst();
+      assertThat(refused(noun + " set " + row.example())).contains("was found");
+      done(noun + " add " + row.example());
+      assertThat(done(noun + " show " + id)).contains("to be created");
+      done("apply --yes " + row.word());
+      assertThat(done(noun + " show --json " + id))
+          .contains(example.getLast().replace("=", "\":\""));
+      assertThat(done(noun + " list --json")).contains('"' + id + '"');
+      assertThat(refused(noun + " add " + row.example())).contains("already exists");
+      done(noun + " remove " + id);
+      assertThat(refused(noun + " set " + row.example())).contains("is to be removed");
+      assertThat(done("approvals")).contains(id, "pivm apply");
+      done("apply --yes " + row.word());
+      assertThat(done(noun + " list --json")).doesNotContain('"' + id + '"');
+      done(noun + " add " + row.example());
+      assertThat(done(noun + " show " + id)).contains("to be created");
+    }
+  }
+
+  @Test
+  void anExistingInterfaceOnlyGetsTheFieldThatWasSet() {
+    assertThat(done("network list pve-1"))
+        .contains("pve-1/vmbr0", "not declared")
+        .doesNotContain("pve-2");
+    assertThat(refused("network show vmbr0")).contains("did you mean pve-1/vmbr0?");
+    done("network set pve-1/vmbr0 --mtu 1400");
+    done("network add pve-1/vmbr9 type=bridge");
+    assertThat(as("human").run("network", "plan").out())
+        .contains("1400", "vmbr9")
+        .doesNotContain("cidr", "bridge_ports");
+    done("network remove pve-1/vmbr9");
+    assertThat(as("human").run("network", "plan").out()).contains("1400").doesNotContain("vmbr9");
+  }
+
+  @Test
+  void anImageIsDeclaredByItsName() throws IOException {
+    Path manifest = folder.resolve(ResourceKinds.IMAGES.path());
+    assertThat(done("image list")).contains("local:vztmpl/debian-13");
+    done("image add alpine keep=2");
+    done("image set alpine keep=3");
+    assertThat(Files.readString(manifest)).contains("alpine", "\"keep\": 3");
+    done("image remove alpine");
+    assertThat(Files.readString(manifest)).doesNotContain("alpine");
+  }
+
+  @Test
+  void anAssistantsShellOnlyReadsObjects() {
+    done("import 100");
+    assertThat(as("assistant").run("pool", "list").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(as("assistant").run("create", "pool", "shop").err()).contains("plan_change");
+    assertThat(as("assistant").run("state", "rm", "100").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(folder.resolve("cluster/pools.json")).doesNotExist();
+  }
+
+  @Test
+  void snapshotsAndBackupsAreListedForTheirGuest() {
+    done("snapshot add ct100 before --description Upgrade --yes");
+    done("backup add ct100 --storage local --yes");
+    assertThat(done("snapshot list ct100")).contains("before", "Upgrade");
+    assertThat(done("snapshot list 102")).contains("No snapshots");
+    assertThat(done("backup list 102 --json")).isEqualTo("[]\n");
+    done("guest destroy ct100 --yes");
+    assertThat(done("backup list 100")).contains("local:backup/vzdump-lxc-100-", "protected");
+  }
+
+  @Test
+  void listsSayWhatAnOfflineNodeHides() {
+    assertThat(done("node show pve-2")).contains("pve-manager/9", "vm101").doesNotContain("ct100");
+    done("sim fault node-off pve-2");
+    for (String noun : List.of("snapshot", "backup", "network")) {
+      assertThat(refused(noun + " list")).containsOnlyOnce("is offline");
+    }
+  }
+
+  @Test
+  void aScriptStillTakesASnapshotOfAGuestNamedList() {
+    done("guest set 100 name=list --direct --yes");
+    done("snapshot list nightly --yes");
+    assertThat(value(100, "parent")).isEqualTo("nightly");
+  }
+
+  @Test
+  void aCloneStaysStoppedAndNeverTakesOverAnotherGuest() {
+    assertThat(refused("guest clone vm101 103 --name copy --yes")).contains("VMID 103 is taken");
+    done("qm clone vm101 500 --name copy --yes");
+    assertThat(value(500, "name")).isEqualTo("copy");
+    assertThat(done("guest list copy")).contains("stopped");
+    done("guest forget copy");
+    assertThat(done("guest list --foreign")).contains("copy");
+  }
+
+  @Test
+  void fieldsTakeTheNamesThatPlansPrint() {
+    done("import 100 101");
+    done("guest set 100 tags=web ONBOOT=1 name=web-1 disk=10G vlan=30 --memory 1G");
+    done("guest set 101 scsi0.size=64G power=stopped");
+    done("guest resize 100 rootfs +2G");
+    done("apply --yes");
+    assertThat(List.of("tags", "onboot", "hostname", "memory"))
+        .map(key -> value(100, key))
+        .containsExactly("web", "1", "web-1", "1024");
+    assertThat(value(100, "rootfs")).contains("size=12G");
+    assertThat(value(100, "net0")).contains("tag=30");
+    assertThat(value(101, "scsi0")).contains("size=64G");
+  }
+
+  @Test
+  void thePrintedFieldsOfAPlanGiveTheSamePlanAgain() throws IOException {
+    done("import 101");
+    done(
+        "guest set 101 cloud_init.user=ops cloud_init.ipconfig0=ip=dhcp options.startup=order=1 state=stopped");
+    done("apply --yes");
+    Path manifest = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+    String before = Files.readString(manifest);
+    done(
+        "guest set 101 hostname=db memory=3072 cpu=host storage=local:80,discard=on net0.tag=7 options.startup=order=2 options.scsi1=local-lvm:4 cloud_init.user=dev cloud_init.ipconfig0=ip=10.9.0.2/24 ha.state=started state=running");
+    List<String> printed = plannedFields();
+    assertThat(printed).hasSizeGreaterThan(10);
+    SafeFile.write(manifest, before);
+    done("guest set 101 " + String.join(" ", printed));
+    assertThat(plannedFields()).containsExactlyInAnyOrderElementsOf(printed);
+  }
+
+  private List<String> plannedFields() {
+    return JsonText.read(as("human").run("plan", "--json").out())
+        .asObject()
+        .get("changes")
+        .objects()
+        .stream()
+        .flatMap(change -> change.get("fields").objects().stream())
+        .map(field -> field.text("path") + "=" + field.text("to", ""))
+        .toList();
+  }
+
+  @Test
+  void anUnknownFieldNamesTheNearestOneAndNoUnsavedLine() throws IOException {
+    done("import 100");
+    assertThat(refused("guest set 100 onbot=1"))
+        .contains("did you mean options.onboot?")
+        .doesNotContainPattern("json:\\d");
+    SafeFile.write(
+        folder.resolve("other.json"),
+        "[{\"type\": \"lxc\", \"vmid\": 100, \"image\": 1, \"disk\": 1, \"name\": 1, \"tags\": 1}]");
+    assertThat(as("human").run("validate", "--manifest", "other.json").screen())
+        .contains("mean template?", "mean storage?", "mean hostname?", "mean options.tags?");
+  }
+}

@@ -1,0 +1,128 @@
+package pivm.engine.manager.query;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.workers.collection.CollectionReading;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * The storages, pools, jobs or network interfaces in Proxmox, and what the manifests say about
+ * them.
+ *
+ * @param existing the fields of each object by its id, without secrets
+ * @param declared the ids that have an entry, with false for an entry that removes its object
+ * @param unread the places that may have more objects
+ */
+public record ObjectListing(
+    SortedMap<String, SortedMap<String, String>> existing,
+    SortedMap<String, Boolean> declared,
+    List<UnreadPart> unread) {
+  /**
+   * @param kind the nodes' networks, or a collection
+   */
+  public static ObjectListing read(ClusterManager manager, ResourceKind<?> kind) {
+    var listing = new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+    Inventory seen =
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    if (kind.equals(ResourceKinds.NETWORK)) {
+      seen.nodes().keySet().forEach(node -> listing.addInterfaces(manager, seen, node));
+    } else {
+      listing.addObjects(manager, seen, ClusterCollections.get(kind.word()));
+    }
+    return listing;
+  }
+
+  private void addObjects(ClusterManager manager, Inventory seen, ClusterCollection row) {
+    manager
+        .declared()
+        .of(ResourceKinds.of(row))
+        .objects()
+        .forEach((id, entry) -> declared.put(id, !entry.absent()));
+    new CollectionReading(row, manager.connection().proxmox())
+        .objects()
+        .forEach((id, object) -> existing.put(id, row.values(object)));
+    existing.keySet().removeIf(row.rules()::isOwn);
+    if (!row.toSee().holds(seen.rights())) {
+      unread.add(row.hidden());
+    }
+    if (row.equals(ClusterCollections.POOLS)) {
+      for (ObservedGuest guest : seen.guests().values()) {
+        SortedMap<String, String> pool = existing.get(Objects.requireNonNullElse(guest.pool(), ""));
+        if (pool != null) {
+          pool.merge("guests", guest.asSubject().shortName(), (some, more) -> some + ", " + more);
+        }
+      }
+    }
+  }
+
+  private void addInterfaces(ClusterManager manager, Inventory seen, String node) {
+    DesiredNetwork.OfNode entry =
+        manager.declared().of(ResourceKinds.NETWORK).of(node, new TreeSet<>(seen.nodes().keySet()));
+    if (entry != null) {
+      entry.interfaces().forEach(one -> declared.put(node + "/" + one.name(), !one.absent()));
+    }
+    if (!seen.online(node)) {
+      unread.add(new UnreadPart(node, "the node is offline"));
+      return;
+    }
+    try {
+      NodeNetwork network =
+          NodeNetwork.of(
+              manager.connection().proxmox().answer(ApiCall.get("/nodes/" + node + "/network")));
+      network
+          .interfaces()
+          .forEach((name, one) -> {
+            var values = new TreeMap<>(one.settings());
+            values.put("type", one.type());
+            existing.put(node + "/" + name, values);
+          });
+      if (network.pending() != null) {
+        unread.add(new UnreadPart(node, "Proxmox lists its pending network, not the active one"));
+      }
+    } catch (ProxmoxException failed) {
+      if (failed.concernsAllCalls()) {
+        throw failed;
+      }
+      unread.add(new UnreadPart(node, String.valueOf(failed.getMessage())));
+    }
+  }
+
+  /** Returns the ids of the objects that exist or are to be created. */
+  public SortedSet<String> ids() {
+    var ids = new TreeSet<>(existing.keySet());
+    declared.keySet().stream().filter(id -> !isAbsent(id)).forEach(ids::add);
+    return ids;
+  }
+
+  /** True if the object's entry removes it. */
+  public boolean isAbsent(String id) {
+    return !declared.getOrDefault(id, true);
+  }
+
+  /** Says how an object stands to the manifest, without comparing its fields. */
+  public String state(String id) {
+    if (!declared.containsKey(id)) {
+      return "not declared";
+    }
+    return isAbsent(id)
+        ? "to be removed"
+        : existing.containsKey(id) || !unread.isEmpty() ? "declared" : "to be created";
+  }
+}
