@@ -2,6 +2,7 @@
 # Measures PIVM and prints a Markdown table. Uses this machine alone, a quarter of an hour.
 #   benchmarks/run.sh [ROUNDS [PART...]]
 # ROUNDS is how often each thing is measured (5); the median counts. Without a PART, all are measured.
+# The last column marks each figure that misses its limit.
 set -eu
 
 here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)

@@ -27,6 +27,10 @@ record ManifestLimits(Processes processes, int rounds) {
     for (int i = 0; i < rounds; i++) {
       seconds.add(processes.run(folder, Map.of(), "validate").busy());
     }
-    row("CPU time to validate a chain of 10,000 `needs`", milliseconds(median(seconds)), "2 s", "");
+    row(
+        "CPU time to validate a chain of 10,000 `needs`",
+        milliseconds(median(seconds)),
+        "2000 ms",
+        "");
   }
 }

@@ -28,7 +28,11 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
       row("its map right after a change", large.afterChange("/").text(), "1 s", "");
       row("its list right after a change", large.afterChange("/guests").text(), "1 s", "");
       row("a search right after a change", large.afterChange("/guests?q=ct1").text(), "1 s", "");
-      row("its page of outages right after a change", large.afterChange("/outages").text(), "", "");
+      row(
+          "its page of outages right after a change",
+          large.afterChange("/outages").text(),
+          "1 s",
+          "");
       large.open();
       row(
           "200 open web pages while nothing changes",

@@ -88,7 +88,7 @@ final class Patching {
     var nodes = new InProcessNodes(cluster);
     patching =
         new ContainerPatching(
-            nodes, new FileStore(state), state.resolve("update-logs"), ZoneOffset.UTC);
+            nodes, new FileStore(state), state.resolve("update-logs"), () -> ZoneOffset.UTC);
     context =
         context(proxmox, proxmox, nodes, state, manifest.parallel())
             .withWorkers(

@@ -18,9 +18,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 
-/**
- * Measures PIVM's commands as whole processes, and prints the table used in {@code docs/speed.md}.
- */
+/** Measures PIVM's commands as whole processes, and prints a table with their limits and goals. */
 public final class Report {
   private static final List<String> WHOLE =
       List.of(
@@ -57,12 +55,7 @@ public final class Report {
   public static void main(String[] args) throws IOException, InterruptedException {
     Path work = Files.createTempDirectory("pivm-benchmarks");
     var report = new Report(Path.of(args[0]).toAbsolutePath(), work, Integer.parseInt(args[1]));
-    row(
-        "measurement (× is relative to starting a minimal Java program, unless noted)",
-        "measured",
-        "limit",
-        "goal");
-    row("---", "---", "---", "---");
+    Rows.header();
     report.start();
     for (String part : List.of(args).subList(3, args.length)) {
       report.measure(part, Path.of(args[2]));
@@ -315,14 +308,14 @@ public final class Report {
     DownloadBenchmark.Result result = DownloadBenchmark.measure(work, Math.max(5, rounds));
     row(
         "speed of downloading and hashing 512 MiB from loopback, relative to `curl` (without"
-            + " waiting for the disk; the limit is a minimum)",
+            + " waiting for the disk)",
         String.format(
             Locale.ROOT,
             "%.2f × (%.0f vs. %.0f MiB/s)",
             median(result.ratios()),
             median(result.own()),
             median(result.curls())),
-        "0.9 ×",
+        "at least 0.9 ×",
         "");
   }
 

@@ -16,7 +16,24 @@ final class Rows {
     return String.format(Locale.ROOT, "%.0f ms", 1000 * seconds);
   }
 
-  static void row(String... cells) {
+  static void header() {
+    print(
+        "measurement (× is relative to starting a minimal Java program, unless noted)",
+        "measured",
+        "limit",
+        "goal",
+        "verdict");
+    print("---", "---", "---", "---", "---");
+  }
+
+  /**
+   * @param limit see {@link Limit#of}; empty if there is none
+   */
+  static void row(String name, String measured, String limit, String goal) {
+    print(name, measured, limit, goal, limit.isEmpty() ? "" : Limit.of(limit).verdict(measured));
+  }
+
+  private static void print(String... cells) {
     System.out.println("| " + String.join(" | ", cells) + " |");
   }
 

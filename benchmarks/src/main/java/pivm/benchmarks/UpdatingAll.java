@@ -123,7 +123,7 @@ final class UpdatingAll {
     var proxmox = new InProcess(cluster, 1);
     var nodes = new WaitingNodes(new InProcessNodes(cluster), clock);
     var store = new FileStore(state);
-    var patching = new ContainerPatching(nodes, store, null, ZoneOffset.UTC);
+    var patching = new ContainerPatching(nodes, store, null, () -> ZoneOffset.UTC);
     var whole = new UpdateAllRun(store, patching, new HostUpdate(nodes, store, null));
     OperationWorker guests = patching.worker(clock.now());
     PipelineContext context =

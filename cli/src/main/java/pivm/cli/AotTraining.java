@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ final class AotTraining {
     try {
       SafeFile.write(folder.resolve("variables.json"), SETTINGS);
       if (List.of(args).contains("mcp")) {
+        Main.warmUp();
         assistant(folder);
       } else if (List.of(args).contains("quick")) {
         declare(
@@ -37,12 +39,15 @@ final class AotTraining {
             "{\"guests\": [{\"type\": \"lxc\", \"vmid\": 210, \"hostname\": \"web-1\"}]}\n");
         run(folder, Map.of(), QUICK);
       } else {
+        Main.warmUp();
         run(folder, Map.of(), PLAIN);
         withCluster(
             folder,
             environment -> {
               run(folder, environment, CONNECTED);
-              run(folder, environment, onNode(folder.resolve(FILES).toString()));
+              var timer = new HashMap<>(environment);
+              timer.put("PIVM_ACTOR", "timer:pivm-guests");
+              run(folder, timer, onNode(folder.resolve(FILES).toString()));
             });
       }
     } finally {

@@ -9,9 +9,7 @@ public final class Main {
 
   public static void main(String[] args) {
     if (readsFiles(args)) {
-      var jsonWarmUp = new JsonWarmUp();
-      jsonWarmUp.setDaemon(true);
-      jsonWarmUp.start();
+      warmUp();
     }
     int code = new CommandLineInterface(CommandEnvironment.ofProcess()).run(args).code();
     InterruptHandler.commandEnded();
@@ -19,6 +17,12 @@ public final class Main {
       System.exit(code);
     }
     // Returning from main is 10 ms faster than System.exit, which first looks up a logger.
+  }
+
+  static void warmUp() {
+    var jsonWarmUp = new JsonWarmUp();
+    jsonWarmUp.setDaemon(true);
+    jsonWarmUp.start();
   }
 
   private static boolean readsFiles(String[] args) {

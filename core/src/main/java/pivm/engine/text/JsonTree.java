@@ -57,14 +57,24 @@ public sealed interface JsonTree {
     }
   }
 
-  record Text(int start, int end, String value) implements JsonTree {}
+  record Text(int start, int end, String value) implements JsonTree {
+    @Override
+    public String scalar() {
+      return value;
+    }
+  }
 
   /**
    * A number.
    *
    * @param literal the original text
    */
-  record Num(int start, int end, String literal) implements JsonTree {}
+  record Num(int start, int end, String literal) implements JsonTree {
+    @Override
+    public String scalar() {
+      return literal;
+    }
+  }
 
   record Flag(int start, int end, boolean value) implements JsonTree {}
 
@@ -72,11 +82,7 @@ public sealed interface JsonTree {
 
   /** Returns the text of a string or number; null for other values. */
   default @Nullable String scalar() {
-    return switch (this) {
-      case Text text -> text.value();
-      case Num num -> num.literal();
-      case Obj _, Arr _, Flag _, Null _ -> null;
-    };
+    return null;
   }
 
   /** Returns the value as an integer, even if it is written as a string; null if it isn't one. */

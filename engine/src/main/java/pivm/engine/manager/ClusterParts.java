@@ -1,7 +1,7 @@
 package pivm.engine.manager;
 
 import java.time.Instant;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -226,7 +226,7 @@ final class ClusterParts {
   private static RailPolicy policy(Settings settings) {
     RailPolicy policy = settings.railPolicy();
     try {
-      MaintenanceTime.at(policy.maintenanceWindow(), Instant.now(), ZoneId.systemDefault());
+      MaintenanceTime.at(policy.maintenanceWindow(), Instant.now(), ZoneOffset.UTC);
       return policy;
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(

@@ -59,7 +59,7 @@ public final class UpdateParts {
         set == null
             ? workspace.trusted(workspace.manifests().resolve(LOGS))
             : workspace.directory().resolve(set);
-    return new ContainerPatching(nodes, store, logs, ZoneId.systemDefault());
+    return new ContainerPatching(nodes, store, logs, ZoneId::systemDefault);
   }
 
   private UpdateParts() {}

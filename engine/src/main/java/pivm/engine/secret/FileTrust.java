@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,16 +42,16 @@ public final class FileTrust {
 
   private final List<Path> allowed;
   private final int self;
-  private final OwnGroups groups;
+  private final Supplier<OwnGroups> groups;
 
   /**
    * @param allowed absolute paths that the user has declared trusted
    */
   public FileTrust(Collection<Path> allowed) {
-    this(allowed, OwnGroups.ofSystem());
+    this(allowed, OwnGroups::ofSystem);
   }
 
-  FileTrust(Collection<Path> allowed, OwnGroups groups) {
+  FileTrust(Collection<Path> allowed, Supplier<OwnGroups> groups) {
     this.allowed = allowed.stream().map(Path::normalize).toList();
     this.self = ThisUser.number();
     this.groups = groups;
@@ -138,6 +139,6 @@ public final class FileTrust {
 
   private boolean writtenByOthers(Path path, int mode, int owner) throws IOException {
     return (mode & OTHERS_WRITE) != 0
-        || ((mode & GROUP_WRITES) != 0 && !groups.isOwn(number(path, "unix:gid"), owner));
+        || ((mode & GROUP_WRITES) != 0 && !groups.get().isOwn(number(path, "unix:gid"), owner));
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 /** The user that runs this process. */
 public final class ThisUser {
   private static final Path STATUS = Path.of("/proc/self/status");
+  private static final int NUMBER = read();
 
   /**
    * Returns the user ID that determines file access; -1 if unknown. The owner of {@code /proc/self}
@@ -14,6 +15,10 @@ public final class ThisUser {
    * capabilities (proc(5)).
    */
   static int number() {
+    return NUMBER;
+  }
+
+  private static int read() {
     try (var lines = Files.lines(STATUS)) {
       return lines
           .filter(line -> line.startsWith("Uid:"))

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public record FileStore(Path folder) implements Store {
   void rewrite(String document, UnaryOperator<Json> change) throws IOException {
     Json before = read(document);
     Json after = change.apply(before);
-    if (!after.equals(before)) {
+    if (!Objects.equals(after, before)) {
       OwnerOnly.replace(folder.resolve(document + ".json"), JsonText.write(after) + "\n");
     }
   }

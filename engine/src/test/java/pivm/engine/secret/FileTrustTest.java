@@ -46,7 +46,7 @@ class FileTrustTest {
   /** The file belongs to a group with other members. */
   private static String flaw(Path path) {
     return String.valueOf(
-        new FileTrust(List.of(), new OwnGroups(List.of(), List.of())).problem(path));
+        new FileTrust(List.of(), () -> new OwnGroups(List.of(), List.of())).problem(path));
   }
 
   @Test
@@ -91,7 +91,7 @@ class FileTrustTest {
   }
 
   private @Nullable String groupFlaw(List<String> users, List<String> groups) {
-    return new FileTrust(List.of(), new OwnGroups(users, groups)).problem(file);
+    return new FileTrust(List.of(), () -> new OwnGroups(users, groups)).problem(file);
   }
 
   @Test

@@ -34,6 +34,10 @@ public record GuestConfigFile(
 
   private static final String HIDDEN = "**********";
 
+  /** Looking the algorithm up takes longer than hashing a file. */
+  private static final ThreadLocal<MessageDigest> SHA_1 =
+      ThreadLocal.withInitial(GuestConfigFile::sha1);
+
   public GuestConfigFile {
     special = Collections.unmodifiableSortedMap(new TreeMap<>(special));
     snapshots = Collections.unmodifiableSortedMap(new TreeMap<>(snapshots));
@@ -43,12 +47,12 @@ public record GuestConfigFile(
   public static GuestConfigFile read(GuestType type, byte[] content) {
     var reader = new ConfigFileReader(type);
     new String(content, StandardCharsets.UTF_8).lines().forEach(reader::line);
-    return reader.file(digest(content));
+    return reader.file(HexFormat.of().formatHex(SHA_1.get().digest(content)));
   }
 
-  private static String digest(byte[] content) {
+  private static MessageDigest sha1() {
     try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(content));
+      return MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException("every Java runtime has SHA-1", impossible);
     }

@@ -178,7 +178,7 @@ public record PropertyString(
     }
 
     private void named(String name, String value) {
-      if (DROPPED.contains(name) && parts.containsKey("media")) {
+      if (parts.containsKey("media") && DROPPED.contains(name)) {
         return;
       }
       SubKey part = parts.get(name);

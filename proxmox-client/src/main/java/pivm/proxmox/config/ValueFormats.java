@@ -37,8 +37,10 @@ final class ValueFormats {
    */
   static @Nullable String problem(ValueConstraint constraint, String value) {
     String format = constraint.format();
+    if (format == null) {
+      return null;
+    }
     return switch (format) {
-      case null -> null;
       case "dns-name" -> expected(dnsName(value), value, "a DNS name");
       case "dns-name-list" -> each(value, ValueFormats::dnsName, "a DNS name");
       case "pve-configid" -> expected(CONFIG_ID.matcher(value).matches(), value, "an identifier");

@@ -1,5 +1,7 @@
 package pivm.proxmox.files;
 
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -190,11 +192,20 @@ public record ClusterFilesystem(Path root) {
 
   private static byte @Nullable [] bytes(Path file) {
     try {
-      return Files.readAllBytes(file);
+      return read(file);
     } catch (NoSuchFileException absent) {
       return null;
     } catch (IOException unreadable) {
       throw new UncheckedIOException(file + " can't be read", unreadable);
+    }
+  }
+
+  /** A stream reads small files in half the time, but only {@link Files} tells why it can't. */
+  private static byte[] read(Path file) throws IOException {
+    try (var stream = new FileInputStream(file.toFile())) {
+      return stream.readAllBytes();
+    } catch (FileNotFoundException unopened) {
+      return Files.readAllBytes(file);
     }
   }
 

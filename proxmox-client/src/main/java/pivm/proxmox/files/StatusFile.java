@@ -3,6 +3,7 @@ package pivm.proxmox.files;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.Digits;
 
 /**
  * The {@code .rrd} file, which contains the status of nodes, guests and storages. Each node updates
@@ -44,8 +45,6 @@ public final class StatusFile {
       @Nullable String name,
       @Nullable String power,
       boolean template,
-      @Nullable Double cores,
-      @Nullable Double cpu,
       @Nullable Long memoryMax,
       @Nullable Long memoryUsed,
       @Nullable Long diskMax,
@@ -54,7 +53,7 @@ public final class StatusFile {
   /** Capacity and usage of a storage on one node, in bytes. */
   public record StorageStatus(@Nullable Long total, @Nullable Long used) {}
 
-  private final Map<String, String[]> lines = new HashMap<>();
+  private final Map<String, String> lines = new HashMap<>();
 
   /**
    * Parses the file's content. The content is null if the file doesn't exist, in which case every
@@ -72,7 +71,7 @@ public final class StatusFile {
     // pve-vm-9.0/100 or the older pve2-vm/100: the kind is the word after the dash.
     String[] kind = slash < 0 ? new String[0] : line.substring(0, slash).split("-", -1);
     if (kind.length > 1 && colon > slash) {
-      lines.put(kind[1] + line.substring(slash, colon), line.substring(colon + 1).split(":", -1));
+      lines.put(kind[1] + line.substring(slash, colon), line.substring(colon + 1));
     }
   }
 
@@ -83,7 +82,7 @@ public final class StatusFile {
 
   /** Returns the status of a node; null if unknown. */
   public @Nullable NodeStatus node(String name) {
-    String[] fields = lines.get("node/" + name);
+    String[] fields = fields("node/" + name);
     return fields == null
         ? null
         : new NodeStatus(
@@ -98,7 +97,7 @@ public final class StatusFile {
 
   /** Returns the status of a guest; null if unknown. */
   public @Nullable GuestStatus guest(int vmid) {
-    String[] fields = lines.get("vm/" + vmid);
+    String[] fields = fields("vm/" + vmid);
     return fields == null
         ? null
         : new GuestStatus(
@@ -106,8 +105,6 @@ public final class StatusFile {
             text(fields, 1),
             text(fields, 2),
             "1".equals(text(fields, 3)),
-            decimal(fields, 5),
-            decimal(fields, 6),
             integer(fields, 7),
             integer(fields, 8),
             integer(fields, 9),
@@ -116,8 +113,13 @@ public final class StatusFile {
 
   /** Returns the status of a storage on a node; null if unknown. */
   public @Nullable StorageStatus storage(String node, String id) {
-    String[] fields = lines.get("storage/" + node + "/" + id);
+    String[] fields = fields("storage/" + node + "/" + id);
     return fields == null ? null : new StorageStatus(integer(fields, 1), integer(fields, 2));
+  }
+
+  private String @Nullable [] fields(String object) {
+    String line = lines.get(object);
+    return line == null ? null : line.split(":", -1);
   }
 
   private static @Nullable String text(String[] fields, int place) {
@@ -126,6 +128,10 @@ public final class StatusFile {
   }
 
   private static @Nullable Long integer(String[] fields, int place) {
+    String text = text(fields, place);
+    if (text != null && Digits.only(text, Digits.OF_LONG)) {
+      return Long.parseLong(text);
+    }
     Double value = decimal(fields, place);
     return value == null ? null : (Long) value.longValue();
   }

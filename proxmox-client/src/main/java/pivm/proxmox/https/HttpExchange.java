@@ -111,7 +111,10 @@ final class HttpExchange {
       return new byte[0];
     }
     try (InputStream stream = entity.getContent()) {
-      byte[] read = stream.readNBytes(largest + 1);
+      // Without the announced length, each small answer would get a buffer of 16 KiB.
+      long length = entity.getContentLength();
+      byte[] read =
+          stream.readNBytes(length >= 0 && length <= largest ? (int) length : largest + 1);
       if (read.length > largest) {
         throw new IOException("the response is larger than " + (largest >> 20) + " MiB");
       }

@@ -1,5 +1,6 @@
 package pivm.proxmox.json;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -117,16 +118,31 @@ public sealed interface Json {
     }
   }
 
-  record Str(String value) implements Json {}
+  record Str(String value) implements Json {
+    @Override
+    public String asText() {
+      return value;
+    }
+  }
 
   /**
    * A number.
    *
    * @param literal the original text, which preserves the precision
    */
-  record Num(String literal) implements Json {}
+  record Num(String literal) implements Json {
+    @Override
+    public String asText() {
+      return literal;
+    }
+  }
 
-  record Bool(boolean value) implements Json {}
+  record Bool(boolean value) implements Json {
+    @Override
+    public String asText() {
+      return Boolean.toString(value);
+    }
+  }
 
   /** The null value, also used for missing members. */
   enum Null implements Json {
@@ -155,12 +171,7 @@ public sealed interface Json {
 
   /** Returns strings, numbers and booleans as text; null for other values. */
   default @Nullable String asText() {
-    return switch (this) {
-      case Str(String value) -> value;
-      case Num(String literal) -> literal;
-      case Bool(boolean value) -> Boolean.toString(value);
-      case Null _, Arr _, Obj _ -> null;
-    };
+    return null;
   }
 
   /** Returns the elements of an array; empty for other values. */
@@ -170,7 +181,13 @@ public sealed interface Json {
 
   /** Returns the elements that are objects, in order. */
   default List<Obj> objects() {
-    return elements().stream().filter(Obj.class::isInstance).map(Obj.class::cast).toList();
+    List<Obj> objects = new ArrayList<>();
+    for (Json element : elements()) {
+      if (element instanceof Obj object) {
+        objects.add(object);
+      }
+    }
+    return Collections.unmodifiableList(objects);
   }
 
   /** Returns this value if it is an object, else an empty object. */

@@ -37,6 +37,7 @@ public final class GuestKeys {
   private final GuestType type;
   private final Map<String, List<String>> lines;
   private final Map<String, GuestKey> keys = new ConcurrentHashMap<>();
+  private final Map<String, GuestKey> byName = new ConcurrentHashMap<>();
 
   private GuestKeys(GuestType type, Map<String, List<String>> lines) {
     this.type = type;
@@ -58,6 +59,17 @@ public final class GuestKeys {
    * @return null if Proxmox has no such key, or the number is out of range
    */
   public @Nullable GuestKey find(String name) {
+    GuestKey key = byName.get(name);
+    if (key == null) {
+      key = search(name);
+      if (key != null) {
+        byName.put(name, key);
+      }
+    }
+    return key;
+  }
+
+  private @Nullable GuestKey search(String name) {
     if (name.endsWith("]")) {
       return null;
     }

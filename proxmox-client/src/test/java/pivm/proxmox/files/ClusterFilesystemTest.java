@@ -69,7 +69,7 @@ class ClusterFilesystemTest {
     assertThat(status.guest(100))
         .isEqualTo(
             new StatusFile.GuestStatus(
-                9L, "web", "running", false, 1.0, 0.25, 268435456L, 1024L, 1073741824L, 0L));
+                9L, "web", "running", false, 268435456L, 1024L, 1073741824L, 0L));
     assertThat(status.guest(201))
         .isNotNull()
         .satisfies(guest -> assertThat(guest.memoryUsed()).isNull())

@@ -23,7 +23,7 @@ record ObjectType(
         new ObjectType(name, new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     type.fields.add("type");
     for (String marked : fields.split(" ", -1)) {
-      String field = marked.replaceFirst("[*+!]+$", "");
+      String field = marked.replace("*", "").replace("+", "").replace("!", "");
       type.fields.add(field);
       if (marked.contains("*")) {
         type.needed.add(field);

@@ -43,7 +43,7 @@ import pivm.engine.model.plan.Step;
 /** Plans the kind "guests". */
 public final class GuestPlanner implements KindPlanner {
   /** The number of guests above which parallel planning pays off. */
-  private static final int PARALLEL_FROM = 200;
+  private static final int PARALLEL_FROM = 2000;
 
   @Override
   public ObjectKind kind() {

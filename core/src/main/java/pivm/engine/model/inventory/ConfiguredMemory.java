@@ -3,6 +3,7 @@ package pivm.engine.model.inventory;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.Digits;
 
 /** Parses the {@code memory} value of a guest's configuration. */
 public final class ConfiguredMemory {
@@ -28,6 +29,9 @@ public final class ConfiguredMemory {
   public static @Nullable Long bytes(@Nullable String text) {
     if (text == null) {
       return DEFAULT;
+    }
+    if (Digits.only(text, 12)) {
+      return Long.parseLong(text) * MIB;
     }
     Matcher form = FORM.matcher(text.strip());
     return form.matches() ? (Long) (Long.parseLong(form.group(1)) * MIB) : null;

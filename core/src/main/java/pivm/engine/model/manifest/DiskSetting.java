@@ -2,11 +2,11 @@ package pivm.engine.model.manifest;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SequencedMap;
-import java.util.regex.Pattern;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
@@ -220,18 +220,23 @@ public sealed interface DiskSetting {
     }
   }
 
-  /** Matches the keys of disks, CD-ROM drives, mount points and unused volumes. */
-  Map<GuestType, Pattern> KEYS =
-      Map.of(
-          GuestType.QEMU,
-          Pattern.compile("(?:scsi|virtio|sata|ide|unused)\\d+|efidisk0|tpmstate0"),
-          GuestType.LXC,
-          Pattern.compile("rootfs|(?:mp|unused)\\d+"));
+  /** The keys of disks, CD-ROM drives, mount points and unused volumes. */
+  Set<String> KEYS =
+      Set.of(
+          "scsi[n]",
+          "virtio[n]",
+          "sata[n]",
+          "ide[n]",
+          "efidisk0",
+          "tpmstate0",
+          "rootfs",
+          "mp[n]",
+          "unused[n]");
 
   /** True if a config key of a guest holds a disk, CD-ROM drive, mount point or unused volume. */
   static boolean isDisk(GuestType type, String key) {
-    Pattern keys = KEYS.get(type);
-    return keys != null && keys.matcher(key).matches() && GuestKeys.of(type).find(key) != null;
+    GuestKey known = GuestKeys.of(type).find(key);
+    return known != null && KEYS.contains(known.pattern());
   }
 
   /**
@@ -245,6 +250,8 @@ public sealed interface DiskSetting {
   }
 
   private static SequencedMap<String, String> frozen(SequencedMap<String, String> options) {
-    return Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
+    return options.isEmpty()
+        ? Collections.emptySortedMap()
+        : Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
   }
 }

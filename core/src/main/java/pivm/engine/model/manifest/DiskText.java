@@ -182,7 +182,7 @@ public final class DiskText {
    */
   private static @Nullable String bareStorage(String file) {
     String id = file.endsWith(":") ? file.substring(0, file.length() - 1) : file;
-    return isStorageId(id) ? id : null;
+    return id.indexOf(':') < 0 && isStorageId(id) ? id : null;
   }
 
   /**
@@ -219,7 +219,8 @@ public final class DiskText {
         return null;
       }
       for (int i = colon + 1; i < file.length(); i++) {
-        if (" \t\n\u000B\f\r".indexOf(file.charAt(i)) >= 0
+        if (file.charAt(i) <= ' '
+            && " \t\n\u000B\f\r".indexOf(file.charAt(i)) >= 0
             && !Size.isSize(file.substring(colon + 1))) {
           return null;
         }

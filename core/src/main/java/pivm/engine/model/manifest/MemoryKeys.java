@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import pivm.proxmox.config.Digits;
 
 /** Config keys that Proxmox stores in MiB. Manifests accept any unit: {@code "memory": "2G"}. */
 public final class MemoryKeys {
@@ -48,7 +49,7 @@ public final class MemoryKeys {
    * elsewhere.
    */
   private static boolean isPlain(String amount) {
-    return amount.matches("-?\\d+");
+    return Digits.only(amount.startsWith("-") ? amount.substring(1) : amount, Integer.MAX_VALUE);
   }
 
   private static String mib(String amount) {

@@ -65,13 +65,15 @@ public record NetworkCard(
     String mac = card.get(mac(type));
     List<Subnet> networks = new ArrayList<>();
     List<String> gateways = new ArrayList<>();
-    for (String family : List.of("", "6")) {
-      String address = addresses.get("ip" + family);
+    for (String part : List.of("ip", "ip6")) {
+      String address = addresses.get(part);
       Subnet network = address == null ? null : Subnet.parse(address);
-      String gateway = addresses.get("gw" + family);
       if (network != null) {
         networks.add(network);
       }
+    }
+    for (String part : List.of("gw", "gw6")) {
+      String gateway = addresses.get(part);
       if (gateway != null) {
         gateways.add(gateway);
       }

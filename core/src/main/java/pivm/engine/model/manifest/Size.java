@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.proxmox.config.ByteSize;
+import pivm.proxmox.config.Digits;
 
 /**
  * Parses and formats sizes of disks and memory: {@code 2G}, {@code 2048M}, {@code 2 GB}.
@@ -36,7 +37,9 @@ public final class Size {
    * 1,5G}.
    */
   static boolean looksLikeSize(String text) {
-    return SIZE_LIKE.matcher(text).matches();
+    return !text.isEmpty()
+        && !Character.isLetter(text.charAt(0))
+        && SIZE_LIKE.matcher(text).matches();
   }
 
   /**
@@ -76,12 +79,7 @@ public final class Size {
    * True if the text is a whole number that fits in a long. The check is the same for every unit.
    */
   private static boolean isWholeNumber(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-        return false;
-      }
-    }
-    return !text.isEmpty() && text.length() <= 6;
+    return Digits.only(text, 6);
   }
 
   private static long parse(String text, long bare) {

@@ -2,11 +2,13 @@ package pivm.engine.model.outage;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaManager;
@@ -70,11 +72,11 @@ final class OutagePrediction {
     this.affinity = new HaAffinity(inventory);
     this.servers = new StorageServers(inventory);
     this.memory = new MemoryFit(inventory);
-    this.guests =
-        inventory.guests().values().stream()
-            .filter(guest -> !guest.template())
-            .sorted(Comparator.comparing(HaPlacement::service))
-            .toList();
+    var byService = new TreeMap<String, ObservedGuest>();
+    inventory.guests().values().stream()
+        .filter(guest -> !guest.template())
+        .forEach(guest -> byService.put(HaPlacement.service(guest), guest));
+    this.guests = List.copyOf(byService.values());
   }
 
   Outage failure(String node) {
@@ -102,7 +104,9 @@ final class OutagePrediction {
         outcomes.add(left);
       }
     }
-    outcomes.addAll(memory.check(recover(recovered, placement(node)), false));
+    if (!recovered.isEmpty()) {
+      outcomes.addAll(memory.check(recover(recovered, placement(node)), false));
+    }
     return new Outage(
         node,
         quorate,
@@ -304,11 +308,13 @@ final class OutagePrediction {
    * after all the others.
    */
   private List<ObservedGuest> inBootOrder() {
+    Map<Integer, Integer> orders = new HashMap<>();
     return guests.stream()
         .filter(guest -> inventory.online(guest.node()))
         .sorted(
             Comparator.comparing(ObservedGuest::byHa)
-                .thenComparingInt(guest -> StartupSetting.of(guest).order())
+                .thenComparingInt(guest ->
+                    orders.computeIfAbsent(guest.vmid(), _ -> StartupSetting.of(guest).order()))
                 .thenComparingInt(ObservedGuest::vmid))
         .toList();
   }

@@ -10,6 +10,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
@@ -79,7 +80,10 @@ public record StartNeeds(List<Item> items, int cpus, String cpuType, String cont
       }
     });
     snippets(values, items);
-    rawMounts(values.getOrDefault(GuestConfig.RAW, ""), items);
+    String raw = values.get(GuestConfig.RAW);
+    if (raw != null) {
+      rawMounts(raw, items);
+    }
     return type == GuestType.QEMU
         ? new StartNeeds(
             List.copyOf(items),
@@ -134,7 +138,7 @@ public record StartNeeds(List<Item> items, int cpus, String cpuType, String cont
   }
 
   private static int count(@Nullable String text) {
-    return text != null && text.matches("\\d{1,4}") ? Integer.parseInt(text) : 1;
+    return text != null && Digits.only(text, 4) ? Integer.parseInt(text) : 1;
   }
 
   private static @Nullable Item disk(GuestType type, String key, String value) {

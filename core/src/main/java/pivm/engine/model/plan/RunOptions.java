@@ -10,4 +10,8 @@ package pivm.engine.model.plan;
  */
 public record RunOptions(boolean oneByOne, boolean growFileSystems) {
   public static final RunOptions USUAL = new RunOptions(false, false);
+
+  public boolean isUsual() {
+    return !oneByOne && !growFileSystems;
+  }
 }

@@ -145,8 +145,10 @@ public final class CalendarExpression {
   private static ZoneId zone(List<String> words, ZoneId local) {
     String last = words.getLast();
     boolean named =
-        (words.size() > 1 && ZoneId.getAvailableZoneIds().contains(last))
-            || (last.contains("/") && Character.isLetter(last.charAt(0)));
+        !last.isEmpty()
+            && Character.isLetter(last.charAt(0))
+            && (last.contains("/")
+                || (words.size() > 1 && ZoneId.getAvailableZoneIds().contains(last)));
     if (!named) {
       return local;
     }

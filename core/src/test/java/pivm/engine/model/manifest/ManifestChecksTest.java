@@ -161,4 +161,24 @@ final class ManifestChecksTest {
           .satisfies(found -> assertThat(found.message()).contains(message));
     }
   }
+
+  @Test
+  void aValueThatSeveralGuestsShareIsJudgedForEachOfThem() {
+    var result =
+        read(
+            """
+            [{"type": "lxc", "vmid": 100, "template": "EXISTING", "options": {"ostype": "debian"}},
+             {"type": "vm", "vmid": 101, "template": "EXISTING", "options": {"ostype": "debian"}},
+             {"type": "vm", "vmid": 102, "template": "EXISTING", "options": {"ostype": "debian"}},
+             {"type": "vm", "vmid": 103, "hostname": "a", "options": {"ostype": "debian"}},
+             {"type": "vm", "vmid": 104, "hostname": "b", "cores": 2.0},
+             {"type": "vm", "vmid": 105, "hostname": "c", "cores": "2.0"}]
+            """);
+
+    assertThat(result.value().guests())
+        .filteredOn(guest -> !guest.doubts().isEmpty())
+        .extracting(DesiredGuest::vmid)
+        .containsExactly(101, 102);
+    assertThat(result.findings()).extracting(found -> found.place().line()).containsExactly(4, 6);
+  }
 }

@@ -30,7 +30,17 @@ public final class DeclaredStore {
   }
 
   public void change(UnaryOperator<DeclaredBefore> change) {
-    store.change(DOCUMENT, before -> form(change.apply(of(before))));
+    store.change(
+        DOCUMENT,
+        document -> {
+          DeclaredBefore before = of(document);
+          DeclaredBefore after = change.apply(before);
+          boolean same =
+              after.whole().equals(before.whole())
+                  && after.parts().equals(before.parts())
+                  && after.names().equals(before.names());
+          return same ? document : form(after);
+        });
   }
 
   /** Marks the entries of these guests as complete. */
@@ -53,14 +63,24 @@ public final class DeclaredStore {
     var complete = new TreeSet<Integer>();
     var parts = new TreeMap<Integer, SortedSet<String>>();
     var names = new TreeMap<Integer, String>();
-    for (Line line : RecordCodec.COMMON.list(Line.class, document)) {
-      if (line.name() != null) {
-        names.put(line.vmid(), line.name());
+    // Every plan reads a line for each guest, and the codec's reflection takes several times as
+    // long.
+    for (Json.Obj line : document.objects()) {
+      Integer vmid = Integer.valueOf(line.text("vmid", "0"));
+      String name = line.text("name");
+      if (name != null) {
+        names.put(vmid, name);
       }
-      if (Boolean.TRUE.equals(line.whole())) {
-        complete.add(line.vmid());
-      } else if (line.parts() != null) {
-        parts.put(line.vmid(), line.parts());
+      if (line.flag("whole")) {
+        complete.add(vmid);
+      } else {
+        var named = new TreeSet<String>();
+        for (Json part : line.list("parts")) {
+          if (part instanceof Json.Str(String path)) {
+            named.add(path);
+          }
+        }
+        parts.put(vmid, named);
       }
     }
     return new DeclaredBefore(complete, parts, names);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -342,7 +343,7 @@ public final class Pipeline {
     Inventory first = detailed(observed.inventory(), needs);
     Plan made = plan.apply(first);
     Inventory detailed = MoveReading.forNewGuests(context.observer(), first, made.steps());
-    if (!detailed.hosting().equals(first.hosting())) {
+    if (!Objects.equals(detailed.hosting(), first.hosting())) {
       made = plan.apply(detailed);
     }
     detailed = MoveReading.forSteps(context.observer(), detailed, made.steps());

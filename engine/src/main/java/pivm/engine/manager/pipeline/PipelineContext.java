@@ -54,7 +54,9 @@ public record PipelineContext(
 
   /** Returns the current state of the maintenance window, which may close during a run. */
   public WindowState window() {
-    return MaintenanceTime.at(policy().maintenanceWindow(), time.now(), ZoneId.systemDefault());
+    return policy().maintenanceWindow() == null
+        ? WindowState.NONE
+        : MaintenanceTime.at(policy().maintenanceWindow(), time.now(), ZoneId.systemDefault());
   }
 
   public PipelineContext withLimits(WaitLimits other) {

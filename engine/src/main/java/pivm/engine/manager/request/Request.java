@@ -40,7 +40,7 @@ public sealed interface Request {
    * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
    */
   default Request in(RunOptions runOptions) {
-    if (runOptions.equals(RunOptions.USUAL)) {
+    if (runOptions.isUsual()) {
       return this;
     }
     if (this

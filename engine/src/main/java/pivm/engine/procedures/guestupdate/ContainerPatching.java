@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.AccessRights;
@@ -46,7 +47,8 @@ public final class ContainerPatching {
   /**
    * @param logs folder for the daily logs; null for no logs
    */
-  public ContainerPatching(NodeShell shell, Store store, @Nullable Path logs, ZoneId zone) {
+  public ContainerPatching(
+      NodeShell shell, Store store, @Nullable Path logs, Supplier<ZoneId> zone) {
     this.shell = shell;
     this.records = new PatchRecords(store, logs, zone);
   }

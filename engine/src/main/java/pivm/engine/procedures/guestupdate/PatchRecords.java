@@ -14,6 +14,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
@@ -32,12 +33,14 @@ final class PatchRecords {
 
   private final Store store;
   private final @Nullable Path logs;
-  private final ZoneId zone;
+
+  /** Loading the time zones takes long, and most commands write no log. */
+  private final Supplier<ZoneId> zone;
 
   /**
    * @param logs folder for the logs; null for no logs
    */
-  PatchRecords(Store store, @Nullable Path logs, ZoneId zone) {
+  PatchRecords(Store store, @Nullable Path logs, Supplier<ZoneId> zone) {
     this.store = store;
     this.logs = logs;
     this.zone = zone;
@@ -141,7 +144,7 @@ final class PatchRecords {
     if (logs == null) {
       return;
     }
-    var time = entry.at().atZone(zone);
+    var time = entry.at().atZone(zone.get());
     var text = new StringBuilder();
     text.append("== ")
         .append(time.toLocalDate())
@@ -191,7 +194,7 @@ final class PatchRecords {
     if (folder == null || !Files.isDirectory(folder)) {
       return;
     }
-    LocalDate oldest = now.atZone(zone).toLocalDate().minusDays(days);
+    LocalDate oldest = now.atZone(zone.get()).toLocalDate().minusDays(days);
     try (Stream<Path> all = Files.list(folder)) {
       for (Path log : all.toList()) {
         LocalDate day = day(log);

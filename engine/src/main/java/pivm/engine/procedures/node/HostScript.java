@@ -12,7 +12,6 @@ import pivm.proxmox.command.NodeShell;
 
 /** Runs the subcommands of {@code host.sh} on nodes, as root. */
 public final class HostScript {
-  private static final String TEXT = read();
 
   private final NodeShell shell;
 
@@ -40,7 +39,7 @@ public final class HostScript {
    */
   public String run(String node, Duration limit, String... words)
       throws IOException, InterruptedException {
-    return other(node, limit, TEXT, "pivm-host", words);
+    return other(node, limit, read(), "pivm-host", words);
   }
 
   /** Runs a subcommand of another script. */

@@ -232,7 +232,9 @@ public final class DriftLog {
     store.change(
         DOCUMENT,
         before -> {
-          return RecordCodec.COMMON.json(change.apply(read(before)));
+          SortedMap<Field, FieldHistory> known = read(before);
+          SortedMap<Field, FieldHistory> after = change.apply(known);
+          return after.equals(known) ? before : RecordCodec.COMMON.json(after);
         });
   }
 

@@ -209,14 +209,19 @@ public final class ImageFetcher {
     long checked = done;
     while (true) {
       byte[] buffer = hashing.buffer();
-      int length = read(answer, buffer, request);
+      // The kernel writes fastest if each write starts at a multiple of its size.
+      int most = buffer.length - (int) (done % buffer.length);
+      int length = read(answer, buffer, most, request);
       if (length < 0) {
         return done;
       }
       if (done == 0) {
         refusePage(buffer, length, shown);
       }
-      part.write(ByteBuffer.wrap(buffer, 0, length));
+      ByteBuffer unwritten = ByteBuffer.wrap(buffer, 0, length);
+      while (unwritten.hasRemaining()) {
+        part.write(unwritten);
+      }
       hashing.hash(buffer, length);
       done += length;
       if (done - checked > CHECK_ROOM_EVERY) {
@@ -228,10 +233,10 @@ public final class ImageFetcher {
     }
   }
 
-  private static int read(WebAnswer answer, byte[] buffer, FetchRequest request)
+  private static int read(WebAnswer answer, byte[] buffer, int most, FetchRequest request)
       throws WebException {
     try {
-      return answer.body().read(buffer);
+      return answer.body().read(buffer, 0, most);
     } catch (SocketTimeoutException slow) {
       throw WebClient.failure(
           URI.create(WebAddresses.shown(request.url()).replace("?…", "")), slow);

@@ -179,7 +179,7 @@ final class PatchingWorld {
         nodes,
         new FileStore(folder.resolve("state")),
         folder.resolve("update-logs"),
-        ZoneOffset.UTC);
+        () -> ZoneOffset.UTC);
   }
 
   PipelineContext context() {

@@ -245,7 +245,7 @@ final class RehearsalWorld {
   }
 
   private ContainerPatching patching() {
-    return new ContainerPatching(nodes, records.store(), null, ZoneId.of("UTC"));
+    return new ContainerPatching(nodes, records.store(), null, () -> ZoneId.of("UTC"));
   }
 
   String version(int vmid) {

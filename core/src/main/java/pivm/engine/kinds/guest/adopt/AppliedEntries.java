@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.adopt;
 
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,7 +59,7 @@ public final class AppliedEntries {
       } else if (observed != null) {
         SortedSet<String> named = declaredParts(guest);
         for (String part : parts.getOrDefault(guest.vmid(), new TreeSet<>())) {
-          if (stillExists(part, observed)) {
+          if (!named.contains(part) && stillExists(part, observed)) {
             named.add(part);
           }
         }
@@ -95,9 +96,12 @@ public final class AppliedEntries {
           if (key != null
               && key.kind() == ValueKind.PROPERTY_STRING
               && setting instanceof Setting.Value(String text)) {
-            PropertyString.parseLeniently(key, text).values().keySet().stream()
-                .filter(part -> !ProxmoxWrittenParts.of(key).contains(part))
-                .forEach(part -> named.add(name + "." + part));
+            Set<String> written = ProxmoxWrittenParts.of(key);
+            for (String part : PropertyString.parseLeniently(key, text).values().keySet()) {
+              if (!written.contains(part)) {
+                named.add(name + "." + part);
+              }
+            }
           }
         });
     return named;

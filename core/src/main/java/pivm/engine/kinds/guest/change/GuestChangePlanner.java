@@ -165,6 +165,9 @@ public final class GuestChangePlanner {
    * @return true if they restart the guest
    */
   private boolean configure(List<KeyDifference> differences) {
+    if (differences.isEmpty()) {
+      return false;
+    }
     boolean restart =
         running
             && powerKnown()

@@ -74,6 +74,9 @@ final class PinnedNode {
 
   /** The differences that must be resolved before the migration. */
   List<KeyDifference> neededBefore(List<KeyDifference> differences) {
+    if (differences.isEmpty()) {
+      return List.of();
+    }
     Set<String> keys =
         migrationObstacles().stream()
             .map(MigrationObstacle::key)

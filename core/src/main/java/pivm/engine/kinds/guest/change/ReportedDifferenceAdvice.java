@@ -10,6 +10,9 @@ import pivm.engine.model.plan.FieldChange;
 /** Suggests how to resolve differences that a plan reports but doesn't change. */
 final class ReportedDifferenceAdvice {
   static List<String> of(DesiredGuest desired, List<FieldChange> fields) {
+    if (fields.isEmpty()) {
+      return List.of();
+    }
     var notes = new ArrayList<String>();
     List<FieldChange> reported =
         fields.stream().filter(field -> isReported(field) && !field.isLeft()).toList();

@@ -37,6 +37,9 @@ final class UnrelatedPendingChanges {
    * @param fields the changes reported so far; new ones are added
    */
   void addToPlan(List<Step> steps, List<FieldChange> fields, Consumer<MarkedNote> notes) {
+    if (config.pending().isEmpty()) {
+      return;
+    }
     ChangeEffect active = appliedEffect(steps);
     boolean restarts =
         active != null || fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);

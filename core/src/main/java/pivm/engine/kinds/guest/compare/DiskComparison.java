@@ -58,6 +58,25 @@ final class DiskComparison {
     };
   }
 
+  /**
+   * True if {@code STORAGE:SIZE} is declared, and the guest has a volume with exactly that storage,
+   * size and options. This is the common case, and leaves nothing else to compare.
+   */
+  boolean isAsAllocated(String name, Setting declared) {
+    String now = config.value(name);
+    return declared instanceof Setting.Value(String text)
+        && DiskSetting.isDisk(type, name)
+        && now != null
+        && now.equals(config.next(name))
+        && isReadable(name, text)
+        && parseDisk(name, text) instanceof DiskSetting.Allocate wanted
+        && isReadable(name, now)
+        && parseDisk(name, now) instanceof DiskSetting.Attach present
+        && present.volume().startsWith(wanted.storage() + ":")
+        && Objects.equals(wanted.bytes(), present.bytes())
+        && wanted.options().equals(present.options());
+  }
+
   private List<KeyDifference> unset(GuestKey key, String name) {
     String now = config.value(name);
     String next = config.next(name);

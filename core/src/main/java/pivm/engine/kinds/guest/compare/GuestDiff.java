@@ -60,6 +60,9 @@ public final class GuestDiff {
     }
     others(found);
     cloudInitDrive(found);
+    if (found.isEmpty()) {
+      return found;
+    }
     bootDevices(found);
     found.addAll(new UnusedDiskForecast(desired, config).toPurge(found));
     return new ArrayList<>(UnknownValueGuard.refused(found, desired.doubts()));
@@ -83,11 +86,7 @@ public final class GuestDiff {
   private void name(List<KeyDifference> found) {
     if (desired.hostname() != null && !desired.ignored().contains("hostname")) {
       String key = nameKey(desired.type());
-      KeyDifference difference =
-          settings.of(GuestKeys.of(desired.type()).find(key), key, Setting.of(desired.hostname()));
-      if (difference != null) {
-        found.add(difference);
-      }
+      compare(key, Setting.of(desired.hostname()), found);
     }
   }
 
@@ -107,7 +106,7 @@ public final class GuestDiff {
   }
 
   private void compare(String name, Setting declared, List<KeyDifference> found) {
-    if (isIdentical(name, declared)) {
+    if (isIdentical(name, declared) || disks.isAsAllocated(name, declared)) {
       return;
     }
     GuestKey key = GuestKeys.of(desired.type()).find(name);
@@ -158,7 +157,7 @@ public final class GuestDiff {
   private boolean isIdentical(String name, Setting declared) {
     return declared instanceof Setting.Value(String text)
         && text.equals(config.value(name))
-        && text.equals(config.next(name));
+        && (config.pending().isEmpty() || text.equals(config.next(name)));
   }
 
   private void fixed(GuestKey key, String name, Setting declared, List<KeyDifference> found) {

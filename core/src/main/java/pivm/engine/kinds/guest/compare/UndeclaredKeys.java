@@ -104,13 +104,13 @@ final class UndeclaredKeys {
     if (desired.others() == Others.IGNORE) {
       return found;
     }
-    config
-        .nextValues()
-        .forEach((name, value) -> {
-          if (isOther(name, value)) {
-            found.put(name, desired.others() == Others.REMOVE && removable(name));
-          }
-        });
+    SortedMap<String, String> next =
+        config.pending().isEmpty() ? config.values() : config.nextValues();
+    next.forEach((name, value) -> {
+      if (isOther(name, value)) {
+        found.put(name, desired.others() == Others.REMOVE && removable(name));
+      }
+    });
     return found;
   }
 
@@ -170,7 +170,7 @@ final class UndeclaredKeys {
     return switch (name) {
       // Proxmox updates the boot order itself when devices are added or removed.
       case "boot" -> true;
-      case "smbios1" -> value.matches("uuid=[^,]*");
+      case "smbios1" -> value.startsWith("uuid=") && !value.contains(",");
       case "machine" ->
           PinnedMachine.isWindows(config.next("ostype")) && value.startsWith("pc-i440fx-");
       default -> desired.cloudInitDrive() && CloudInitDrive.is(name, value);

@@ -24,6 +24,7 @@ import pivm.proxmox.schema.GuestKeys;
  */
 public record ContradictionCheck(List<String> keys, String message) {
   private static final Pattern NUMBER = Pattern.compile("(?:current=)?(\\d{1,12})");
+  private static final Pattern CLOUD_INIT = Pattern.compile("(?:.*,)?[^,]+[:-]cloudinit\\b.*");
 
   /**
    * Finds all conflicts in a guest's settings. Missing settings are treated as unknown, not as
@@ -32,10 +33,16 @@ public record ContradictionCheck(List<String> keys, String message) {
   public static List<ContradictionCheck> in(GuestType type, SortedMap<String, String> settings) {
     var found = new ArrayList<ContradictionCheck>();
     var search = new Search(type, settings, found);
+    List<String> disks = new ArrayList<>();
+    for (String key : settings.keySet()) {
+      if (DiskSetting.isDisk(type, key)) {
+        disks.add(key);
+      }
+    }
     if (type == GuestType.QEMU) {
       balloon(settings, found);
       processors(settings, found);
-      cloudInit(settings, found);
+      cloudInit(disks, settings, found);
       search.twice(
           "hostpci",
           "host",
@@ -54,7 +61,9 @@ public record ContradictionCheck(List<String> keys, String message) {
           "is mounted at the same path as %s and would hide its files; change its mp= option");
       hostManaged(settings, found);
     }
-    search.volumesTwice();
+    if (disks.size() > 1) {
+      search.volumesTwice(disks);
+    }
     return found;
   }
 
@@ -63,6 +72,9 @@ public record ContradictionCheck(List<String> keys, String message) {
    * changed later (API2/Qemu.pm).
    */
   private static void balloon(Map<String, String> settings, List<ContradictionCheck> found) {
+    if (!settings.containsKey("balloon")) {
+      return;
+    }
     Long balloon = number(settings.get("balloon"));
     Long memory = number(settings.get("memory"));
     if (balloon != null && memory != null && balloon > memory) {
@@ -79,6 +91,9 @@ public record ContradictionCheck(List<String> keys, String message) {
 
   /** QEMU exits with "Invalid CPU topology" (qemu-server, src/PVE/QemuServer.pm, -smp). */
   private static void processors(Map<String, String> settings, List<ContradictionCheck> found) {
+    if (!settings.containsKey("vcpus")) {
+      return;
+    }
     Long used = number(settings.get("vcpus"));
     Long cores = number(settings.get("cores"));
     Long sockets = settings.containsKey("sockets") ? number(settings.get("sockets")) : (Long) 1L;
@@ -94,13 +109,15 @@ public record ContradictionCheck(List<String> keys, String message) {
     }
   }
 
-  private static void cloudInit(Map<String, String> settings, List<ContradictionCheck> found) {
-    List<String> drives =
-        settings.keySet().stream()
-            .filter(key -> DiskSetting.isDisk(GuestType.QEMU, key))
-            .filter(
-                key -> settings.getOrDefault(key, "").matches("(?:.*,)?[^,]+[:-]cloudinit\\b.*"))
-            .toList();
+  private static void cloudInit(
+      List<String> disks, Map<String, String> settings, List<ContradictionCheck> found) {
+    List<String> drives = new ArrayList<>();
+    for (String key : disks) {
+      String text = settings.getOrDefault(key, "");
+      if (text.contains("cloudinit") && CLOUD_INIT.matcher(text).matches()) {
+        drives.add(key);
+      }
+    }
     if (drives.size() > 1) {
       found.add(
           new ContradictionCheck(
@@ -113,7 +130,10 @@ public record ContradictionCheck(List<String> keys, String message) {
   /** From {@code update_pct_config} in pve-container's src/PVE/LXC/Config.pm. */
   private static void hostManaged(Map<String, String> settings, List<ContradictionCheck> found) {
     settings.forEach((name, text) -> {
-      GuestKey key = name.startsWith("net") ? GuestKeys.of(GuestType.LXC).find(name) : null;
+      GuestKey key =
+          name.startsWith("net") && text.contains("host-managed")
+              ? GuestKeys.of(GuestType.LXC).find(name)
+              : null;
       PropertyString card = key == null ? null : PropertyString.parseLeniently(key, text);
       if (card != null
           && card.isOn("host-managed")
@@ -143,6 +163,9 @@ public record ContradictionCheck(List<String> keys, String message) {
 
     /** Finds a value that must be unique but appears in several config keys. */
     void twice(String base, String part, Function<String, String> normal, String message) {
+      if (count(base) < 2) {
+        return;
+      }
       var first = new HashMap<String, String>();
       settings.forEach((name, text) -> {
         GuestKey key = name.startsWith(base) ? GuestKeys.of(type).find(name) : null;
@@ -158,11 +181,21 @@ public record ContradictionCheck(List<String> keys, String message) {
       });
     }
 
+    private int count(String base) {
+      int count = 0;
+      for (String name : settings.keySet()) {
+        if (name.startsWith(base)) {
+          count++;
+        }
+      }
+      return count;
+    }
+
     /** If two disks use the same volume, they overwrite each other's data. */
-    void volumesTwice() {
+    void volumesTwice(List<String> disks) {
       var first = new HashMap<String, String>();
-      settings.forEach((name, text) -> {
-        String volume = DiskSetting.isDisk(type, name) ? volume(name, text) : null;
+      disks.forEach(name -> {
+        String volume = volume(name, settings.getOrDefault(name, ""));
         String other = volume == null ? null : first.putIfAbsent(volume, name);
         if (other != null) {
           found.add(

@@ -16,11 +16,8 @@ final class DeclaredSettings {
   private final Findings findings;
   private final SequencedMap<String, Setting> all = new TreeMap<>();
 
-  /** The position of each value in the text. */
-  private final Map<String, Integer> places = new HashMap<>();
-
-  /** The layer that each value comes from. */
-  private final Map<String, Integer> heights = new HashMap<>();
+  /** The text that each value comes from. */
+  private final Map<String, JsonTree> sources = new HashMap<>();
 
   DeclaredSettings(EntryLayers layers, Findings findings) {
     this.layers = layers;
@@ -35,19 +32,17 @@ final class DeclaredSettings {
    * Adds a setting. If a key is declared in several places, the value from the highest layer wins.
    */
   void put(String key, String shown, JsonTree value, Setting setting) {
-    int height = layers.height(value);
-    int before = heights.getOrDefault(key, -1);
-    if (!heights.containsKey(key) || height > before) {
+    JsonTree before = sources.get(key);
+    if (before == null || layers.height(value) > layers.height(before)) {
       all.put(key, setting);
-      places.put(key, value.start());
-      heights.put(key, height);
-    } else if (height == before) {
+      sources.put(key, value);
+    } else if (layers.height(value) == layers.height(before)) {
       findings.error(value.start(), shown + " is declared twice in this entry; remove one");
     }
   }
 
   int place(String key) {
-    return places.getOrDefault(key, layers.entry().start());
+    return sources.getOrDefault(key, layers.entry()).start();
   }
 
   /** Finds settings that conflict with each other. */

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.Subnet;
 
@@ -12,8 +13,14 @@ import pivm.proxmox.config.Subnet;
  * and a duplicate may be intentional if only one of the guests runs at a time.
  */
 final class DuplicateAddressCheck {
-  private final Map<String, String> macs = new HashMap<>();
-  private final Map<String, String> addresses = new HashMap<>();
+  private final Map<String, Holder> macs = new HashMap<>();
+  private final Map<String, Holder> addresses = new HashMap<>();
+
+  private record Holder(String card, DesiredGuest guest, Place place) {
+    String text() {
+      return card + " of " + guest.subject() + " (" + place + ")";
+    }
+  }
 
   /** Adds a guest. */
   void add(DesiredGuest guest, EntryReader entry, Findings findings) {
@@ -23,25 +30,24 @@ final class DuplicateAddressCheck {
     }
     for (NetworkCard card : NetworkCard.of(guest.type(), Setting.values(guest.settings()))) {
       int at = entry.place(card.key());
-      String mine =
-          card.key() + " of " + guest.subject() + " (" + findings.source().place(at) + ")";
+      var mine = new Holder(card.key(), guest, findings.source().place(at));
       card.warnings().forEach(warning -> findings.warning(at, card.key() + " " + warning));
       if (card.segment() == null) {
         continue;
       }
       String mac = card.mac();
-      String other = mac == null ? null : macs.putIfAbsent(mac, mine);
+      Holder other = mac == null ? null : macs.putIfAbsent(mac, mine);
       if (other != null) {
         findings.warning(
             at,
             card.key()
                 + " has the same MAC address as "
-                + other
+                + other.text()
                 + "; if both guests run, neither is reliably reachable; remove the address to let Proxmox"
                 + " choose one");
       }
       for (Subnet network : card.networks()) {
-        String holder = addresses.putIfAbsent(network.address() + " " + card.segment(), mine);
+        Holder holder = addresses.putIfAbsent(network.address() + " " + card.segment(), mine);
         if (holder != null) {
           findings.warning(
               at,
@@ -49,7 +55,7 @@ final class DuplicateAddressCheck {
                   + " has the same address "
                   + network.address()
                   + " as "
-                  + holder
+                  + holder.text()
                   + " on "
                   + card.segment()
                   + "; use a unique address");

@@ -1,12 +1,12 @@
 package pivm.engine.model.manifest.read;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -27,9 +27,11 @@ final class EntriesReader {
 
   private final KnownKeys keys;
   private final List<DesiredGuest> guests = new ArrayList<>();
-  private final Map<Integer, Place> vmids = new TreeMap<>();
-  private final Map<String, DesiredGuest> hostnames = new TreeMap<>();
+  private final Map<Integer, Place> vmids = new HashMap<>();
+  private final Map<String, DesiredGuest> hostnames = new HashMap<>();
   private final DuplicateAddressCheck neighbours = new DuplicateAddressCheck();
+  private final ValidValues ofContainers = new ValidValues();
+  private final ValidValues ofVms = new ValidValues();
 
   EntriesReader(KnownKeys keys) {
     this.keys = keys;
@@ -97,7 +99,9 @@ final class EntriesReader {
     GuestType type = word.equals("lxc") ? GuestType.LXC : GuestType.QEMU;
     var texts = new VmidText(vmid == null ? SOME_VMID : vmid, found);
     SequencedMap<String, JsonTree.Member> fields = layers.fields(type, keys, texts);
-    var reader = new EntryReader(found, keys, layers, type, fields);
+    var reader =
+        new EntryReader(
+            found, keys, layers, type, type == GuestType.LXC ? ofContainers : ofVms, fields);
     DesiredGuest guest = reader.read(storage);
     return guest == null ? null : new Read(guest, layers, reader);
   }

@@ -25,11 +25,14 @@ import pivm.proxmox.GuestType;
 
 /** Reads the declaration of one guest. */
 final class EntryReader {
+  private static final int LONGEST_LABEL = 63;
+
   private final Findings findings;
   private final KnownKeys keys;
   private final MemberCheck check;
   private final EntryLayers layers;
   private final GuestType type;
+  private final ValidValues valid;
   private final SequencedMap<String, JsonTree.Member> fields;
   private final FieldReader reader;
   private final OptionNames names;
@@ -49,12 +52,14 @@ final class EntryReader {
       KnownKeys keys,
       EntryLayers layers,
       GuestType type,
+      ValidValues valid,
       SequencedMap<String, JsonTree.Member> fields) {
     this.findings = findings;
     this.keys = keys;
     this.check = new MemberCheck(findings);
     this.layers = layers;
     this.type = type;
+    this.valid = valid;
     this.fields = fields;
     this.reader = new FieldReader(findings, SchemaFields.ENTRY, "");
     this.names = new OptionNames(type, keys);
@@ -212,14 +217,25 @@ final class EntryReader {
   }
 
   private void keep(String key, String shown, JsonTree.Member member) {
-    String unknown = names.unknown(key, shown);
-    if (unknown != null && !unknownKeys.keep(key, member.start(), unknown)) {
-      return;
+    Setting setting = valid.find(key, member.value());
+    if (setting == null) {
+      setting = checked(key, shown, member);
     }
-    Setting setting = settingReader.read(key, shown, member.value());
     if (setting != null) {
       settings.put(key, shown, member.value(), setting);
     }
+  }
+
+  private @Nullable Setting checked(String key, String shown, JsonTree.Member member) {
+    String unknown = names.unknown(key, shown);
+    if (unknown != null && !unknownKeys.keep(key, member.start(), unknown)) {
+      return null;
+    }
+    Setting setting = settingReader.read(key, shown, member.value());
+    if (setting != null && !unknownKeys.all().containsKey(key)) {
+      valid.add(key, member.value(), setting);
+    }
+    return setting;
   }
 
   private void rootDisk(JsonTree.Member member) {
@@ -233,7 +249,7 @@ final class EntryReader {
     keep(key, "storage", member);
     shortDisk =
         settings.all().get(key) instanceof Setting.Value(String text)
-            && DiskSetting.parse(type, key, text).options().isEmpty();
+            && (text.indexOf(',') < 0 || DiskSetting.parse(type, key, text).options().isEmpty());
   }
 
   private void options(JsonTree.Member member) {
@@ -310,7 +326,7 @@ final class EntryReader {
     String hostname =
         reader.text(required("hostname", "write the guest's name, which must be a valid DNS name"));
     JsonTree.Member member = fields.get("hostname");
-    if (hostname != null && member != null) {
+    if (hostname != null && member != null && hostname.length() > LONGEST_LABEL) {
       lengths(hostname, member.value().start());
     }
     return hostname;
@@ -321,7 +337,7 @@ final class EntryReader {
       findings.error(at, "hostname has " + hostname.length() + " characters; the maximum is 255");
     }
     for (String label : hostname.split("\\.")) {
-      if (label.length() > 63) {
+      if (label.length() > LONGEST_LABEL) {
         findings.warning(
             at, "hostname has a part longer than 63 characters, which DNS doesn't allow");
       }

@@ -58,9 +58,13 @@ public record EntryRow(
 
   /** Returns the declared guests. */
   List<Integer> guests() {
-    return vmids == null
-        ? List.of()
-        : vmids.vmids().filter(vmid -> !without.contains(vmid)).boxed().toList();
+    if (vmids == null) {
+      return List.of();
+    }
+    if (!vmids.isRow() && without.isEmpty()) {
+      return List.of(vmids.first());
+    }
+    return vmids.vmids().filter(vmid -> !without.contains(vmid)).boxed().toList();
   }
 
   /**

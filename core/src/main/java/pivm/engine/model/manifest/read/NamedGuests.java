@@ -29,7 +29,9 @@ public final class NamedGuests {
           var range =
               new VmidRange(
                   first, value.group(2) == null ? first : Integer.parseInt(value.group(2)));
-          if (range.problem() == null) {
+          if (!range.isRow()) {
+            vmids.add(first);
+          } else if (range.problem() == null) {
             range.vmids().forEach(vmids::add);
           }
         }

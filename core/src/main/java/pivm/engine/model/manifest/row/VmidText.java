@@ -40,6 +40,9 @@ public final class VmidText {
 
   /** Replaces the placeholders in a value. A value without placeholders is returned unchanged. */
   public JsonTree fill(JsonTree value) {
+    if (!mayHavePlaceholder(value)) {
+      return value;
+    }
     return switch (value) {
       case JsonTree.Text text -> text(text);
       case JsonTree.Obj object -> {
@@ -54,10 +57,20 @@ public final class VmidText {
     };
   }
 
-  private JsonTree text(JsonTree.Text text) {
-    if (!text.value().contains("{vmid")) {
-      return text;
+  private static boolean mayHavePlaceholder(JsonTree value) {
+    if (value instanceof JsonTree.Obj object) {
+      for (JsonTree.Member member : object.members()) {
+        if (mayHavePlaceholder(member.value())) {
+          return true;
+        }
+      }
     }
+    return value instanceof JsonTree.Text text
+        ? text.value().contains("{vmid")
+        : value instanceof JsonTree.Arr;
+  }
+
+  private JsonTree text(JsonTree.Text text) {
     listener.filled(text.start());
     String filled =
         MARK.matcher(text.value())

@@ -290,11 +290,12 @@ public final class SchemaFields {
 
   /** Finds a field by name; null if not found. */
   public @Nullable SchemaField find(String name) {
+    SchemaField field = byName.get(name);
+    if (field != null) {
+      return name.endsWith(NUMBERED) ? null : field;
+    }
     int digits = KeyNumber.start(name);
-    SchemaField field = name.endsWith(NUMBERED) ? null : byName.get(name);
-    return field == null && digits < name.length()
-        ? byName.get(name.substring(0, digits) + NUMBERED)
-        : field;
+    return digits < name.length() ? byName.get(name.substring(0, digits) + NUMBERED) : null;
   }
 
   /**
