@@ -21,7 +21,6 @@ import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.workspace.Workspace;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
-import pivm.simulator.state.Access;
 
 /** The backups page, and objects of collections on the plan's page. */
 class BackupsPageTest {
@@ -115,31 +114,20 @@ class BackupsPageTest {
               "dovecot: &lt;fatal&gt;",
               "990000 on pve-2",
               "scsi9 isn’t in the backup",
-              "7 other guests came back",
-              "do=rehearse&amp;of=107");
+              "7 other guests came back");
 
       Visitor mara = guestOnly(site);
       assertThat(mara.get("/backups/107").body()).doesNotContain("dovecot", "vm107");
       assertThat(mara.get("/backups/100").body()).doesNotContain("dovecot");
       assertThat(mara.get("/datacenter").body()).doesNotContain("nightly", "local-lvm");
       assertThat(mara.get("/backups").body())
-          .contains("0 of 1 guest", "can’t be read")
+          .contains("<h1>The backups or jobs of 1 guest can’t be read")
           .doesNotContain("nightly", "ct110", "came back,");
     }
   }
 
   private static Visitor guestOnly(Site site) throws Exception {
-    site.simulation
-        .cluster()
-        .change(cluster -> {
-          cluster.access().addUser("mara@pve").password("mara");
-          cluster
-              .access()
-              .grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEAuditor", true));
-        });
-    Visitor mara = new Visitor(site);
-    assertThat(mara.login("mara@pve", "mara").statusCode()).isEqualTo(303);
-    return mara;
+    return site.user("mara", "/vms/100", "PVEAuditor");
   }
 
   @Test
@@ -181,6 +169,34 @@ class BackupsPageTest {
 
       site.lookAnew();
       assertThat(root.get("/datacenter").body()).contains("in sync").doesNotContain("not checked");
+    }
+  }
+
+  @Test
+  void theDatacenterShowsSizesAndMembersButNotPivmsOwnPool() throws Exception {
+    try (Site site = site()) {
+      site.simulation
+          .cluster()
+          .change(cluster -> {
+            cluster.pools().put("pivm-source", new Pool());
+            cluster
+                .pools()
+                .computeIfAbsent("Web", _ -> new Pool())
+                .guests()
+                .addAll(List.of(100, 101));
+          });
+      Visitor root = site.root();
+      assertThat(root.get("/datacenter/storages").body())
+          .containsPattern("B of [\\d.]+.[GT]iB")
+          .doesNotContain("nightly");
+      assertThat(root.get("/datacenter/pools").body())
+          .contains(">2 guests<", "ct100, vm101")
+          .doesNotContain("pivm-source");
+      assertThat(root.get("/datacenter/backup-jobs").body()).contains("job%3Anightly\">10 guests<");
+      assertThat(root.get("/guests?q=pool:Web").body()).contains("2 guests in pool Web");
+      assertThat(root.get("/guests?q=job:nightly").body()).contains("10 guests in job nightly");
+      assertThat(guestOnly(site).get("/guests?q=job:nightly").body()).doesNotContain("ct100");
+      assertThat(root.get("/datacenter/nothing").statusCode()).isEqualTo(404);
     }
   }
 }

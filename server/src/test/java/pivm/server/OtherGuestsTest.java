@@ -70,6 +70,7 @@ class OtherGuestsTest {
 
   private final Set<String> leaks = new TreeSet<>();
   private final Set<String> runs = new TreeSet<>();
+  private final Set<String> proposals = new TreeSet<>();
   private final List<String> plans = new ArrayList<>();
 
   @Test
@@ -128,6 +129,12 @@ class OtherGuestsTest {
       for (int vmid : List.of(own, vmids.get(2))) {
         plans.add(site.plannedByAssistant(moreCores(vmid)));
       }
+      assertThat(owner.post("/propose", owner.form("/") + edit + own).statusCode()).isEqualTo(303);
+      Pattern.compile("href=\"/proposals/(\\w+)")
+          .matcher(root.get("/proposals").body())
+          .results()
+          .forEach(one -> proposals.add(one.group(1)));
+      assertThat(proposals).hasSize(2);
       refuse(site);
       site.lookAnew();
       assertThat(root.get("/").body()).contains("Commit “Fix " + marker);
@@ -283,6 +290,9 @@ class OtherGuestsTest {
             "/guests?q=zq",
             "/guests?q=10.7",
             "/guests?q=7",
+            "/guests?q=pool:shared",
+            "/guests?q=job:nightly",
+            "/guests/selected?of=" + own + "," + vmids.get(2),
             "/history?q=zq",
             "/datacenter/edit?kind=backup-jobs&id=nightly",
             "/datacenter/edit?kind=pools&id=shared"));
@@ -301,6 +311,8 @@ class OtherGuestsTest {
       case "storage" -> List.of("local", "local-lvm");
       case "run" -> List.copyOf(runs);
       case "plan" -> plans;
+      case "proposal" -> List.copyOf(proposals);
+      case "kind" -> List.of("storages", "pools", "backup-jobs");
       default -> throw new IllegalArgumentException("add values for {" + placeholder + "}");
     };
   }

@@ -93,8 +93,12 @@ class ProposalPageTest {
         .contains("\"memory\": 768")
         .doesNotContain("cores");
     assertThat(root.get("/proposals").body())
-        .contains("1 open proposal", "More for it", "root@pam", " merge pivm/more-for-it-")
-        .contains("1 guest to change");
+        .contains("1 open proposal", "More for it", "root@pam");
+    assertThat(root.get(review(root, "More for it")).body())
+        .contains(
+            "by root@pam", "<del>-", "<ins>+", "memory 512 → 768 MiB", " merge pivm/more-for-it-")
+        .doesNotContain("Conflicts");
+    assertThat(root.get("/proposals").body()).contains("to change");
     site.await(() -> root.get("/guests?q=more+for").body().contains("<strong>Proposal</strong>"));
     assertThat(site.value(100, "memory")).isEqualTo("512");
   }
@@ -146,11 +150,12 @@ class ProposalPageTest {
     follow();
     site.lookAnew();
     Visitor root = site.root();
-    assertThat(root.get("/backups").body())
-        .containsOnlyOnce("name=\"f.backup_job\" value=\"nightly\"");
-    String form = root.form("/backups") + "&what=set&of=100&f.backup_job=nightly";
-    assertThat(root.post("/guests/100/edit", form).body())
-        .contains("name=\"f.backup_job\" value=\"nightly\"", "vmid 101 → 100,101", "Open proposal");
+    assertThat(root.get("/backups").body()).containsOnlyOnce("Add ct100 to nightly");
+    assertThat(root.get("/guests/selected?of=100&of=102").body())
+        .contains("Add to backup job", "only ct100");
+    String form = root.form("/backups") + "&what=job&of=100&job=nightly";
+    assertThat(root.post("/guests/selected", form).body())
+        .contains("vmid 101 → 100,101", "Open proposal");
     assertProposes(root.post("/propose", form));
     assertThat(proposed()).contains("\"backup_job\": \"nightly\"");
   }
@@ -272,7 +277,8 @@ class ProposalPageTest {
     viewer.login("viewer@pve", "viewer");
     assertThat(viewer.get("/guests/100").body()).doesNotContain("Update git", "/edit\"");
     String token = viewer.form("/guests/100");
-    for (String what : new String[] {"set&f.memory=768", "as-it-runs", "ignore", "add"}) {
+    for (String what :
+        new String[] {"set&f.memory=768", "as-it-runs", "ignore", "add", "job&job=nightly"}) {
       assertThat(viewer.post("/propose", token + "&of=100&what=" + what).body())
           .as(what)
           .contains("You don&#39;t have permission to propose");
@@ -284,6 +290,69 @@ class ProposalPageTest {
           .contains("can&#39;t be changed here");
     }
     assertThat(git("branch", "--list", "pivm/*")).isEmpty();
-    assertThat(viewer.get("/proposals").body()).contains("No open, own proposals");
+    assertThat(viewer.get("/proposals").body()).contains("You have no open proposals");
+  }
+
+  private static String review(Visitor reader, String title) throws Exception {
+    return reader
+        .get("/proposals")
+        .body()
+        .replaceFirst("(?s).*href=\"([^\"]*)\" aria-label=\"Review: " + title + "\".*", "$1");
+  }
+
+  private void push(String title, String entry) throws Exception {
+    git("checkout", "-q", "-b", "pivm/" + title, "main");
+    Files.writeString(repository.resolve(MANIFEST), "[" + entry + "]\n");
+    git("add", "-A");
+    git("commit", "-q", "-m", title);
+    git("checkout", "-q", "main");
+  }
+
+  @Test
+  void conflictsAreNamedToThoseWhoMaySeeBothProposals() throws Exception {
+    follow();
+    push("Rival", RUNNING.replace("640", "896"));
+    Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
+    assertProposes(
+        mara.post("/propose", mara.form("/guests") + "&what=set&of=100&f.memory=768&title=Mine"));
+    Visitor root = site.root();
+    assertThat(root.get("/proposals").body())
+        .contains("2 with a conflict", "by Anna", "by mara@pve");
+    String mine = review(root, "Mine");
+    String rival = review(root, "Rival");
+    assertThat(root.get(mine).body()).contains("Conflicts with <a href=\"" + rival);
+    assertThat(mara.get(mine).body()).contains("768 MiB").doesNotContain("Rival", "<ins>");
+    assertThat(mara.get(rival).body()).contains("isn’t open").doesNotContain("Rival");
+
+    git("merge", "-q", "pivm/Rival");
+    site.lookAnew();
+    assertThat(root.get(mine).body()).contains("Conflicts with changes that were merged", "<ins>");
+    assertThat(root.get(rival).body()).contains("isn’t open");
+  }
+
+  @Test
+  void aProposalShowsItsErrorsButNoSettingsOrPasswords() throws Exception {
+    follow();
+    Files.writeString(repository.resolve("variables.json"), "{\"endpoint\": \"hunter2\"}");
+    push("Broken", RUNNING.replace("640", "\"<much>\", \"password\": \"hunter2\""));
+    Visitor root = site.root();
+    assertThat(root.get(review(root, "Broken")).body())
+        .contains("Its manifests have errors", "memory is &#39;&lt;much", "1 other file")
+        .doesNotContain("hunter2", "<much>");
+  }
+
+  @Test
+  void aNewGuestsFormNamesEveryWrongValue() throws Exception {
+    Visitor root = site.root();
+    String form =
+        root.form("/new")
+            + "&what=add&template=local:vztmpl/a.tar.zst&storage=local-lvm&bridge=vmbr0";
+    String page =
+        root.post("/new", form + "&of=101&hostname=a_b!&memory=lots&cores=-1&disk=big&vlan=5000")
+            .body();
+    assertThat(page.substring(page.indexOf("role=\"alert\"")))
+        .contains("101 is taken", "a_b!", "lots", "cores", "big", "5000");
+    assertThat(root.post("/new", form + "&of=420&hostname=ok&memory=512&disk=8").body())
+        .contains("pivm guest add 420");
   }
 }

@@ -44,12 +44,63 @@ class RecoveryPageTest {
   void aChangeIsTriedAndTheGuestsPageSaysThatItCameBack() throws Exception {
     try (var site = new Site(folder, GUEST, Simulation.Options.standard().withSpeed(200), true)) {
       Visitor root = site.root();
+      assertThat(root.get("/plan").body())
+          .contains("Without a backup, ct100")
+          .doesNotContain("do=try");
       backUp(site, root);
       assertThat(root.get("/plan").body()).contains("Try on copies");
       root.post("/apply", root.answers("/plan?do=try&of=") + "&answer=rest");
       site.awaitIdle();
       assertThat(root.get("/run").body()).contains("ct100 works with the change");
       assertThat(root.get("/guests/100").body()).contains("Its copy came back in");
+      assertThat(root.get("/backups/100").body()).contains("do=rehearse&amp;of=100");
+    }
+  }
+
+  @Test
+  void aButtonThatCannotWorkIsReplacedByTheReason() throws Exception {
+    try (var site = new Site(folder, GUEST)) {
+      Visitor root = site.root();
+      backUp(site, root);
+      assertThat(root.get("/guests/100").body()).contains("PIVM, made on request");
+      for (String page : List.of("/guests/100", "/plan", "/backups", "/guests/selected?of=100")) {
+        assertThat(root.get(page).body())
+            .as(page)
+            .contains("only work if PIVM runs as root on a node")
+            .doesNotContain("do=try", "do=rehearse", "value=\"rehearse\"");
+      }
+      assertThat(site.user("mara", "/vms/100", "PVEVMAdmin").get("/guests/100").body())
+          .contains("you need Datastore.AllocateSpace")
+          .doesNotContain("Back up now", "Restore as a copy");
+    }
+  }
+
+  @Test
+  void aDestroyedGuestIsRestoredAndNotDestroyedAgain() throws Exception {
+    try (var site = new Site(folder, GUEST.replace("\"memory\": 640", "\"state\": \"absent\""))) {
+      Visitor root = site.root();
+      root.post("/apply", root.answers());
+      site.awaitIdle();
+      assertThat(site.value(100, "memory")).isEqualTo("gone");
+      site.await(
+          () -> root.get("/guests/100").body().contains("no longer exists, but has 1 backup"));
+      assertThat(root.get("/backups").body())
+          .contains("Destroyed guests", "ct100 as it was before");
+      Visitor mara = site.user("mara", "/vms/101", "PVEVMAdmin");
+      assertThat(mara.get("/guests/100").statusCode()).isEqualTo(403);
+      assertThat(mara.get("/backups").body()).doesNotContain("Destroyed guests");
+
+      String restore =
+          root.get("/guests/100")
+              .body()
+              .replaceFirst("(?s).*href=\"(/plan\\?do=restore[^\"]*)\".*", "$1");
+      root.post("/apply", root.answers(restore.replace("&amp;", "&")));
+      site.awaitIdle();
+      assertThat(site.value(100, "hostname")).isEqualTo("ct100");
+      assertThat(folder.resolve("compute/guest/proxmox_dsc_state.json"))
+          .content()
+          .contains("\"stopped\"")
+          .doesNotContain("absent");
     }
   }
 }

@@ -401,6 +401,19 @@ final class Site implements AutoCloseable {
     return person;
   }
 
+  /** Logs in a new user who has one role on one path. */
+  Visitor user(String name, String path, String role) throws Exception {
+    simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser(name + "@pve").password(name);
+          cluster.access().grant(new Access.Entry(path, "user", name + "@pve", role, true));
+        });
+    Visitor person = new Visitor(this);
+    assertThat(person.login(name + "@pve", name).statusCode()).isEqualTo(303);
+    return person;
+  }
+
   /** What has the agent look at its repository. */
   void onPush(Runnable look) {
     desk.onPush(look);

@@ -29,7 +29,11 @@ public record BackupText(DateText dates) {
         all > 0 && current == all
             ? (all == 1 ? "The only guest has" : "All " + all + " guests have")
                 + " a current backup."
-            : current + " of " + CountedNouns.of(all, "guest") + " have a current backup.";
+            : current
+                + " of "
+                + CountedNouns.of(all, "guest")
+                + (all == 1 || current == 1 ? " has" : " have")
+                + " a current backup.";
     return count
         + (jobs != null && jobs.stream().noneMatch(one -> one.job().enabled())
             ? " No backup job is enabled."

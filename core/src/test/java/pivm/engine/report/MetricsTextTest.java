@@ -31,7 +31,7 @@ class MetricsTextTest {
         NOW);
     metrics.lag(Duration.ofMinutes(2));
     metrics.calls(7);
-    metrics.backups(new BackupStatus(new TreeMap<>(), List.of(), List.of()));
+    metrics.backups(new BackupStatus(new TreeMap<>(), List.of(), List.of(), List.of()));
     return metrics.text();
   }
 

@@ -67,6 +67,22 @@ public record ActionFollowUp(
     }
   }
 
+  /**
+   * Follows a restore that leaves a guest stopped. If its entry stayed absent, the next plan would
+   * destroy it again.
+   */
+  public static ActionFollowUp ofRestore(ClusterManager manager, int vmid, ApplyOutcome outcome) {
+    DesiredGuest entry = manager.declared().guests().guest(vmid);
+    SortedMap<Integer, List<String>> fields = new TreeMap<>();
+    if (entry != null
+        && entry.power() == DesiredGuest.Power.ABSENT
+        && outcome.prepared().planned().inventory().guest(vmid) == null
+        && outcome.wellDone(new TreeSet<>(List.of(vmid))).contains(vmid)) {
+      fields.put(vmid, List.of("state=stopped"));
+    }
+    return new ActionFollowUp(fields, new TreeSet<>(), Hold.Cause.CHANGED, "restored");
+  }
+
   /** Follows an action whose process was killed. */
   public static ActionFollowUp ofInterrupted(ClusterManager manager, Request.Act act) {
     SortedSet<Integer> held =

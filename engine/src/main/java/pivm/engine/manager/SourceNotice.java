@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource.Pause;
+import pivm.engine.model.inventory.Cluster;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -16,7 +17,7 @@ import pivm.proxmox.json.Json;
  * system instead.
  */
 final class SourceNotice {
-  private static final String POOL = "pivm-source";
+  private static final String POOL = Cluster.SOURCE_POOL;
 
   private final Proxmox proxmox;
 

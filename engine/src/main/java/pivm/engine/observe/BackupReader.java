@@ -53,7 +53,9 @@ public final class BackupReader {
   public BackupStatus read(Inventory seen, Instant now, Listings listings) {
     List<UnreadPart> unread = Collections.synchronizedList(new ArrayList<>());
     List<JobContent> jobs = jobs(unread);
-    List<Backup> backups = own(backups(seen, null, unread, listings), seen);
+    List<Backup> all = backups(seen, null, unread, listings);
+    List<Backup> backups = new ArrayList<>(own(all, seen));
+    all.stream().filter(one -> seen.guest(one.vmid()) == null).forEach(backups::add);
     return BackupStatus.of(withDefaults(seen, jobs), jobs, backups, unread, now);
   }
 
@@ -94,6 +96,20 @@ public final class BackupReader {
     return backups(seen, vmid, unread, (_, listing) -> listing.get()).stream()
         .filter(one -> one.vmid() == vmid && !one.damaged())
         .sorted(Comparator.comparing(Backup::at).reversed())
+        .toList();
+  }
+
+  /** Reads the usable backups of one guest with their notes, newest first. */
+  public List<Storage.Volume> volumes(int vmid, Inventory seen) {
+    return ParallelReads.mapSlow(
+            places(seen),
+            place ->
+                Objects.requireNonNullElse(
+                    list(place, vmid, new ArrayList<>()), List.<Storage.Volume>of()))
+        .stream()
+        .flatMap(List::stream)
+        .filter(one -> one.usableBackup() && Objects.equals(one.owner(), vmid))
+        .sorted(Comparator.comparingLong(Storage.Volume::created).reversed())
         .toList();
   }
 
@@ -156,10 +172,6 @@ public final class BackupReader {
    */
   private List<Backup> backups(
       Inventory seen, @Nullable Integer vmid, List<UnreadPart> unread, Listings listings) {
-    List<StoragePlace> places =
-        StoragePlace.of(seen).stream()
-            .filter(place -> BackupStatus.holdsBackups(place.storage()))
-            .toList();
     seen.nodes()
         .values()
         .forEach(node -> {
@@ -174,7 +186,7 @@ public final class BackupReader {
         });
     List<List<Backup>> found =
         ParallelReads.mapSlow(
-            places,
+            places(seen),
             place ->
                 Objects.requireNonNullElse(
                     listings.of(place.storage(), () -> of(place, vmid, unread)),
@@ -182,7 +194,19 @@ public final class BackupReader {
     return found.stream().flatMap(List::stream).toList();
   }
 
+  private static List<StoragePlace> places(Inventory seen) {
+    return StoragePlace.of(seen).stream()
+        .filter(place -> BackupStatus.holdsBackups(place.storage()))
+        .toList();
+  }
+
   private @Nullable List<Backup> of(
+      StoragePlace place, @Nullable Integer vmid, List<UnreadPart> unread) {
+    List<Storage.Volume> volumes = list(place, vmid, unread);
+    return volumes == null ? null : volumes.stream().map(BackupReader::backup).toList();
+  }
+
+  private @Nullable List<Storage.Volume> list(
       StoragePlace place, @Nullable Integer vmid, List<UnreadPart> unread) {
     String storage = place.storage().id();
     ApiCall call =
@@ -197,7 +221,6 @@ public final class BackupReader {
             answer.objects().stream()
                 .map(VolumeReading::of)
                 .filter(volume -> !volume.unfinished())
-                .map(BackupReader::backup)
                 .toList());
   }
 

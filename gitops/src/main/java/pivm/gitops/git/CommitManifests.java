@@ -19,7 +19,7 @@ import pivm.engine.workspace.ManifestSize;
  * repository must not be able to choose the cluster or the limits on changes.
  */
 public final class CommitManifests {
-  private static final String SETTINGS = "variables.json";
+  static final String SETTINGS = "variables.json";
 
   /** A subfolder that exists in every manifest folder. */
   private static final String GUESTS = ResourceKinds.GUESTS.location().folder();
@@ -82,6 +82,10 @@ public final class CommitManifests {
           GitException.Kind.UNUSABLE,
           "this machine can't write a file named " + foreign.getInput() + "; set LANG=C.UTF-8");
     } catch (IOException unwritable) {
+      if (Files.isDirectory(folder)) {
+        // Another thread or process has just written the same commit.
+        return folder;
+      }
       mirror.mend();
       throw new GitException(
           GitException.Kind.FAILED, "its manifests can't be written: " + unwritable.getMessage());

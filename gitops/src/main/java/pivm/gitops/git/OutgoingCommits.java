@@ -82,17 +82,29 @@ public record OutgoingCommits(
    */
   public static @Nullable Commit merged(RepositoryMirror mirror, Commit branch, Commit other)
       throws GitException, InterruptedException {
+    String tree = mergedTree(mirror, branch, other);
     GitCommand git = mirror.git().with(author(other.at()));
+    return tree == null
+        ? null
+        : mirror.known(run(git, other.subject(), List.of("commit-tree", "-p", branch.id(), tree)));
+  }
+
+  /** True if git can't merge two commits by itself. */
+  public static boolean conflict(RepositoryMirror mirror, Commit one, Commit other)
+      throws GitException, InterruptedException {
+    return mergedTree(mirror, one, other) == null;
+  }
+
+  private static @Nullable String mergedTree(RepositoryMirror mirror, Commit branch, Commit other)
+      throws GitException, InterruptedException {
     GitCommand.Result merged =
-        git.run(TIMEOUT, NOTHING, List.of("merge-tree", "--write-tree", branch.id(), other.id()));
+        mirror
+            .git()
+            .run(TIMEOUT, NOTHING, List.of("merge-tree", "--write-tree", branch.id(), other.id()));
     if (merged.text().isEmpty()) {
       throw new GitException(GitException.Kind.FAILED, GitErrors.last(merged.errors()));
     }
-    if (!merged.done()) {
-      return null;
-    }
-    String tree = merged.text().lines().findFirst().orElse("");
-    return mirror.known(run(git, other.subject(), List.of("commit-tree", "-p", branch.id(), tree)));
+    return merged.done() ? merged.text().lines().findFirst().orElse("") : null;
   }
 
   private static Map<String, String> author(Instant at) {

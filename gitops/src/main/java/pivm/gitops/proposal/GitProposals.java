@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -204,6 +205,16 @@ public final class GitProposals implements Proposals {
   @Override
   public List<OpenProposal> open() throws InterruptedException {
     return use(OpenProposals::of);
+  }
+
+  @Override
+  public Map<String, MergeCheck> check(List<OpenProposal> open) throws InterruptedException {
+    return use(preview -> new ProposalReviews(preview).check(open));
+  }
+
+  @Override
+  public Review review(Revision revision) throws InterruptedException {
+    return use(preview -> new ProposalReviews(preview).review(revision));
   }
 
   @Override

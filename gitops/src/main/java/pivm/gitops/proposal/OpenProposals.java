@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.settings.GitKeys;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
@@ -51,7 +52,9 @@ final class OpenProposals {
                 "",
                 null,
                 merging,
-                one.name()));
+                TextDigest.of(one.name(), 6),
+                new Proposals.Revision(
+                    newest.id(), one.commit().id(), "refs/heads/" + one.name(), true)));
       }
       return open;
     }
@@ -70,7 +73,8 @@ final class OpenProposals {
               plan(forge.comments(request.number()), login),
               request.page(),
               request.page(),
-              ""));
+              Long.toString(request.number()),
+              new Proposals.Revision(newest.id(), request.head(), request.ref(), request.own())));
     }
     return open;
   }

@@ -2,6 +2,7 @@ package pivm.gitops.proposal;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -9,6 +10,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
 import pivm.gitops.git.Commit;
+import pivm.gitops.git.ManifestPatch;
 import pivm.gitops.reason.GuestReasons;
 
 /**
@@ -52,7 +54,7 @@ public interface Proposals {
    * @param plan the effect of a merge in one sentence; empty if it wasn't planned yet
    * @param page the web page of the pull request; null if unknown
    * @param merging the same as {@link SentProposal#merging}
-   * @param branch the branch that {@code merging} names; empty for a pull request
+   * @param id stays the same while the proposal is open, and is safe in a URL
    */
   record OpenProposal(
       String title,
@@ -61,7 +63,37 @@ public interface Proposals {
       String plan,
       @Nullable String page,
       String merging,
-      String branch) {}
+      String id,
+      Revision revision) {}
+
+  /**
+   * The commits of an open proposal.
+   *
+   * @param base the newest commit of the watched branch
+   * @param head the proposal's newest commit
+   * @param ref the ref of that commit on the server
+   * @param trusted true if its author has write access; other commits are neither fetched nor
+   *     planned
+   */
+  record Revision(String base, String head, String ref, boolean trusted) {}
+
+  /**
+   * Whether git can merge a proposal.
+   *
+   * @param head the proposal's newest commit
+   * @param merges false if it conflicts with the watched branch
+   * @param rivals the ids of the proposals that would conflict once it is merged
+   */
+  record MergeCheck(Commit head, boolean merges, List<String> rivals) {}
+
+  /**
+   * What a proposal changes.
+   *
+   * @param planned the plan after a merge; null if there is a failure, or nothing would change
+   * @param failure why it can't be planned; null if it can
+   */
+  record Review(
+      ManifestPatch patch, @Nullable PlanningResult planned, @Nullable PivmException failure) {}
 
   /**
    * Resolves guests by VMIDs, ranges, names, {@code tag:NAME} or {@code pool:NAME}.
@@ -96,6 +128,14 @@ public interface Proposals {
 
   /** Returns the proposals that are waiting to be merged, the newest first. */
   List<OpenProposal> open() throws InterruptedException;
+
+  /**
+   * Looks for conflicts. The result is keyed by id, and lacks the proposals that can't be checked.
+   */
+  Map<String, MergeCheck> check(List<OpenProposal> open) throws InterruptedException;
+
+  /** Reads a proposal's changes, and plans its merge against the cluster as it is now. */
+  Review review(Revision revision) throws InterruptedException;
 
   /**
    * Sends a draft as a branch or pull request.

@@ -1,6 +1,7 @@
 package pivm.server.manager;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -16,12 +17,15 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.report.StorageContent;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.ActionForm;
 import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.ActionForm.Field;
 import pivm.server.service.ActionForm.Kind;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.PageRequest;
 
 /** Derives forms from the declared actions, for a user who may request them. */
@@ -58,9 +62,10 @@ record ActionForms(AccessRights rights) {
    *
    * @param guest with its configuration and snapshots
    */
-  List<ActionForm> of(ObservedGuest guest, Inventory seen) {
+  List<ActionForm> of(ObservedGuest guest, ClusterCache.View view) {
+    Inventory seen = view.planned().inventory();
     List<ActionForm> forms = new ArrayList<>();
-    for (Action action : PageRequests.offered(rights, guest.vmid())) {
+    for (Action action : new GuestOffers(view, rights).on(guest.vmid())) {
       if (isDerived(action)) {
         forms.add(
             new ActionForm(
@@ -72,9 +77,50 @@ record ActionForms(AccessRights rights) {
     on(Action.Target.VOLUMES)
         .forEach(
             action -> forms.add(new ActionForm(action, "", List.of(unusedDisks(action, guest)))));
-    forms.removeIf(form ->
-        form.fields().stream().anyMatch(one -> one.kind() != Kind.TEXT && one.choices().isEmpty()));
+    forms.removeIf(ActionForm::lacksChoice);
     return forms;
+  }
+
+  /**
+   * Returns one form for several guests. A new snapshot's name is made up later.
+   *
+   * @param guests with their snapshots
+   */
+  ActionForm of(Action action, List<ObservedGuest> guests, ClusterCache.View view) {
+    var request =
+        new PageRequest(
+            action, GuestSelection.of(guests.stream().map(ObservedGuest::vmid).toList()));
+    boolean holds =
+        action.is(Action.Trait.SWITCHES_POWER)
+            && !PageRequests.against(request, view.planned().desired()).isEmpty();
+    return new ActionForm(
+        action,
+        request.object(),
+        holds
+            ? List.of(
+                new Field(
+                    action == Action.START ? "Keep on, despite git" : "Keep off, despite git",
+                    Kind.ONE_OF,
+                    ActionForm.HOLD_TIMES))
+            : required(action)
+                .filter(one -> one != Parameter.NEW_SNAPSHOT)
+                .map(one -> field(one, shared(one, guests, view.planned().inventory())))
+                .toList());
+  }
+
+  /** A value must suit every guest, except that some may be on the chosen node already. */
+  private @Nullable List<Choice> shared(
+      Parameter parameter, List<ObservedGuest> guests, Inventory seen) {
+    List<List<Choice>> each =
+        guests.stream()
+            .flatMap(guest -> Stream.ofNullable(choices(parameter, guest, seen)))
+            .toList();
+    Stream<Choice> all = each.stream().flatMap(List::stream).distinct();
+    return each.isEmpty()
+        ? null
+        : parameter == Parameter.NODE
+            ? all.sorted(Comparator.comparing(Choice::value)).toList()
+            : all.filter(one -> each.stream().allMatch(own -> own.contains(one))).toList();
   }
 
   private Field unusedDisks(Action action, ObservedGuest guest) {

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
@@ -17,7 +19,9 @@ import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.BackupText;
@@ -25,19 +29,18 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.RehearsalText;
 import pivm.proxmox.GuestType;
 import pivm.server.manager.cache.ClusterCache;
-import pivm.server.manager.plan.PageRequests;
+import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.BackupsView;
-import pivm.server.service.PageRequest;
 import pivm.server.service.RehearsalView;
 import pivm.server.service.RehearsalView.Inclusion;
 
 /** Provides the data for the backups page: gaps in backup coverage, rehearsals and backup jobs. */
-record BackupsApi(ClusterCache cache) {
+public record BackupsApi(ClusterCache cache) {
   private static final String KEY = "backup coverage";
 
   /** Listing the backups of a large storage takes seconds. */
-  private static final Duration FRESH = Duration.ofMinutes(1);
+  static final Duration FRESH = Duration.ofMinutes(1);
 
   /** Returns the last reading without waiting, or null if there is none yet. */
   static @Nullable BackupStatus known(ClusterCache cache, ClusterCache.View view) {
@@ -47,33 +50,68 @@ record BackupsApi(ClusterCache cache) {
         manager -> BackupCoverage.recent(manager, view.planned().inventory()));
   }
 
+  /**
+   * Returns the names of the guests that are known to have no backup, by VMID. It doesn't wait for
+   * a slow storage.
+   */
+  public static SortedMap<Integer, String> withoutBackup(
+      ClusterCache cache, ClusterCache.View view, AccessRights rights) {
+    BackupStatus status =
+        cache.isAway()
+            ? null
+            : cache.shortly(
+                KEY, FRESH, manager -> BackupCoverage.recent(manager, view.planned().inventory()));
+    var names = new TreeMap<Integer, String>();
+    if (status != null) {
+      status.seenBy(rights).guests().values().stream()
+          .filter(one -> one.last() == null && one.state() != GuestBackup.State.UNKNOWN)
+          .forEach(one -> names.put(one.guest().vmid(), BackupText.name(one)));
+    }
+    return names;
+  }
+
+  static boolean mayAddToJob(ClusterCache.View view, int vmid, AccessRights rights) {
+    return view.planned().desired().guest(vmid) != null
+        && ProposalApi.may(rights, vmid)
+        && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
+  }
+
+  /** A job for a pool can't take single guests. */
+  static boolean isJoinable(BackupJob job) {
+    return job.enabled() && job.selection().pool() == null;
+  }
+
   BackupsView backups(AccessRights rights) {
     ClusterCache.View view = cache.view();
-    DateText dates = view.dates();
+
     BackupStatus status = status(view, rights);
     List<BackupsView.Gap> gaps =
         Stream.of(BackupGap.values())
             .map(gap ->
                 new BackupsView.Gap(
                     gap,
-                    status.having(gap).stream().map(one -> row(gap, one, view, rights)).toList()))
+                    status.having(gap).stream().map(one -> row(gap, one, view, rights)).toList(),
+                    remedy(gap),
+                    obstacle(gap, view, rights)))
             .filter(gap -> !gap.rows().isEmpty())
             .toList();
     List<JobContent> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
+    List<String> findings = findings(status, gaps, view.dates());
     return new BackupsView(
-        headline(status, gaps, dates),
-        lead(status, dates),
+        findings.getFirst(),
+        String.join(" ", findings.subList(1, findings.size())),
         gaps,
+        new DestroyedGuests(cache, rights).all(status),
         bars(status),
         status.guests().size(),
         (int) status.guests().values().stream().filter(one -> one.proven() != null).count(),
-        status.in(GuestBackup.State.UNKNOWN).size(),
         jobs.stream().map(job -> new BackupsView.Job(job.job().id(), BackupText.job(job))).toList(),
         jobs.stream()
-            .filter(job -> job.job().enabled())
+            .filter(job -> isJoinable(job.job()))
             .max(Comparator.comparingInt(job -> job.guests().size()))
             .map(job -> job.job().id())
-            .orElse(""));
+            .orElse(""),
+        ClusterCollections.BACKUP_JOBS.toChange().holds(rights));
   }
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
@@ -114,7 +152,7 @@ record BackupsApi(ClusterCache cache) {
             ? List.of()
             : copy.lacking().stream().map(key -> lacking(key, guest.guest(), edits)).toList(),
         left != null && left.rehearsalCopy() && left.name().equals(guest.guest().name()),
-        PageRequests.may(new PageRequest(Action.REHEARSE, vmid), rights));
+        new GuestOffers(view, rights).offers(Action.REHEARSE, vmid));
   }
 
   private static RehearsalView.LackingDisk lacking(String key, ObservedGuest guest, boolean edits) {
@@ -137,30 +175,51 @@ record BackupsApi(ClusterCache cache) {
         edits && state == Inclusion.EXCLUDED);
   }
 
-  private static String headline(BackupStatus status, List<BackupsView.Gap> gaps, DateText dates) {
-    String first =
-        status.rehearsals().isEmpty()
-            ? new BackupText(dates).summary(status)
-            : RehearsalText.summary(status.rehearsals());
-    return first
-        + gaps.stream()
-            .filter(gap -> gap.kind() == BackupGap.NO_JOB || gap.kind() == BackupGap.OVERDUE)
-            .findFirst()
-            .map(gap -> " " + BackupText.gap(gap.kind(), gap.rows().size()) + ".")
-            .orElse("");
-  }
-
-  private static String lead(BackupStatus status, DateText dates) {
-    return status.rehearsals().stream()
+  /** Returns at least one sentence, the worst first. */
+  private static List<String> findings(
+      BackupStatus status, List<BackupsView.Gap> gaps, DateText dates) {
+    if (status.guests().isEmpty()) {
+      return List.of("There are no guests to back up.");
+    }
+    List<String> sentences = new ArrayList<>();
+    gaps.stream()
+        .filter(gap -> gap.kind() != BackupGap.UNPROVEN)
+        .limit(2)
+        .map(gap -> BackupText.gap(gap.kind(), gap.rows().size()))
+        .forEach(
+            text -> sentences.add(Character.toUpperCase(text.charAt(0)) + text.substring(1) + "."));
+    int unknown = status.in(GuestBackup.State.UNKNOWN).size();
+    if (unknown > 0) {
+      sentences.add(
+          "The backups or jobs of " + CountedNouns.of(unknown, "guest") + " can’t be read.");
+    }
+    if (sentences.isEmpty() || !status.in(GuestBackup.State.CURRENT).isEmpty()) {
+      sentences.add(new BackupText(dates).summary(status));
+    }
+    status.rehearsals().stream()
         .map(RehearsalResult::at)
         .min(Comparator.naturalOrder())
-        .map(oldest ->
-            "These are the results of each guest’s last rehearsal. Rehearsals run on a copy with no network access. The oldest rehearsal is from "
-                + dates.day(oldest)
-                + ". "
-                + new BackupText(dates).summary(status))
-        .orElse(
-            "A rehearsal tests a backup: it restores the backup to a copy with no network access, checks the copy and then removes it.");
+        .ifPresent(oldest ->
+            sentences.add(
+                "Rehearsals since "
+                    + dates.day(oldest)
+                    + ": "
+                    + RehearsalText.summary(status.rehearsals())));
+    return sentences;
+  }
+
+  /** Returns the action that closes a gap; null if that takes an edit. */
+  private static @Nullable Action remedy(BackupGap gap) {
+    return switch (gap) {
+      case NO_JOB, NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY -> null;
+      case OVERDUE, DAMAGED, NO_BACKUP_YET -> Action.BACK_UP;
+      case FAILED_REHEARSAL, UNPROVEN -> Action.REHEARSE;
+    };
+  }
+
+  private static String obstacle(BackupGap gap, ClusterCache.View view, AccessRights rights) {
+    Action remedy = remedy(gap);
+    return remedy == null ? "" : new GuestOffers(view, rights).obstacle(remedy);
   }
 
   private static List<BackupsView.Bar> bars(BackupStatus status) {
@@ -189,22 +248,23 @@ record BackupsApi(ClusterCache cache) {
           case NO_BACKUP_YET, DAMAGED, NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY ->
               one.flaws().containsKey(gap) ? ": " + one.flaws().get(gap) : "";
         };
+    Action remedy = remedy(gap);
     boolean may =
-        switch (gap) {
-          case NO_JOB ->
-              !view.commit().isEmpty()
-                  && view.planned().desired().guest(guest.vmid()) != null
-                  && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
-          case NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY -> false;
-          case OVERDUE, DAMAGED, NO_BACKUP_YET ->
-              PageRequests.may(new PageRequest(Action.BACK_UP, guest.vmid()), rights);
-          case FAILED_REHEARSAL, UNPROVEN ->
-              PageRequests.may(new PageRequest(Action.REHEARSE, guest.vmid()), rights);
-        };
+        remedy == null
+            ? gap == BackupGap.NO_JOB && mayAddToJob(view, guest.vmid(), rights)
+            : new GuestOffers(view, rights).offers(remedy, guest.vmid());
     return new BackupsView.Row(
         guest.vmid(),
         BackupText.name(one),
-        guest.type().manifestName() + " " + guest.vmid() + " on " + guest.node() + facts,
+        guest.type().manifestName()
+            + " "
+            + guest.vmid()
+            + " on "
+            + guest.node()
+            + facts
+            + (gap == BackupGap.NO_JOB && view.planned().desired().guest(guest.vmid()) == null
+                ? ", not in git"
+                : ""),
         may);
   }
 }

@@ -118,7 +118,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.runs = new RunApi(visitors, cache, index, tracker, starter);
     this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
     this.images = new ImageApi(cache, time);
-    this.finder = new ClusterSearch(cache, images, proposals);
+    this.finder = new ClusterSearch(cache, index.side(), images, proposals);
     this.networks = new NetworkApi(managers, cache, time);
     this.updates = new UpdateApi(cache, time);
     this.history = new HistoryApi(cache, time);

@@ -16,11 +16,15 @@ import java.util.regex.Pattern;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.AddressReader;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
+import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.Overview.GuestGroup;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.RunLine;
@@ -57,10 +61,13 @@ final class ClusterSearch {
           GuestState.FOREIGN);
 
   private final ClusterCache cache;
+  private final BackgroundReadings side;
   private final ImageApi images;
   private final ProposalApi proposals;
 
-  ClusterSearch(ClusterCache cache, ImageApi images, ProposalApi proposals) {
+  ClusterSearch(
+      ClusterCache cache, BackgroundReadings side, ImageApi images, ProposalApi proposals) {
+    this.side = side;
     this.cache = cache;
     this.images = images;
     this.proposals = proposals;
@@ -71,7 +78,7 @@ final class ClusterSearch {
     List<String> words = words(search);
     List<GuestLine> fitting = overview.listed(rights);
     for (String word : words) {
-      fitting = fitting.stream().filter(test(overview, word)).toList();
+      fitting = fitting.stream().filter(test(overview, rights, word)).toList();
     }
     List<GuestLine> found =
         fitting.stream()
@@ -89,6 +96,11 @@ final class ClusterSearch {
         pages,
         shown,
         declared(overview, shown),
+        loads(overview.view(), shown),
+        GuestSelection.of(
+            found.size() > GuestSelection.MOST
+                ? List.of()
+                : found.stream().filter(one -> !one.planned()).map(GuestLine::vmid).toList()),
         words.isEmpty() ? List.of() : nodes(overview, rights, words),
         page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(overview, rights, found),
         words.isEmpty() || search.state() != null ? List.of() : runs(runIndex, rights, words),
@@ -109,6 +121,33 @@ final class ClusterSearch {
     return overview.found(rights, hits).stream()
         .map(node -> node.with(stopped(node, found)))
         .toList();
+  }
+
+  /** One call returns the CPU usage of all guests. It is repeated with each observation. */
+  private List<SearchResult.Load> loads(ClusterCache.View view, List<GuestLine> shown) {
+    Map<Integer, Double> cpus =
+        side.last(
+            view,
+            "cpus",
+            view.dates().now(),
+            manager -> new LoadReader(manager.connection().proxmox()).cpus());
+    List<SearchResult.Load> loads = new ArrayList<>();
+    for (GuestLine line : shown) {
+      ObservedGuest guest = view.planned().inventory().guest(line.vmid());
+      Double cpu = cpus == null ? null : cpus.get(line.vmid());
+      if (cpu != null
+          && guest != null
+          && guest.running()
+          && guest.maxMemory() > 0
+          && line.unseen() == null) {
+        loads.add(
+            new SearchResult.Load(
+                line.vmid(),
+                Math.round(100 * cpu),
+                SpelledNumbers.percent(guest.usedMemory(), guest.maxMemory())));
+      }
+    }
+    return loads;
   }
 
   /** Stopped guests are included in the count, although they use no memory. */
@@ -145,12 +184,28 @@ final class ClusterSearch {
         .toList();
   }
 
-  private Predicate<GuestLine> test(GuestOverview overview, String word) {
+  private Predicate<GuestLine> test(GuestOverview overview, AccessRights rights, String word) {
     if (word.startsWith("node:")) {
       return guest -> guest.node().equalsIgnoreCase(word.substring(5));
     }
     if (word.startsWith("tag:")) {
       return guest -> guest.tags().contains(word.substring(4));
+    }
+    if (word.startsWith("pool:")) {
+      return line -> {
+        ObservedGuest guest = overview.view().planned().inventory().guest(line.vmid());
+        return guest != null
+            && word.substring(5).equalsIgnoreCase(guest.pool())
+            && rights.has("/pool/" + guest.pool(), "Pool.Audit");
+      };
+    }
+    if (word.startsWith("vmid:")) {
+      Set<Integer> listed = GuestSelection.parse(word.substring(5)).vmids();
+      return guest -> listed.contains(guest.vmid());
+    }
+    if (word.startsWith("job:")) {
+      Set<Integer> members = new DatacenterApi(cache).inJob(word.substring(4), rights);
+      return guest -> members.contains(guest.vmid());
     }
     if (ADDRESS.matcher(word).matches()) {
       SortedMap<Integer, List<String>> known = addresses(overview);

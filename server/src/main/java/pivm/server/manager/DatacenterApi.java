@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -21,7 +23,9 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
@@ -58,10 +62,11 @@ record DatacenterApi(ClusterCache cache) {
       DesiredObjects declared, SortedMap<String, Json.Obj> objects, String problem) {}
 
   DatacenterView all(AccessRights rights, boolean followed) {
-    PlanningResult planned = cache.view().planned();
+    ClusterCache.View view = cache.view();
+    PlanningResult planned = view.planned();
     List<ObjectList> lists = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
-      Listing listing = cache.get("objects " + row.word(), FRESH, manager -> read(row, manager));
+      Listing listing = listing(row);
       SortedSet<String> ids = visible(row, listing, planned, rights);
       boolean seesAll = new Visibility(rights).sees(row.asSubject().address());
       if (seesAll || !ids.isEmpty()) {
@@ -80,7 +85,7 @@ record DatacenterApi(ClusterCache cache) {
                     .map(DatacenterApi::field)
                     .toList(),
                 ids.stream()
-                    .flatMap(id -> Stream.ofNullable(line(row, id, listing, planned, rights)))
+                    .flatMap(id -> Stream.ofNullable(line(row, id, listing, view, rights)))
                     .toList()));
       }
     }
@@ -94,16 +99,49 @@ record DatacenterApi(ClusterCache cache) {
    */
   @Nullable List<ObjectState> managed(
       ClusterCollection row, ClusterManager manager, AccessRights rights) {
-    PlanningResult planned = cache.view().planned();
+    ClusterCache.View view = cache.view();
+    PlanningResult planned = view.planned();
     Listing listing = read(row, manager);
     if (!listing.problem().isEmpty()) {
       return null;
     }
     return visible(row, listing, planned, rights).stream()
-        .flatMap(id -> Stream.ofNullable(line(row, id, listing, planned, rights)))
+        .flatMap(id -> Stream.ofNullable(line(row, id, listing, view, rights)))
         .map(ObjectLine::state)
         .filter(state -> state != ObjectState.UNDECLARED)
         .toList();
+  }
+
+  private Listing listing(ClusterCollection row) {
+    return cache.get("objects " + row.word(), FRESH, manager -> read(row, manager));
+  }
+
+  /** Returns the fields of the backup jobs that the user may see, by id. */
+  private SortedMap<String, Map<String, String>> jobs(AccessRights rights) {
+    ClusterCollection row = ClusterCollections.BACKUP_JOBS;
+    SortedMap<String, Map<String, String>> jobs = new TreeMap<>();
+    if (new Visibility(rights).sees(row.asSubject().address())) {
+      listing(row).objects().forEach((id, job) -> jobs.put(id, row.values(job)));
+    }
+    return jobs;
+  }
+
+  /** Returns the enabled backup jobs that a guest can join by its VMID. */
+  List<String> joinableJobs(AccessRights rights) {
+    return jobs(rights).entrySet().stream()
+        .filter(job -> BackupsApi.isJoinable(BackupJob.of(job.getKey(), job.getValue())))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the guests that a backup job backs up; none if the user may not see the job. */
+  Set<Integer> inJob(String id, AccessRights rights) {
+    var contents = new ObjectContents(cache.view(), rights);
+    return jobs(rights).entrySet().stream()
+        .filter(job -> job.getKey().equalsIgnoreCase(id))
+        .flatMap(job -> contents.inJob(job.getValue()).stream())
+        .map(ObservedGuest::vmid)
+        .collect(Collectors.toSet());
   }
 
   private static SortedSet<String> visible(
@@ -147,8 +185,9 @@ record DatacenterApi(ClusterCache cache) {
       ClusterCollection row,
       String id,
       Listing listing,
-      PlanningResult planned,
+      ClusterCache.View view,
       AccessRights rights) {
+    PlanningResult planned = view.planned();
     DesiredObject entry = listing.declared().objects().get(id);
     Json.Obj object = listing.objects().get(id);
     if (object == null && (entry == null || entry.absent())) {
@@ -174,12 +213,15 @@ record DatacenterApi(ClusterCache cache) {
                   one -> one.subject().equals(subject) || one.subject().equals(row.kind().word()));
       state = differs ? ObjectState.DIFFERS : unread ? ObjectState.UNCHECKED : ObjectState.IN_SYNC;
     }
+    var contents = new ObjectContents(view, rights);
     return new ObjectLine(
         id,
         state,
         shown(row, entry == null ? Map.of() : Setting.values(entry.settings())),
         shown(row, object == null ? Map.of() : row.values(object)),
-        row.toChange(id).holds(rights));
+        row.toChange(id).holds(rights),
+        row.equals(ClusterCollections.STORAGES) ? contents.space(id) : List.of(),
+        object == null ? null : contents.members(row, id, row.values(object)));
   }
 
   private static Map<String, String> shown(ClusterCollection row, Map<String, String> values) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -49,12 +50,15 @@ import pivm.proxmox.https.Endpoint;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.manager.plan.PendingRestarts;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.GuestService;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.HoldView;
@@ -64,6 +68,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.PlanView;
 import pivm.server.service.RequestResult;
 import pivm.server.service.RunLine;
+import pivm.server.service.SelectionView;
 import pivm.server.service.ServiceUnavailable;
 
 /** Serves a guest's page, and manages holds. */
@@ -119,6 +124,7 @@ final class GuestApi implements GuestService {
     List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report().changes());
     RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
+    var offers = new GuestOffers(view, rights);
     return new GuestView(
         line,
         details.guest().uptime(),
@@ -149,10 +155,9 @@ final class GuestApi implements GuestService {
             .toList(),
         rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null,
         history,
-        line.unseen() == null ? PageRequests.offered(rights, vmid) : List.of(),
-        line.unseen() == null
-            ? new ActionForms(rights).of(details.guest(), view.planned().inventory())
-            : List.of(),
+        line.unseen() == null ? offers.on(vmid) : List.of(),
+        offers.permits(Action.REHEARSE, vmid) ? offers.obstacle(Action.REHEARSE) : "",
+        line.unseen() == null ? new ActionForms(rights).of(details.guest(), view) : List.of(),
         new ActionForms(rights)
             .ofBackups(
                 details.saved().stream()
@@ -317,14 +322,13 @@ final class GuestApi implements GuestService {
   private static List<RestorePoint> saved(ObservedGuest guest, Inventory seen) {
     List<RestorePoint> saved = new ArrayList<>();
     for (Snapshot one : Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of())) {
-      saved.add(new RestorePoint(true, one.name(), one.taken()));
+      saved.add(new RestorePoint(true, one.name(), one.taken(), one.description().strip(), 0));
     }
     seen.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())
         .flatMap(held -> held.values().stream())
         .filter(one -> one.content().equals("backup") && Objects.equals(one.owner(), guest.vmid()))
-        .forEach(one ->
-            saved.add(new RestorePoint(false, one.id(), Instant.ofEpochSecond(one.created()))));
+        .forEach(one -> saved.add(RestorePoint.of(one)));
     saved.sort(
         Comparator.comparing(RestorePoint::at, Comparator.nullsLast(Comparator.reverseOrder())));
     return saved;
@@ -342,6 +346,17 @@ final class GuestApi implements GuestService {
         + URLEncoder.encode(guest.name(), StandardCharsets.UTF_8)
         + "&node="
         + URLEncoder.encode(guest.node(), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public DestroyedGuest destroyed(LoggedInUser visitor, int vmid) {
+    return new DestroyedGuests(cache, visitors.rights(visitor)).of(vmid);
+  }
+
+  @Override
+  public SelectionView selection(LoggedInUser visitor, GuestSelection selected) {
+    AccessRights rights = visitors.rights(visitor);
+    return new SelectionApi(cache, index.guests(), rights).of(selected, proposals.followed());
   }
 
   @Override

@@ -1,13 +1,10 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -21,9 +18,8 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
-import pivm.engine.report.plan.PlanComment;
-import pivm.engine.report.plan.PlanGroup;
-import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.LineWrapper;
+import pivm.engine.report.NameList;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.ClusterCache;
@@ -35,12 +31,13 @@ import pivm.server.service.EditView;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.EntryEditRequest.Kind;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.ProposalService;
+import pivm.server.service.ProposalView;
 import pivm.server.service.ProposalsView;
-import pivm.server.service.ProposalsView.ProposalLine;
 import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
@@ -48,7 +45,8 @@ import pivm.server.service.SearchResult.Other;
 public final class ProposalApi implements ProposalService {
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int LONGEST_TITLE = 100;
-  private static final int MOST_PLANS = 200;
+  private static final int MOST_NAMES = 3;
+
   private static final String OPEN = "proposals";
 
   private final UserLookup visitors;
@@ -61,12 +59,6 @@ public final class ProposalApi implements ProposalService {
    * change.
    */
   private volatile List<Proposals.OpenProposal> lastOpen = List.of();
-
-  /**
-   * The effect of merging each branch. The result is cached here, because without a git forge it
-   * can't be stored with the proposal.
-   */
-  private final Map<String, String> plans = new ConcurrentHashMap<>();
 
   ProposalApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) {
     this.visitors = visitors;
@@ -129,38 +121,25 @@ public final class ProposalApi implements ProposalService {
   public DraftView draft(LoggedInUser visitor, EntryEditRequest request) {
     AccessRights rights = visitors.rights(visitor);
     GuestOverview overview = index.guests();
+    var previews = new DraftViews(overview.view(), rights);
+    List<String> wrong =
+        request.kind() == Kind.ADD
+            ? NewGuestCheck.problems(request, overview.view().planned(), rights)
+            : List.of();
+    if (!wrong.isEmpty() || (request.kind() == Kind.ADD && !followed())) {
+      return DraftView.refused(wrong);
+    }
     try {
       Proposals.Draft draft = drafted(overview, visitor, rights, request);
-      PlanningResult planned = draft.planned();
-      // The lines around a change in the manifest belong to other objects.
-      var lines = new Visibility(rights).seesEverything() ? draft.lines() : List.<String>of();
-      if (planned == null) {
-        return new DraftView("", lines, List.of(), List.of());
-      }
-      var filter = new PlanFilter(planned, rights);
-      PlanningResult visible = filter.of(planned);
-      return new DraftView(
-          "",
-          lines,
-          filter.masked(PlanGroup.of(report(visible), overview.view().dates())),
-          filter.consequences(visible));
+      return previews.of(draft.lines(), draft.planned(), null);
     } catch (PivmException failure) {
-      return new DraftView(
-          PlanFilter.error(failure, overview.view().planned(), rights),
-          List.of(),
-          List.of(),
-          List.of());
+      return previews.of(List.of(), null, failure);
     } catch (AccessRefused failure) {
       if (failure.unknown()) {
         throw failure;
       }
-      return new DraftView(failure.sentence(), List.of(), List.of(), List.of());
+      return DraftView.refused(List.of(failure.sentence()));
     }
-  }
-
-  private static PlanReport report(PlanningResult planned) {
-    return PlanReport.of(
-        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
   @Override
@@ -170,15 +149,6 @@ public final class ProposalApi implements ProposalService {
     try {
       Proposals.Draft draft = drafted(overview, visitor, rights, request);
       Proposals.SentProposal proposal = service().send(draft);
-      if (plans.size() >= MOST_PLANS) {
-        plans.clear();
-      }
-      PlanningResult planned = draft.planned();
-      plans.put(
-          proposal.branch(),
-          planned == null
-              ? "Merging this proposal won't change any guests."
-              : PlanComment.answer(report(planned), overview.view().dates()));
       return new RequestResult(true, proposal.page() == null ? proposal.branch() : proposal.page());
     } catch (PivmException failure) {
       return new RequestResult(false, PlanFilter.error(failure, overview.view().planned(), rights));
@@ -214,6 +184,13 @@ public final class ProposalApi implements ProposalService {
           case PLACE -> OtherNodes.toPlace(overview, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case OBJECT -> "";
+          case SET_SEVERAL ->
+              NameList.some(
+                      several(request).stream()
+                          .map(vmid -> guest(overview, rights, vmid).name())
+                          .toList(),
+                      MOST_NAMES)
+                  .replace(LineWrapper.TIE, ' ');
           case SET, AS_IT_RUNS, IGNORE -> name(overview, rights, request);
         };
     ManifestChange change = change(overview, rights, request);
@@ -246,6 +223,8 @@ public final class ProposalApi implements ProposalService {
     var one = new TreeSet<>(List.of(request.vmid()));
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
+      case SET_SEVERAL ->
+          new ManifestChange.SetFields(several(request), known(request.fields(), false));
       case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(overview, request));
       case ADD -> {
         if (!mayCreate(rights, request.vmid())) {
@@ -266,6 +245,14 @@ public final class ProposalApi implements ProposalService {
       case IGNORE -> new ManifestChange.Ignore(one, differing(overview, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(overview, rights));
     };
+  }
+
+  private static SortedSet<Integer> several(EntryEditRequest request) {
+    SortedSet<Integer> vmids = GuestSelection.parse(request.object()).vmids();
+    if (vmids.isEmpty()) {
+      throw new AccessRefused(false, "No guest is selected. Nothing was proposed.");
+    }
+    return vmids;
   }
 
   /** Returns the undeclared guests that the user may add to git. Incomplete guests are omitted. */
@@ -343,16 +330,11 @@ public final class ProposalApi implements ProposalService {
   /** Finds open proposals by words in their titles. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     return open(rights).stream()
-        .map(Proposals.OpenProposal::title)
-        .filter(fits)
-        .map(title -> new Other("Proposal", title, "/proposals"))
+        .filter(one -> fits.test(one.title()))
+        .map(one -> new Other("Proposal", one.title(), "/proposals/" + one.id()))
         .toList();
   }
 
-  /**
-   * A proposal's title may name any guest, so users who can't see everything are only shown their
-   * own proposals.
-   */
   @Override
   public ProposalsView all(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
@@ -361,27 +343,29 @@ public final class ProposalApi implements ProposalService {
       return new ProposalsView(false, true, "", List.of());
     }
     boolean all = new Visibility(rights).seesEverything();
-    String own = new Actor.Human(visitor.user()).label();
     try {
-      List<ProposalLine> open = new ArrayList<>();
-      for (Proposals.OpenProposal one : cache.keep(OPEN, FRESH, found::open)) {
-        if (all || one.by().equals(own)) {
-          open.add(
-              new ProposalLine(
-                  one.title(),
-                  Actor.parse(one.by()).displayName(),
-                  one.at(),
-                  !all
-                      ? ""
-                      : one.plan().isEmpty() ? plans.getOrDefault(one.branch(), "") : one.plan(),
-                  one.page() == null ? "" : one.page(),
-                  one.merging()));
-        }
-      }
-      return new ProposalsView(true, all, "", open);
+      return new ProposalsView(true, all, "", visible(visitor, rights).lines());
     } catch (AccessRefused away) {
       return new ProposalsView(
           true, all, all ? away.sentence() : "The proposals can't be read.", List.of());
     }
+  }
+
+  @Override
+  public ProposalView proposal(LoggedInUser visitor, String id) {
+    return visible(visitor, visitors.rights(visitor)).review(id);
+  }
+
+  /**
+   * A proposal's title may name any guest, so users who can't see everything are only shown their
+   * own proposals.
+   */
+  private VisibleProposals visible(LoggedInUser visitor, AccessRights rights) {
+    Proposals service = service();
+    boolean all = new Visibility(rights).seesEverything();
+    String own = new Actor.Human(visitor.user()).label();
+    List<Proposals.OpenProposal> open = cache.keep(OPEN, FRESH, service::open);
+    return new VisibleProposals(
+        service, cache, rights, open.stream().filter(one -> all || one.by().equals(own)).toList());
   }
 }

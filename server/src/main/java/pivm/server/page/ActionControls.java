@@ -1,10 +1,12 @@
 package pivm.server.page;
 
 import java.util.List;
+import pivm.engine.model.action.Action;
 import pivm.server.service.ActionForm;
 import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.ActionForm.Field;
 import pivm.server.service.PageRequest;
+import pivm.server.service.PlanView;
 
 /** The forms and links of declared actions. They only lead to the action's plan. */
 final class ActionControls {
@@ -30,7 +32,7 @@ final class ActionControls {
         form.action().title());
   }
 
-  private static Html field(Field field) {
+  static Html field(Field field) {
     return switch (field.kind()) {
       case OBJECT -> select("of", field);
       case ONE_OF -> select("with", field);
@@ -73,6 +75,25 @@ final class ActionControls {
                     one.heading(object),
                     one.action().title()))
             .toList());
+  }
+
+  /** The button that tries a plan on copies, or the reason why there is none. */
+  static Html trial(PlanView.Trial trial) {
+    return Html.of(
+        "{}{}",
+        Html.when(
+            trial.offered(),
+            Html.of(
+                "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
+                PageRequestForm.address(PageRequest.TRY_ALL),
+                Action.TRY.title())),
+        obstacle(trial.obstacle()));
+  }
+
+  /** Says why a button is missing; nothing for an empty sentence. */
+  static Html obstacle(String sentence) {
+    return Html.when(
+        !sentence.isEmpty(), Html.of("<p class=\"small soft obstacle\">{}</p>", sentence));
   }
 
   private ActionControls() {}

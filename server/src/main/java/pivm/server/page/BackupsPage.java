@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.BackupsView;
+import pivm.server.service.DestroyedGuest;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.PageRequest;
 
 /**
@@ -15,7 +18,7 @@ import pivm.server.service.PageRequest;
  * backup jobs.
  */
 public final class BackupsPage {
-  private static final int SHOWN = 8;
+  private static final int SHOWN = 5;
   private static final int MOST_BARS = 100;
   private static final int WIDTH = 1200;
   private static final int FLOOR = 172;
@@ -25,26 +28,38 @@ public final class BackupsPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        {}<div class="halves">{}</div>
-        <div class="four three-of facts"><section><h2>Ever proven</h2><p>{} of {}{}</p></section>{}
-        <section><h2>Datacenter</h2><p><a href="/datacenter">Storages, pools and backup jobs</a></p></section></div>
+        <div class="halves">{}{}</div>{}
+        <div class="four three-of facts">{}{}</div>
         """,
         seen.headline(),
         seen.lead(),
+        Html.all(seen.gaps().stream().map(gap -> gap(gap, seen, frame)).toList()),
+        destroyed(seen.destroyed()),
         chart(seen.bars()),
-        Html.all(seen.gaps().stream().map(gap -> gap(gap, seen.job(), frame)).toList()),
-        seen.proven(),
-        CountedNouns.of(seen.guests(), "guest"),
         Html.when(
-            seen.unknown() > 0,
+            seen.proven() > 0,
             Html.of(
-                "<br><span class=\"soft\">The backups or jobs of {} can’t be read.</span>",
-                CountedNouns.of(seen.unknown(), "guest"))),
+                "<section><h2>Ever proven</h2><p>{} of {}</p></section>",
+                seen.proven(),
+                CountedNouns.of(seen.guests(), "guest"))),
         Html.all(
             seen.jobs().stream()
                 .map(job ->
-                    Html.of("<section><h2>Job {}</h2><p>{}</p></section>", job.id(), job.text()))
+                    Html.of(
+                        "<section><h2>Job {}</h2><p><a href=\"/datacenter/backup-jobs\">{}</a></p></section>",
+                        job.id(),
+                        job.text()))
                 .toList()));
+  }
+
+  private static Html destroyed(List<DestroyedGuest> guests) {
+    return Html.when(
+        !guests.isEmpty(),
+        Html.of(
+            "<section class=\"gap\"><h2>Destroyed guests <span class=\"soft count\">{}</span></h2><p class=\"soft\">They only exist in backups.</p>{}</section>",
+            guests.size(),
+            FoldedList.of(
+                "list", guests.stream().map(DestroyedGuestPage::summary).toList(), SHOWN)));
   }
 
   private static Html chart(List<BackupsView.Bar> all) {
@@ -73,7 +88,7 @@ public final class BackupsPage {
     }
     return Html.of(
         """
-        <section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time needed to recover each guest; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
+        <h2 class="later">Time to come back</h2><section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time needed to recover each guest; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
         <p class="legend"><span>{}restored</span><span>{}started, until its health check passed</span></p>
         """,
         WIDTH,
@@ -115,13 +130,15 @@ public final class BackupsPage {
         style);
   }
 
-  private static Html gap(BackupsView.Gap gap, String job, PageFrame frame) {
+  private static Html gap(BackupsView.Gap gap, BackupsView seen, PageFrame frame) {
     List<String> words =
         switch (gap.kind()) {
           case FAILED_REHEARSAL ->
               List.of("Didn’t come back", "The last rehearsal of their backups failed.");
           case NO_JOB ->
-              List.of("Not in any backup job", "These guests aren’t backed up by any backup job.");
+              List.of(
+                  "Not in any backup job",
+                  "If that is intended, tag the guest " + GuestBackup.EXEMPT_TAG + ".");
           case NO_DISKS -> List.of("No disks", "Their backups contain only the configuration.");
           case UNUSABLE_STORAGE ->
               List.of("Job can’t run", "One of their backup jobs can’t use its storage.");
@@ -140,64 +157,65 @@ public final class BackupsPage {
               List.of(
                   "No backup yet",
                   "These guests are in a backup job, but it hasn’t backed them up yet.");
-          case UNPROVEN -> List.of("Never proven", "Their backups have never passed a rehearsal.");
+          case UNPROVEN ->
+              List.of(
+                  "Never proven",
+                  "A rehearsal restores a backup to an isolated copy, and checks that it works.");
         };
     List<Html> rows =
         gap.rows().stream()
             .map(row ->
                 Html.of(
-                    "<li class=\"done two\"><div><a href=\"{}{}\"><strong>{}</strong></a> <span class=\"soft\">{}</span></div>{}</li>",
+                    "<li><a href=\"{}{}\"><strong>{}</strong></a> <span class=\"soft\">{}</span></li>",
                     gap.kind() == BackupGap.FAILED_REHEARSAL ? RehearsalPage.PATH : "/guests/",
                     row.vmid(),
                     row.name(),
-                    row.detail(),
-                    row.mayClose() ? button(gap.kind(), row, job, frame) : Html.NONE))
+                    row.detail()))
             .toList();
-    int shown = Math.min(rows.size(), SHOWN);
     return Html.of(
-        "<section><h2>{} <span class=\"soft count\">{}</span></h2><p class=\"soft\">{}</p><ul class=\"list after\">{}</ul>{}</section>",
+        "<section class=\"gap\"><h2>{} <span class=\"soft count\">{}</span></h2><p class=\"soft\">{}</p>{}{}</section>",
         words.getFirst(),
         rows.size(),
         words.getLast(),
-        Html.all(rows.subList(0, shown)),
+        FoldedList.of("list", rows, SHOWN),
+        remedy(gap, seen, frame));
+  }
+
+  /** One button closes the gap for all its guests. */
+  private static Html remedy(BackupsView.Gap gap, BackupsView seen, PageFrame frame) {
+    if (gap.kind() == BackupGap.NO_JOB && seen.job().isEmpty()) {
+      return Html.when(
+          seen.mayAddJob(),
+          Html.of(
+              "<p class=\"row slim\"><a class=\"button\" href=\"{}?kind=backup-jobs\">Add a backup job</a></p>",
+              DatacenterPage.EDIT));
+    }
+    List<BackupsView.Row> rows =
+        gap.rows().stream().filter(BackupsView.Row::mayClose).limit(GuestSelection.MOST).toList();
+    if (rows.isEmpty()) {
+      return ActionControls.obstacle(gap.obstacle());
+    }
+    var guests = GuestSelection.of(rows.stream().map(BackupsView.Row::vmid).toList());
+    String names = rows.size() == 1 ? rows.getFirst().name() : rows.size() + " guests";
+    Html choose =
         Html.when(
-            shown < rows.size(),
-            Html.of(
-                "<details><summary>{} more</summary><ul class=\"list\">{}</ul></details>",
-                rows.size() - shown,
-                Html.all(rows.subList(shown, rows.size())))));
-  }
-
-  private static Html button(BackupGap gap, BackupsView.Row row, String job, PageFrame frame) {
-    return switch (gap) {
-      case NO_JOB ->
-          Html.when(
-              !job.isEmpty(),
-              Html.of(
-                  """
-                  <form class="slim" method="post" action="/guests/{}/edit">{}<input type="hidden" name="what" value="set"><input type="hidden" name="of" value="{}"><button name="{}backup_job" value="{}" aria-label="Add to {}: {}">Add to {}</button></form>\
-                  """,
-                  row.vmid(),
-                  frame.field(),
-                  row.vmid(),
-                  EditPage.NEW,
-                  job,
-                  job,
-                  row.name(),
-                  job));
-      case NO_DISKS, UNUSABLE_STORAGE, OWN_STORAGE, PRUNED_EARLY -> Html.NONE;
-      case OVERDUE, DAMAGED, NO_BACKUP_YET -> link(Action.BACK_UP, row);
-      case FAILED_REHEARSAL, UNPROVEN -> link(Action.REHEARSE, row);
-    };
-  }
-
-  private static Html link(Action verb, BackupsView.Row row) {
-    return Html.of(
-        "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"{}: {}\">{}</a></div>",
-        PageRequestForm.address(new PageRequest(verb, row.vmid())),
-        verb.title(),
-        row.name(),
-        verb.title());
+            rows.size() > 1,
+            Html.of("<a href=\"{}\">Choose among them</a>", GuestsPage.address(guests)));
+    Action action = gap.remedy();
+    return action == null
+        ? Html.of(
+            "<form class=\"row slim\" method=\"post\" action=\"{}\">{}<button name=\"job\" value=\"{}\">Add {} to {}</button>{}</form>",
+            SelectionPage.PATH,
+            SelectionPage.jobFields(guests, frame),
+            seen.job(),
+            names,
+            seen.job(),
+            choose)
+        : Html.of(
+            "<p class=\"row slim\"><a class=\"button\" href=\"{}\">{}</a>{}</p>",
+            new PageRequest(action, guests).address(),
+            action.heading(names, ""),
+            choose);
   }
 
   private BackupsPage() {}

@@ -2,57 +2,121 @@ package pivm.server.page;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterView;
-import pivm.server.service.DatacenterView.ObjectField;
+import pivm.server.service.DatacenterView.Members;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
-import pivm.server.service.DraftView;
-import pivm.server.service.EntryEditRequest;
+import pivm.server.service.DatacenterView.Space;
 
-/**
- * The page that lists storages, pools, backup jobs and other datacenter objects, and the form for
- * editing them.
- */
+/** The page that lists storages, pools, backup jobs and other datacenter objects. */
 public final class DatacenterPage {
   public static final String PATH = "/datacenter";
   public static final String EDIT = PATH + "/edit";
   private static final int MOST_FIELDS = 5;
 
+  private static final int MOST_NODES = 4;
+
+  /** Returns the address of one kind's section. */
+  public static String address(String kind) {
+    return PATH + "/" + kind;
+  }
+
+  /** {@code Backup jobs}. */
+  static String heading(String noun) {
+    return noun.substring(0, 1).toUpperCase(Locale.ROOT) + noun.substring(1) + "s";
+  }
+
+  /** The overview, which leaves out the kinds that have no objects. */
   public static Html of(DatacenterView seen) {
+    return page(
+        seen.lists().stream()
+            .filter(one -> !one.objects().isEmpty() || !one.problem().isEmpty())
+            .toList(),
+        "storages, pools or backup jobs");
+  }
+
+  /** The section of one kind. */
+  public static Html of(DatacenterView seen, String kind) {
+    ClusterCollection row = ClusterCollections.find(kind);
+    if (row == null) {
+      throw AccessRefused.noPage();
+    }
+    return page(
+        seen.lists().stream().filter(one -> one.word().equals(kind)).toList(),
+        row.kind().noun() + "s");
+  }
+
+  private static Html page(List<ObjectList> lists, String kinds) {
     return Html.of(
-        """
-        <header class="lead"><h1>Datacenter</h1><p>{}</p></header><div class="halves">{}</div>
-        """,
-        seen.lists().isEmpty()
-            ? "You don’t have permission to see any storages, pools or backup jobs."
-            : "These objects are declared in the cluster folder, with one file for each kind.",
-        Html.all(seen.lists().stream().map(DatacenterPage::list).toList()));
+        "<header class=\"lead\"><h1>{}</h1></header>{}",
+        lists.isEmpty()
+            ? "You don’t have permission to see any " + kinds
+            : DatacenterHeadline.of(lists),
+        Html.all(lists.stream().map(DatacenterPage::list).toList()));
   }
 
   private static Html list(ObjectList list) {
     return Html.of(
-        "<section><h2>{}s <span class=\"soft count\">{}</span></h2>{}<ul class=\"list\">{}</ul>{}</section>",
-        list.noun().substring(0, 1).toUpperCase(Locale.ROOT) + list.noun().substring(1),
+        "<section class=\"part objects\"><div class=\"side slim\"><h2>{} <span>{}</span></h2>{}</div>{}<ul class=\"list\">{}</ul></section>",
+        heading(list.noun()),
         list.problem().isEmpty() ? list.objects().size() : "",
-        Html.when(!list.problem().isEmpty(), Html.of("<p class=\"soft\">{}</p>", list.problem())),
-        Html.all(list.objects().stream().map(one -> line(list, one)).toList()),
         Html.when(
             list.mayAdd(),
-            Html.of(
-                "<p class=\"slim after\"><a class=\"button\" href=\"{}\">Add a {}</a></p>",
-                address(list, ""),
-                list.noun())));
+            Html.of("<a class=\"button\" href=\"{}\">Add a {}</a>", editor(list, ""), list.noun())),
+        Html.when(!list.problem().isEmpty(), Html.of("<p class=\"soft\">{}</p>", list.problem())),
+        Html.all(list.objects().stream().map(one -> line(list, one)).toList()));
   }
 
-  private static String address(ObjectList list, String id) {
+  private static Html contents(ObjectLine object) {
+    Members members = object.members();
+    if (members == null) {
+      return FoldedList.of(
+          "spaces",
+          object.space().stream()
+              .sorted(Comparator.comparing((Space one) -> one.total() > 0 && !one.full()))
+              .map(DatacenterPage::space)
+              .toList(),
+          MOST_NODES);
+    }
+    return members.number() == 0
+        ? new Html("<span class=\"soft\">No guests</span>")
+        : Html.of(
+            "<a href=\"/guests?q={}\">{}</a> with {} of memory<small class=\"soft\">{}</small>",
+            GuestsPage.query(members.search()),
+            NumberText.of(members.number(), "guest"),
+            MemoryText.of(members.memory()),
+            members.names());
+  }
+
+  private static Html space(Space space) {
+    String place = space.node().isEmpty() ? "shared" : space.node();
+    return space.total() == 0
+        ? Html.of(
+            "<li><span class=\"soft cut\">{}</span><span class=\"stir\">no size reported</span></li>",
+            place)
+        : Html.of(
+            """
+            <li><span class="soft cut">{}</span><svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="q" width="100" height="8"/><rect class="{}" width="{}" height="8"/></svg><span class="{}">{} of {}</span></li>
+            """,
+            place,
+            space.full() ? "bad" : "g",
+            SpelledNumbers.percent(space.used(), space.total()),
+            space.full() ? "loss" : "",
+            SpelledNumbers.roughly(space.used()),
+            SpelledNumbers.roughly(space.total()));
+  }
+
+  private static String editor(ObjectList list, String id) {
     return EDIT + "?kind=" + list.word() + "&id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
   }
 
@@ -60,7 +124,7 @@ public final class DatacenterPage {
     Map<String, String> values =
         object.state() == ObjectState.TO_CREATE ? object.declared() : object.observed();
     return Html.of(
-        "<li class=\"done two\"><div><strong>{}</strong> {}<small class=\"soft\">{}</small></div>{}</li>",
+        "<li class=\"object\"><div><strong>{}</strong> {}<small class=\"soft\">{}</small></div><div>{}</div>{}</li>",
         list.noun().equals("storage") && object.state() != ObjectState.TO_CREATE
             ? Html.of("<a href=\"{}{}\">{}</a>", StoragePage.PATH, object.id(), object.id())
             : Html.of("{}", object.id()),
@@ -74,115 +138,19 @@ public final class DatacenterPage {
         },
         list.fields().stream()
             .filter(field -> !field.description().isEmpty() && values.containsKey(field.name()))
+            .filter(field -> object.members() == null || !field.name().equals("vmid"))
             .limit(MOST_FIELDS)
             .map(field ->
                 field.name() + " " + values.getOrDefault(field.name(), "").replace(",", ", "))
             .collect(Collectors.joining(" · ")),
+        contents(object),
         Html.when(
             object.mayChange(),
             Html.of(
                 "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"Edit {} {}\">Edit</a></div>",
-                address(list, object.id()),
+                editor(list, object.id()),
                 list.noun(),
                 object.id())));
-  }
-
-  /**
-   * @param sent the submitted fields by name; only the id when the form is first shown
-   * @param request null when the form is first shown
-   * @param draft the preview of the proposal; null if nothing can be proposed
-   */
-  public static Html form(
-      ObjectList list,
-      Map<String, String> sent,
-      boolean followed,
-      @Nullable EntryEditRequest request,
-      @Nullable DraftView draft,
-      PageFrame frame) {
-    String id = sent.getOrDefault("id", "").strip();
-    ObjectLine object =
-        list.objects().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
-    List<Html> common = new ArrayList<>();
-    List<Html> advanced = new ArrayList<>();
-    if (object == null) {
-      common.add(
-          Html.of(
-              "<p><label for=\"id\">id</label><input id=\"id\" name=\"id\" value=\"{}\" required></p>",
-              id));
-    } else {
-      common.add(Html.of("<input type=\"hidden\" name=\"id\" value=\"{}\">", id));
-    }
-    for (ObjectField field : list.fields()) {
-      String declared = object == null ? "" : object.declared().getOrDefault(field.name(), "");
-      String observed = object == null ? "" : object.observed().getOrDefault(field.name(), "");
-      (field.description().isEmpty() && declared.isEmpty() ? advanced : common)
-          .add(field(field, declared, observed, sent));
-    }
-    if (object != null) {
-      common.add(
-          field(
-              new ObjectField(
-                  "state",
-                  "choose absent to remove the object; removal needs approval",
-                  List.of("present", "absent")),
-              object.state() == ObjectState.TO_REMOVE ? "absent" : "present",
-              "",
-              sent));
-    }
-    return Html.of(
-        """
-        <header class="lead"><h1>{}</h1><p>This form edits the object’s entry in <code>{}</code>. PIVM doesn’t compare empty fields with Proxmox. If you clear a declared field, its value is unset. <a href="{}">Back to the list</a></p></header>
-        <form class="halves" method="post" action="{}">{}<input type="hidden" name="what" value="object"><input type="hidden" name="kind" value="{}">
-        <div class="form">{}{}
-        <p class="wide-field"><label for="title">Reason</label><input id="title" name="title" value="{}" maxlength="100"><small>used as the title of the proposal</small></p>
-        <p class="row wide-field"><button>Preview</button><small>Checks the values and the safety rails.</small></p></div>
-        <div>{}</div></form>
-        """,
-        object == null ? "Add a " + list.noun() : "Change " + list.noun() + " " + id,
-        list.manifest(),
-        PATH,
-        EDIT,
-        frame.field(),
-        list.word(),
-        Html.all(common),
-        Html.when(
-            !advanced.isEmpty(),
-            Html.of(
-                "<details class=\"wide-field\"><summary>{} more</summary><div class=\"form after\">{}</div></details>",
-                advanced.size(),
-                Html.all(advanced))),
-        sent.getOrDefault("title", ""),
-        new DraftPreview(request, draft).shown(followed));
-  }
-
-  private static Html field(
-      ObjectField field, String declared, String observed, Map<String, String> sent) {
-    String name = field.name();
-    String value = sent.getOrDefault(EditPage.NEW + name, declared);
-    List<String> choices =
-        Stream.concat(
-                Stream.of(name.equals("state") ? declared : "", declared), field.choices().stream())
-            .distinct()
-            .toList();
-    return Html.of(
-        "<p><label for=\"f-{}\">{}</label>{}<input type=\"hidden\" name=\"{}{}\" value=\"{}\"><small>{}</small></p>",
-        name,
-        name,
-        field.choices().isEmpty()
-            ? Html.of(
-                "<input id=\"f-{}\" name=\"{}{}\" value=\"{}\">", name, EditPage.NEW, name, value)
-            : Html.of(
-                "<select id=\"f-{}\" name=\"{}{}\">{}</select>",
-                name,
-                EditPage.NEW,
-                name,
-                Html.all(choices.stream().map(one -> EditPage.choice(one, value)).toList())),
-        EditPage.OLD,
-        name,
-        declared,
-        observed.isEmpty() || observed.equals(declared)
-            ? field.description()
-            : (field.description() + " (now " + observed + ")").strip());
   }
 
   private DatacenterPage() {}

@@ -1,12 +1,15 @@
 package pivm.server.page;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
+import pivm.server.service.GuestSelection;
 
 /**
  * The preview of a proposal. If there is no repository, the preview shows the command for making
@@ -27,13 +30,13 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
               : "This cluster doesn’t follow a git repository, so you can’t open proposals. The"
                   + " preview shows the command that edits the manifest.");
     }
-    if (draft == null) {
+    if (draft != null && !draft.problems().isEmpty()) {
+      return problems(draft);
+    }
+    if (draft == null || !proposes) {
       return Html.of(
           "<h2>Run this in the manifest folder</h2><pre>{}</pre><p class=\"small soft after\">To use proposals instead, run <code>pivm gitops enable</code></p>",
           command(request));
-    }
-    if (!draft.problem().isEmpty()) {
-      return Html.of("<p class=\"loss\" role=\"alert\">{}</p>", draft.problem());
     }
     return Html.of(
         """
@@ -43,21 +46,39 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
         """,
         draft.lines().isEmpty()
             ? new Html("<h2>After the merge</h2>")
-            : Html.of(
-                "<h2>Changes in git</h2><pre>{}</pre>",
-                Html.all(draft.lines().stream().map(DraftPreview::line).toList())),
+            : Html.of("<h2>Changes in git</h2>{}", diff(draft)),
         draft.groups().isEmpty()
             ? new Html("<p class=\"after\">No guest changes.</p>")
-            : Html.of(
-                "<div class=\"stack after\">{}{}</div>",
-                PlanPage.groups(draft.groups(), Category.FREE.title()),
-                PlanPage.consequences(draft.consequences())));
+            : plan(draft));
+  }
+
+  static Html problems(DraftView draft) {
+    return Html.of(
+        "<div class=\"refusal problems\" role=\"alert\">{}</div>",
+        Html.all(draft.problems().stream().map(one -> Html.of("<p>{}</p>", one)).toList()));
+  }
+
+  static Html diff(DraftView draft) {
+    return Html.when(
+        !draft.lines().isEmpty(),
+        Html.of(
+            "<pre class=\"changed\">{}</pre>",
+            Html.all(draft.lines().stream().map(DraftPreview::line).toList())));
+  }
+
+  static Html plan(DraftView draft) {
+    return Html.of(
+        "<div class=\"stack after\">{}{}</div>",
+        PlanPage.consequences(draft.consequences()),
+        PlanPage.groups(draft.groups(), Category.FREE.title()));
   }
 
   static Html line(String line) {
     return line.startsWith("+++ ")
         ? Html.of("<span>{}</span>\n", line.substring(4))
-        : line.startsWith("+") ? Html.of("<ins>{}</ins>\n", line) : Html.of("{}\n", line);
+        : line.startsWith("+")
+            ? Html.of("<ins>{}</ins>\n", line)
+            : line.startsWith("-") ? Html.of("<del>{}</del>\n", line) : Html.of("{}\n", line);
   }
 
   private static String command(EntryEditRequest request) {
@@ -73,12 +94,14 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
     }
     boolean added = request.kind() == EntryEditRequest.Kind.ADD;
     List<String> words = request.fields().stream().map(DraftPreview::quoted).toList();
-    return "pivm guest "
-        + (added ? "add " : "set ")
-        + request.vmid()
-        + " "
-        + String.join(" ", words)
-        + "\npivm apply";
+    Collection<Integer> vmids =
+        request.kind() == EntryEditRequest.Kind.SET_SEVERAL
+            ? GuestSelection.parse(request.object()).vmids()
+            : List.of(request.vmid());
+    return vmids.stream()
+        .map(vmid ->
+            "pivm guest " + (added ? "add " : "set ") + vmid + " " + String.join(" ", words) + "\n")
+        .collect(Collectors.joining("", "", "pivm apply"));
   }
 
   private static String quoted(String word) {

@@ -1,12 +1,11 @@
 package pivm.server.page;
 
-import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.RehearsalText;
+import pivm.server.service.ActionForm;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.HoldView;
@@ -79,15 +78,24 @@ final class GuestSidebar {
     return Html.of(
         """
         <fieldset class="choice"><legend>{}</legend>
-        <label><input type="radio" name="with" value="4h" checked><span>for 4 hours</span></label><label><input type="radio" name="with" value="morning"><span>until tomorrow 08:00</span></label><label><input type="radio" name="with" value="7d"><span>for 7 days</span></label>{}</fieldset>
+        {}{}</fieldset>
         """,
         question,
+        Html.all(ActionForm.HOLD_TIMES.stream().map(GuestSidebar::holdTime).toList()),
         Html.when(
             forGood,
             Html.of(
                 "<label><input type=\"radio\" name=\"with\""
                     + " value=\"{}\"><span>permanently<small>proposes this change in git; nothing changes until the proposal is merged</small></span></label>",
                 PageRequestForm.FOR_GOOD)));
+  }
+
+  private static Html holdTime(ActionForm.Choice time) {
+    return Html.of(
+        "<label><input type=\"radio\" name=\"with\" value=\"{}\"{}><span>{}</span></label>",
+        time.value(),
+        Html.when(time.equals(ActionForm.HOLD_TIMES.getFirst()), new Html(" checked")),
+        time.text());
   }
 
   private Html hold() {
@@ -130,19 +138,29 @@ final class GuestSidebar {
         title,
         snapshots ? Html.NONE : rehearsed(),
         lines.isEmpty()
-            ? Html.of("<p class=\"soft\">{}</p>", guest.unseen() == null ? "none" : "unknown")
+            ? Html.of(
+                "<p class=\"soft\">{}</p>",
+                guest.unseen() != null
+                    ? "unknown"
+                    : snapshots || forms.may(Action.BACK_UP) ? "none" : "none that you can see")
             : Html.all(lines),
-        Html.when(!snapshots && forms.may(Action.BACK_UP), backUp()));
+        Html.when(!snapshots, backUp()));
   }
 
   private Html backUp() {
     boolean any = seen.saved().stream().anyMatch(one -> !one.snapshot());
-    return forms.form(
-        "row slim after",
+    Html obstacle = ActionControls.obstacle(seen.backupObstacle());
+    if (!forms.may(Action.BACK_UP)) {
+      return obstacle;
+    }
+    Html buttons =
         Html.of(
             "{}{}",
             GuestForms.button(Action.BACK_UP, "", new Html("Back up now")),
-            Html.when(any, GuestForms.button(Action.REHEARSE, "", new Html("Rehearse")))));
+            Html.when(
+                any && forms.may(Action.REHEARSE),
+                GuestForms.button(Action.REHEARSE, "", new Html("Rehearse"))));
+    return Html.of("{}{}", forms.form("row slim after", buttons), Html.when(any, obstacle));
   }
 
   private Html rehearsed() {
@@ -178,20 +196,18 @@ final class GuestSidebar {
             : Html.when(
                 !one.snapshot() && forms.may(Action.RESTORE),
                 Html.of(
-                    "<br>{} · {}{}",
+                    "<br>{}{}{}",
                     restore(Action.RESTORE, one),
-                    restore(Action.RESTORE_COPY, one),
+                    Html.when(
+                        forms.may(Action.RESTORE_COPY),
+                        Html.of(" · {}", restore(Action.RESTORE_COPY, one))),
                     more(one)));
-    return Html.of("<p class=\"fold\">{}{}{}</p>", one.name(), when(one.at()), back);
+    return Html.of("<p class=\"saved\">{}{}</p>", RestorePointText.of(one), back);
   }
 
   private Html more(RestorePoint backup) {
     return Html.when(
         seen.onBackups().stream().anyMatch(one -> one.object().equals(backup.name())),
         Html.of(" ·{}", ActionControls.links(seen.onBackups(), backup.name())));
-  }
-
-  private static String when(@Nullable Instant at) {
-    return at == null ? "" : ", " + MomentText.past(at);
   }
 }

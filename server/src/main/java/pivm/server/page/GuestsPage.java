@@ -8,14 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestState;
-import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.SearchResult.Other;
 
 /** The paginated list of guests, followed by any other search results. */
 public final class GuestsPage {
-  private static final Pattern ONE = Pattern.compile("(tag|node):(\\S+)");
+  private static final Pattern ONE = Pattern.compile("(tag|node|pool|job|vmid):(\\S+)");
 
   public static Html of(SearchResult found) {
     SearchQuery search = found.search();
@@ -30,7 +30,7 @@ public final class GuestsPage {
         GuestBalance.of(found.states(), search.words(), search.state()),
         nodes(found.nodes()),
         others(found.others()),
-        found.guests().isEmpty() ? hint(search) : table(found.guests()),
+        found.guests().isEmpty() ? hint(search) : selectable(found),
         found.pages() == 1 ? Html.NONE : turning(found),
         found.map().isEmpty() ? Html.NONE : NodeMap.found(found.map(), search.words().strip()),
         found.runs().isEmpty()
@@ -54,10 +54,13 @@ public final class GuestsPage {
     String words = found.search().words().strip();
     Matcher one = ONE.matcher(words);
     if (one.matches()) {
-      boolean tag = one.group(1).equals("tag");
       return NumberText.of(found.number(), "guest")
-          + (!tag ? " on " : found.number() == 1 ? " has the tag " : " have the tag ")
-          + one.group(2)
+          + switch (one.group(1)) {
+            case "tag" -> (found.number() == 1 ? " has the tag " : " have the tag ") + one.group(2);
+            case "node" -> " on " + one.group(2);
+            case "vmid" -> "";
+            default -> " in " + one.group(1) + " " + one.group(2);
+          }
           + state;
     }
     return words.isEmpty()
@@ -93,56 +96,26 @@ public final class GuestsPage {
             .toList());
   }
 
-  static Html table(List<GuestLine> guests) {
+  /** Returns the address of the list of just these guests. */
+  static String address(GuestSelection guests) {
+    return "/guests?q=vmid:" + guests.text();
+  }
+
+  private static Html selectable(SearchResult found) {
+    int all = found.all().vmids().size();
     return Html.of(
         """
-        <table class="dense"><thead><tr><th scope="col">VMID</th><th scope="col">Name</th><th scope="col">Type</th><th scope="col">Node</th><th scope="col">Power</th><th scope="col" class="num">Memory</th><th scope="col">Tags</th><th scope="col">State</th><th scope="col">To do</th></tr></thead><tbody>{}</tbody></table>
+        <form class="picks" action="{}">{}<div class="picked slim"><button>Act on the selected guests</button>{}</div></form>
         """,
-        Html.all(guests.stream().map(GuestsPage::row).toList()));
-  }
-
-  private static Html row(GuestLine guest) {
-    GuestState state = guest.state();
-    return Html.of(
-        "<tr><td>{}</td><td class=\"cut\"><a"
-            + " href=\"{}\">{}</a></td><td>{}</td><td>{}</td><td{}>{}</td><td"
-            + " class=\"num\">{}</td><td class=\"soft cut\">{}</td><td class=\"cut\">{} <span"
-            + " class=\"soft\">{}</span></td><td class=\"do\">{}</td></tr>",
-        guest.vmid(),
-        guest.path(),
-        guest.name(),
-        guest.type(),
-        guest.node(),
-        Html.when(!guest.power().equals("running"), new Html(" class=\"soft\"")),
-        guest.power(),
-        MemoryText.of(guest.memory()),
-        String.join(", ", guest.tags()),
-        state == GuestState.SYNC
-            ? new Html("<span class=\"soft\">In sync</span>")
-            : Html.of("{}{}", Icons.swatch(state), GuestStateText.title(state)),
-        guest.why(),
-        next(guest, state));
-  }
-
-  /** The link to the next action. */
-  private static Html next(GuestLine guest, GuestState state) {
-    String word =
-        switch (state) {
-          case APPROVAL -> "Review";
-          case BLOCKED -> "See why";
-          case DIFFERS -> "Decide";
-          case PENDING -> "Restart";
-          case DECLINED -> "Ask again";
-          case SYNC, SCHEDULED, HELD, FOREIGN, UNKNOWN -> "";
-        };
-    return word.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<a href=\"{}\" aria-label=\"{}: {}\">{}</a>",
-            state == GuestState.APPROVAL ? "/plan" : guest.path(),
-            word,
-            guest.name(),
-            word);
+        SelectionPage.PATH,
+        GuestTable.selectable(found.guests(), found.loads()),
+        Html.when(
+            all > 1,
+            Html.of(
+                "<a href=\"{}?of={}\">Act on all {}</a>",
+                SelectionPage.PATH,
+                found.all().text(),
+                all)));
   }
 
   private static Html turning(SearchResult found) {

@@ -68,7 +68,7 @@ public final class NodePage {
         !guests.isEmpty(),
         Html.of(
             "<section><h2>Guests</h2>{}<p class=\"after\"><a href=\"/guests?q=node:{}\">List all {}</a></p></section>",
-            GuestsPage.table(guests.stream().limit(MOST_GUESTS).toList()),
+            GuestTable.of(guests.stream().limit(MOST_GUESTS).toList()),
             seen.node().name(),
             NumberText.of(guests.size())));
   }

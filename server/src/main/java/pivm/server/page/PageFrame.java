@@ -1,6 +1,5 @@
 package pivm.server.page;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
@@ -16,23 +15,6 @@ import pivm.server.service.PastMoment;
  */
 public record PageFrame(
     PageHeader banner, @Nullable LoggedInUser visitor, String host, String token) {
-  private static final String PLAN = "/plan";
-
-  private record Tab(String path, String title) {}
-
-  private static final List<Tab> TABS =
-      List.of(
-          new Tab("/", "Map"),
-          new Tab("/guests", "Guests"),
-          new Tab(PLAN, "Plan"),
-          new Tab("/run", "Run"),
-          new Tab("/proposals", "Proposals"),
-          new Tab("/images", "Images"),
-          new Tab("/networks", "Networks"),
-          new Tab("/updates", "Updates"),
-          new Tab("/backups", "Backups"),
-          new Tab("/history", "History"));
-
   /** Before the login. */
   public PageFrame(PageHeader banner) {
     this(banner, null, "", "");
@@ -78,7 +60,7 @@ public record PageFrame(
                 new Html("<a class=\"others\" href=\"/clusters\">All clusters</a>")),
             visitor == null ? Html.NONE : navigation(path, visitor),
             visitor == null ? Html.NONE : new Html(" data-live=\"idle\""),
-            body)
+            Html.of("{}{}", Navigation.sections(path), body))
         .markup();
   }
 
@@ -127,21 +109,10 @@ public record PageFrame(
         <form class="find" action="/guests" role="search" aria-label="Everything"><input type="search" name="q" aria-label="Search" placeholder="Name, VMID, address, tag"><button aria-label="Search">{}</button></form>
         <form class="out" method="post" action="/logout">{}<span class="soft">{}</span> <button class="who">Log out</button></form>
         """,
-        Html.all(TABS.stream().map(tab -> link(tab, path)).toList()),
+        Navigation.tabs(path, banner.questions()),
         Icons.icon("see"),
         field(),
         user.user());
-  }
-
-  private Html link(Tab tab, String path) {
-    return Html.of(
-        "<a href=\"{}\"{}>{}{}</a>",
-        tab.path(),
-        Html.when(tab.path().equals(path), new Html(" aria-current=\"page\"")),
-        tab.title(),
-        tab.path().equals(PLAN) && banner.questions() > 0
-            ? Html.of(" <b title=\"need approval\">{}</b>", banner.questions())
-            : Html.NONE);
   }
 
   /** The token that every form must contain. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.action.Action;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.BlockCause;
@@ -18,7 +17,6 @@ import pivm.server.page.NodeMap.Paint;
 import pivm.server.page.NodeMap.Pin;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
-import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.GivenAnswer;
 import pivm.server.service.PlanView.Kind;
@@ -69,7 +67,7 @@ public final class PlanPage {
         consequences(plan.consequences()),
         Html.all(parts),
         Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
-        buttonOnly ? PlanForm.applyButton(plan, frame) : Html.when(plan.tries(), trial()),
+        buttonOnly ? PlanForm.applyButton(plan, frame) : ActionControls.trial(plan.trial()),
         seen == null || plan.commit() == null ? Html.NONE : manual(seen),
         rails(plan.rails()));
   }
@@ -248,13 +246,6 @@ public final class PlanPage {
         line.direction().word(),
         line.guests(),
         line.text());
-  }
-
-  private static Html trial() {
-    return Html.of(
-        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
-        PageRequestForm.address(PageRequest.TRY_ALL),
-        Action.TRY.title());
   }
 
   private static Html noteSection(PlanView.NoteSection section) {

@@ -1,6 +1,7 @@
 package pivm.server.page;
 
 import java.util.List;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.server.service.ProposalsView;
 import pivm.server.service.ProposalsView.ProposalLine;
 
@@ -31,32 +32,32 @@ public final class ProposalsPage {
   }
 
   private static String title(ProposalsView seen) {
-    int number = seen.proposals().size();
-    String whose = seen.all() ? "open " : "open, own ";
-    return !seen.followed()
-        ? "This cluster doesn’t follow a repository"
-        : number == 0
-            ? "No " + whose + "proposals"
-            : number + " " + whose + (number == 1 ? "proposal" : "proposals");
+    if (!seen.followed()) {
+      return "This cluster doesn’t follow a repository";
+    }
+    if (!seen.problem().isEmpty()) {
+      return "The proposals can’t be listed";
+    }
+    if (seen.proposals().isEmpty()) {
+      return seen.all() ? "No open proposals" : "You have no open proposals";
+    }
+    long conflicts = seen.proposals().stream().filter(ProposalLine::conflicts).count();
+    return (seen.all() ? "" : "You have ")
+        + CountedNouns.of(seen.proposals().size(), "open proposal")
+        + (conflicts == 0 ? "" : ", " + conflicts + " with a conflict");
   }
 
   private static Html line(ProposalLine one) {
-    boolean page = one.merging().matches("https?://\\S+");
     return Html.of(
-        "<li class=\"proposal\"><div><strong>{}</strong><small"
-            + " class=\"soft\">{}{}</small></div><div>{}</div>{}</li>",
+        """
+        <li class="proposal slim"><div><strong>{}</strong><small class="soft">{}</small></div><div>{}{}</div><a class="button" href="/proposals/{}" aria-label="Review: {}">Review</a></li>
+        """,
         one.title(),
-        one.by(),
-        one.at() == null ? "" : (one.by().isEmpty() ? "" : ", ") + MomentText.past(one.at()),
-        one.plan().isEmpty() && !one.page().isEmpty()
-            ? new Html("<span class=\"soft\">not planned yet</span>")
-            : one.plan(),
-        page
-            ? Html.of(
-                "<a href=\"{}\" rel=\"noopener\">{}</a>",
-                one.merging(),
-                one.page().isEmpty() ? "Open a pull request" : "Review")
-            : Html.of("<code class=\"fold\">{}</code>", one.merging()));
+        ProposalPage.origin(one),
+        ProposalPage.conflicts(one),
+        one.plan(),
+        one.id(),
+        one.title());
   }
 
   private ProposalsPage() {}

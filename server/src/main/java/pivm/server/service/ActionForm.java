@@ -10,6 +10,13 @@ import pivm.engine.model.action.Action;
  */
 public record ActionForm(Action action, String object, List<Field> fields) {
 
+  /** The times for which a guest can be held, the usual one first. */
+  public static final List<Choice> HOLD_TIMES =
+      List.of(
+          new Choice("4h", "for 4 hours"),
+          new Choice("morning", "until tomorrow 08:00"),
+          new Choice("7d", "for 7 days"));
+
   /** How a field is filled in. */
   public enum Kind {
     /** One of its choices is the action's object. */
@@ -23,4 +30,9 @@ public record ActionForm(Action action, String object, List<Field> fields) {
 
   /** A value, and the words that describe it. */
   public record Choice(String value, String text) {}
+
+  /** True if a field has nothing to choose from. */
+  public boolean lacksChoice() {
+    return fields.stream().anyMatch(one -> one.kind() != Kind.TEXT && one.choices().isEmpty());
+  }
 }

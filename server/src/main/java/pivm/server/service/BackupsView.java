@@ -2,6 +2,8 @@ package pivm.server.service;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 
 /**
@@ -9,22 +11,28 @@ import pivm.engine.model.backup.BackupGap;
  *
  * @param gaps the guests grouped by kind of gap; empty groups are omitted
  * @param bars the guests that were recovered in their last rehearsal, the slowest first
- * @param unknown the number of guests whose backups or jobs can't be read
+ * @param destroyed the guests that only exist in backups
  * @param job the job that guests can be added to; empty if there is none
  */
 public record BackupsView(
     String headline,
     String lead,
     List<Gap> gaps,
+    List<DestroyedGuest> destroyed,
     List<Bar> bars,
     int guests,
     int proven,
-    int unknown,
     List<Job> jobs,
-    String job) {
+    String job,
+    boolean mayAddJob) {
 
-  /** The guests that have the same kind of gap in their backup coverage. */
-  public record Gap(BackupGap kind, List<Row> rows) {}
+  /**
+   * The guests that have the same kind of gap in their backup coverage.
+   *
+   * @param remedy the action that closes it; null if there is none
+   * @param obstacle why that action can't work; may be empty
+   */
+  public record Gap(BackupGap kind, List<Row> rows, @Nullable Action remedy, String obstacle) {}
 
   /**
    * A guest with a gap.

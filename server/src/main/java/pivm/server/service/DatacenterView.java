@@ -2,6 +2,7 @@ package pivm.server.service;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The storages, pools and other collection objects that are visible to the user.
@@ -40,13 +41,35 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
    *
    * @param declared the fields of its entry, without secrets
    * @param observed the object's fields in Proxmox
+   * @param space empty unless it is a storage
+   * @param members null unless it is a group of guests
    */
   public record ObjectLine(
       String id,
       ObjectState state,
       Map<String, String> declared,
       Map<String, String> observed,
-      boolean mayChange) {}
+      boolean mayChange,
+      List<Space> space,
+      @Nullable Members members) {}
+
+  /**
+   * The size of a storage, in bytes.
+   *
+   * @param node empty for a shared storage
+   * @param total 0 if the storage isn't available, or its size is unknown
+   * @param full true if its usage is above the limit of the health check
+   */
+  public record Space(String node, long used, long total, boolean full) {}
+
+  /**
+   * The visible guests in a pool or backup job.
+   *
+   * @param names the first few
+   * @param memory their memory in bytes
+   * @param search the search term that lists them
+   */
+  public record Members(int number, String names, long memory, String search) {}
 
   /** The result of comparing an object with its entry. */
   public enum ObjectState {

@@ -7,12 +7,16 @@ import pivm.engine.report.plan.PlanGroup;
 /**
  * The preview of a proposal.
  *
- * @param problem the reason why the change can't be proposed; empty if there is no problem
+ * @param problems the reasons why the change can't be proposed or planned
  * @param lines removed and added lines of the manifests: {@code -…}, {@code +…}
  * @param groups the changes that a merge would make now
  */
 public record DraftView(
-    String problem,
+    List<String> problems,
     List<String> lines,
     List<PlanGroup> groups,
-    List<ConsequenceLine> consequences) {}
+    List<ConsequenceLine> consequences) {
+  public static DraftView refused(List<String> problems) {
+    return new DraftView(problems, List.of(), List.of(), List.of());
+  }
+}

@@ -5,6 +5,12 @@ public interface GuestService {
 
   GuestView guest(LoggedInUser visitor, int vmid);
 
+  /** Returns what is left of a guest. It lists no backups if the guest exists or is hidden. */
+  DestroyedGuest destroyed(LoggedInUser visitor, int vmid);
+
+  /** Returns what can be done with several guests at once. */
+  SelectionView selection(LoggedInUser visitor, GuestSelection selected);
+
   /**
    * Holds a guest, so that PIVM doesn't change it.
    *

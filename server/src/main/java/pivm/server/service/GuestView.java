@@ -2,9 +2,11 @@ package pivm.server.service;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.Storage;
 import pivm.server.service.Overview.NodeView;
 
 /**
@@ -25,6 +27,7 @@ import pivm.server.service.Overview.NodeView;
  * @param hold null if it isn't held
  * @param saved snapshots and backups, newest first
  * @param verbs the actions that the user may request
+ * @param backupObstacle why some actions on backups are missing; may be empty
  * @param forms the forms of those actions that have no control of their own
  * @param onBackups the actions on its backups that the user may request, besides restoring them
  * @param console the address of Proxmox's console; empty if the user may not use it
@@ -53,6 +56,7 @@ public record GuestView(
     @Nullable RehearsalResult rehearsed,
     List<RunLine> history,
     List<Action> verbs,
+    String backupObstacle,
     List<ActionForm> forms,
     List<PageRequest> onBackups,
     String console,
@@ -90,8 +94,20 @@ public record GuestView(
    * A snapshot or a backup.
    *
    * @param at null when not known
+   * @param note a snapshot's description or a backup's notes; may be empty
+   * @param size a backup's size in bytes
    */
-  public record RestorePoint(boolean snapshot, String name, @Nullable Instant at) {}
+  public record RestorePoint(
+      boolean snapshot, String name, @Nullable Instant at, String note, long size) {
+    public static RestorePoint of(Storage.Volume backup) {
+      return new RestorePoint(
+          false,
+          backup.id(),
+          Instant.ofEpochSecond(backup.created()),
+          Objects.requireNonNullElse(backup.notes(), ""),
+          backup.size());
+    }
+  }
 
   /** Returns the fields that differ from git. */
   public List<Field> differences() {

@@ -5,13 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 
 /**
  * A request that a user submits through a form or URL.
  *
- * @param object a VMID, a node or a run; empty for everything that is declared
+ * @param object VMIDs separated by commas, a node or a run; empty for everything that is declared
  * @param detail the values of the action's parameters, separated by spaces. For an action that
  *     switches the power, how long the guest keeps that state if git declares another; for a node's
  *     maintenance, {@link MaintenanceChoices}
@@ -25,6 +26,15 @@ public record PageRequest(Action action, String object, String detail) {
 
   public PageRequest(Action action, int vmid) {
     this(action, Integer.toString(vmid), "");
+  }
+
+  public PageRequest(Action action, GuestSelection guests) {
+    this(action, guests.text(), "");
+  }
+
+  /** Returns the guests that it names; empty if it is about something else. */
+  public SortedSet<Integer> vmids() {
+    return GuestSelection.parse(object).vmids();
   }
 
   /** Returns the URL of the request's plan. */

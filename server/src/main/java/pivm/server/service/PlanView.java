@@ -24,7 +24,6 @@ import pivm.engine.report.plan.PlanGroup.Category;
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
  * @param opens start of the maintenance window that it waits for, as text; empty if it doesn't wait
- * @param tries true if the user may try its changes on copies
  */
 public record PlanView(
     PageRequest request,
@@ -42,7 +41,16 @@ public record PlanView(
     String emptyReason,
     boolean plain,
     String opens,
-    boolean tries) {
+    Trial trial) {
+
+  /**
+   * Whether the user can try the changes on copies.
+   *
+   * @param obstacle why all or some of them can't be tried; may be empty
+   */
+  public record Trial(boolean offered, String obstacle) {
+    public static final Trial NONE = new Trial(false, "");
+  }
 
   /** Sentences with a heading. */
   public record NoteSection(String title, List<String> lines) {}

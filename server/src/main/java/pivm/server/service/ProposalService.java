@@ -15,4 +15,7 @@ public interface ProposalService {
   RequestResult propose(LoggedInUser visitor, EntryEditRequest request);
 
   ProposalsView all(LoggedInUser visitor);
+
+  /** Returns a proposal with its changes and its plan. */
+  ProposalView proposal(LoggedInUser visitor, String id);
 }

@@ -18,12 +18,35 @@ public record ProposalsView(
   /**
    * An open proposal.
    *
-   * @param by the requester; may be empty
+   * @param by the requester, or else the commit's author; may be empty
    * @param at null if not known
    * @param plan the effect of a merge; may be empty
    * @param page the URL of its pull request; empty if unknown
    * @param merging the page or command with which to merge it
+   * @param rivals the proposals that change the same lines
    */
   public record ProposalLine(
-      String title, String by, @Nullable Instant at, String plan, String page, String merging) {}
+      String id,
+      String title,
+      String by,
+      @Nullable Instant at,
+      String plan,
+      String page,
+      String merging,
+      Merge merge,
+      List<Rival> rivals) {
+    public boolean conflicts() {
+      return merge == Merge.CONFLICT || !rivals.isEmpty();
+    }
+  }
+
+  /** The result of merging a proposal into the branch that the cluster follows. */
+  public enum Merge {
+    CLEAN,
+    CONFLICT,
+    UNKNOWN
+  }
+
+  /** Another open proposal. */
+  public record Rival(String id, String title) {}
 }

@@ -10,6 +10,8 @@ import java.util.List;
  * @param page the current page, out of {@code pages}
  * @param guests the guests on that page, starting with those that need attention
  * @param addresses the addresses in the configurations of those guests
+ * @param loads the load of those that run, as far as it is known
+ * @param all the existing guests on all pages; empty if they are too many to select
  * @param nodes names of matching nodes
  * @param map the nodes with their matching and non-matching guests; empty if all matches are on one
  *     node
@@ -23,6 +25,8 @@ public record SearchResult(
     int pages,
     List<GuestLine> guests,
     List<Address> addresses,
+    List<Load> loads,
+    GuestSelection all,
     List<String> nodes,
     List<Overview.NodeView> map,
     List<RunLine> runs,
@@ -41,4 +45,7 @@ public record SearchResult(
 
   /** An IP address of a guest. */
   public record Address(int vmid, String text) {}
+
+  /** The share of its own cores and memory that a guest uses, in percent. */
+  public record Load(int vmid, long cpu, long memory) {}
 }

@@ -9,15 +9,19 @@ import pivm.server.page.DatacenterPage;
 import pivm.server.page.EditPage;
 import pivm.server.page.Html;
 import pivm.server.page.NewGuestPage;
+import pivm.server.page.ObjectForm;
 import pivm.server.page.PageFrame;
+import pivm.server.page.SelectionPage;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.EditView;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.EntryEditRequest.Kind;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NewGuestView;
+import pivm.server.service.SelectionView;
 
 /** Forms for changes that are proposed in git. */
 record DeclarationForms(ClusterService service) {
@@ -25,7 +29,10 @@ record DeclarationForms(ClusterService service) {
   private static final String EDIT = "/guests/\\d{1,9}/edit";
 
   static boolean isForm(String path) {
-    return path.equals(ADD) || path.equals(DatacenterPage.EDIT) || path.matches(EDIT);
+    return path.equals(ADD)
+        || path.equals(SelectionPage.PATH)
+        || path.equals(DatacenterPage.EDIT)
+        || path.matches(EDIT);
   }
 
   /**
@@ -37,10 +44,15 @@ record DeclarationForms(ClusterService service) {
       form.fields().keySet().forEach(name -> sent.put(name, form.text(name)));
     }
     EntryEditRequest request = form == null ? null : request(form);
+    if (path.equals(SelectionPage.PATH) && request != null) {
+      SelectionView seen =
+          service.guests().selection(visitor, GuestSelection.parse(request.object()));
+      var draft = seen.followed() ? service.proposals().draft(visitor, request) : null;
+      return SelectionPage.preview(seen, sent.getOrDefault("job", ""), request, draft, frame);
+    }
     if (path.equals(ADD)) {
       NewGuestView seen = service.proposals().newGuest(visitor);
-      var draft =
-          request == null || !seen.followed() ? null : service.proposals().draft(visitor, request);
+      var draft = request == null ? null : service.proposals().draft(visitor, request);
       return NewGuestPage.of(seen, sent, request, draft, frame);
     }
     EditView seen =
@@ -69,7 +81,7 @@ record DeclarationForms(ClusterService service) {
     EntryEditRequest request = submitted ? request(given) : null;
     var draft =
         request == null || !seen.followed() ? null : service.proposals().draft(visitor, request);
-    return DatacenterPage.form(list, sent, seen.followed(), request, draft, frame);
+    return ObjectForm.of(list, sent, seen.followed(), request, draft, frame);
   }
 
   /** Returns the change that a form requests. */
@@ -85,6 +97,13 @@ record DeclarationForms(ClusterService service) {
               changed(form),
               title,
               form.text("kind") + "/" + form.text("id").strip());
+      case "job" ->
+          new EntryEditRequest(
+              Kind.SET_SEVERAL,
+              0,
+              List.of("backup_job=" + form.text("job")),
+              title,
+              form.text("of"));
       case "add" -> new EntryEditRequest(Kind.ADD, vmid, added(form), title);
       case "place" ->
           new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);

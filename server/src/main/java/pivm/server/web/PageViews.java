@@ -6,9 +6,11 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.server.page.AssistantPlanPage;
 import pivm.server.page.BackupsPage;
 import pivm.server.page.DatacenterPage;
+import pivm.server.page.DestroyedGuestPage;
 import pivm.server.page.FormValues;
 import pivm.server.page.GuestPage;
 import pivm.server.page.GuestStateText;
@@ -23,13 +25,17 @@ import pivm.server.page.OutagesPage;
 import pivm.server.page.PageFrame;
 import pivm.server.page.PageRequestForm;
 import pivm.server.page.PlanPage;
+import pivm.server.page.ProposalPage;
 import pivm.server.page.ProposalsPage;
 import pivm.server.page.RehearsalPage;
 import pivm.server.page.RunPage;
+import pivm.server.page.SelectionPage;
 import pivm.server.page.StoragePage;
 import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
+import pivm.server.service.DestroyedGuest;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NetworksView;
@@ -76,12 +82,8 @@ record PageViews(ClusterService service) {
           route(GUESTS, PageViews::guests),
           route(
               "/guests/{vmid}",
-              on ->
-                  on.frame.page(
-                      GUESTS,
-                      "Guest " + number(on.id, 0),
-                      GuestPage.of(
-                          on.service.guests().guest(on.visitor, number(on.id, 0)), on.frame))),
+              on -> on.frame.page(GUESTS, "Guest " + number(on.id, 0), guest(on))),
+          route(SelectionPage.PATH, PageViews::selection),
           route("/guests/{vmid}/edit", PageViews::declaration),
           route(DeclarationForms.ADD, PageViews::declaration),
           route(
@@ -102,6 +104,13 @@ record PageViews(ClusterService service) {
           route(
               "/proposals",
               on -> on.page("Proposals", ProposalsPage.of(on.service.proposals().all(on.visitor)))),
+          route(
+              "/proposals/{proposal}",
+              on ->
+                  on.frame.page(
+                      "/proposals",
+                      "Proposal",
+                      ProposalPage.of(on.service.proposals().proposal(on.visitor, on.id)))),
           route(
               "/outages", on -> on.page("Outages", OutagesPage.of(on.service.outages(on.visitor)))),
           route("/images", on -> on.page("Images", ImagesPage.of(on.service.images(on.visitor)))),
@@ -125,24 +134,25 @@ record PageViews(ClusterService service) {
                       RehearsalPage.of(on.service.rehearsal(on.visitor, number(on.id, 0))))),
           route(
               DatacenterPage.PATH,
-              on ->
-                  on.frame.page(
-                      "/backups",
-                      "Datacenter",
-                      DatacenterPage.of(on.service.datacenter(on.visitor)))),
+              on -> on.page("Datacenter", DatacenterPage.of(on.service.datacenter(on.visitor)))),
           route(
               DatacenterPage.EDIT,
               on ->
                   on.frame.page(
-                      "/backups",
+                      DatacenterPage.PATH,
                       "Datacenter",
                       new DeclarationForms(on.service)
                           .object(on.query, false, on.visitor, on.frame))),
           route(
+              DatacenterPage.address("{kind}"),
+              on ->
+                  on.page(
+                      "Datacenter", DatacenterPage.of(on.service.datacenter(on.visitor), on.id))),
+          route(
               StoragePage.PATH + "{storage}",
               on ->
                   on.frame.page(
-                      "/backups",
+                      DatacenterPage.address(ClusterCollections.STORAGES.word()),
                       "Storage " + on.id,
                       StoragePage.of(on.service.storage(on.visitor, on.id)))),
           route(
@@ -175,6 +185,22 @@ record PageViews(ClusterService service) {
     return on.page("Guests", GuestsPage.of(on.service.find(on.visitor, search)));
   }
 
+  private static Html guest(Visit on) {
+    int vmid = number(on.id, 0);
+    DestroyedGuest destroyed = on.service.guests().destroyed(on.visitor, vmid);
+    return destroyed.backups().isEmpty()
+        ? GuestPage.of(on.service.guests().guest(on.visitor, vmid), on.frame)
+        : DestroyedGuestPage.of(destroyed);
+  }
+
+  private static String selection(Visit on) {
+    var selected = GuestSelection.parse(String.join(",", on.query.all("of")));
+    return on.frame.page(
+        GUESTS,
+        "Selected guests",
+        SelectionPage.of(on.service.guests().selection(on.visitor, selected), on.frame));
+  }
+
   private static String history(Visit on) {
     var search =
         new HistorySearch(
@@ -204,7 +230,7 @@ record PageViews(ClusterService service) {
     PageFrame frame = frame(request, session);
     return path.equals(DatacenterPage.EDIT)
         ? frame.page(
-            "/backups",
+            DatacenterPage.PATH,
             "Datacenter",
             new DeclarationForms(service).object(form, true, session.visitor(), frame))
         : declaring(path, form, session.visitor(), frame);

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.SecretReference;
@@ -128,7 +129,8 @@ public final class CollectionReader {
     var object =
         new DesiredObject(
             found.source().place(entry.start()), id, absent, absent ? new TreeMap<>() : settings);
-    if (row.rules().isOwn(id)) {
+    // Earlier releases imported the source pool, and those manifests stay valid.
+    if (row.rules().isOwn(id) && !id.equals(Cluster.SOURCE_POOL)) {
       found.error(entry.start(), "PIVM uses this name itself; choose another");
     }
     row.rules().faults(object).forEach(fault -> found.error(entry.start(), fault));

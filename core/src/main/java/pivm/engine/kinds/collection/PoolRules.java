@@ -15,7 +15,9 @@ final class PoolRules implements CollectionRules {
 
   @Override
   public boolean isOwn(String id) {
-    return id.startsWith(Cluster.LOCK_POOLS) || id.startsWith(Cluster.MAINTENANCE_POOL);
+    return id.startsWith(Cluster.LOCK_POOLS)
+        || id.startsWith(Cluster.MAINTENANCE_POOL)
+        || id.equals(Cluster.SOURCE_POOL);
   }
 
   @Override

@@ -2,6 +2,7 @@ package pivm.engine.model.backup;
 
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,12 +23,15 @@ import pivm.engine.model.inventory.UnreadPart;
  *
  * @param jobs null if they could not be read
  * @param unread what could not be read
+ * @param destroyed the newest usable backup of each guest that no longer exists, newest first
  */
 public record BackupStatus(
     SortedMap<Integer, GuestBackup> guests,
     @Nullable List<JobContent> jobs,
-    List<UnreadPart> unread) {
+    List<UnreadPart> unread,
+    List<Backup> destroyed) {
   public BackupStatus {
+    destroyed = List.copyOf(destroyed);
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
     jobs = jobs == null ? null : List.copyOf(jobs);
     unread = List.copyOf(unread);
@@ -57,7 +61,20 @@ public record BackupStatus(
             judge.of(guest, jobs, byGuest.getOrDefault(guest.vmid(), List.of()), listed));
       }
     }
-    return new BackupStatus(guests, jobs, unread);
+    List<Backup> destroyed =
+        byGuest.entrySet().stream()
+            .filter(one ->
+                one.getKey() != 0
+                    && seen.guest(one.getKey()) == null
+                    && seen.wouldShow(one.getKey()))
+            .flatMap(one ->
+                one.getValue().stream()
+                    .filter(backup -> !backup.damaged())
+                    .max(Comparator.comparing(Backup::at))
+                    .stream())
+            .sorted(Comparator.comparing(Backup::at).reversed())
+            .toList();
+    return new BackupStatus(guests, jobs, unread, destroyed);
   }
 
   /** Returns true if Proxmox shows a guest's backups to this user. */
@@ -76,7 +93,7 @@ public record BackupStatus(
   public BackupStatus with(Map<Integer, RehearsalResult> rehearsals) {
     var rehearsed = new TreeMap<>(guests);
     rehearsed.replaceAll((vmid, guest) -> guest.with(rehearsals.get(vmid)));
-    return new BackupStatus(rehearsed, jobs, unread);
+    return new BackupStatus(rehearsed, jobs, unread, destroyed);
   }
 
   /**
@@ -105,7 +122,12 @@ public record BackupStatus(
         known,
         rights.has("/storage", "Datastore.Audit") && rights.hasBelow("/vms", "VM.Audit")
             ? unread
-            : List.of());
+            : List.of(),
+        destroyed.stream()
+            .filter(one ->
+                rights.has("/vms/" + one.vmid(), "VM.Audit")
+                    && rights.listsBackup(one.vmid(), one.volume()))
+            .toList());
   }
 
   /** Returns the guests that definitely have the given gap in their backup coverage. */

@@ -45,6 +45,9 @@ public record Cluster(
   /** The name prefix of the pools that PIVM uses as its lock. */
   public static final String LOCK_POOLS = "pivm-lock-";
 
+  /** The pool whose comment says that the cluster follows git. */
+  public static final String SOURCE_POOL = "pivm-source";
+
   public Cluster {
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));

@@ -115,7 +115,8 @@ public final class ClusterCache {
       NextChanges next,
       FullObservation fullObservation,
       HealthLimits limits,
-      boolean growsFileSystems) {
+      boolean growsFileSystems,
+      boolean hasRoot) {
     public PlanningResult planned() {
       return prepared.planned();
     }
@@ -349,7 +350,8 @@ public final class ClusterCache {
               ? new FullObservation(now, Duration.between(now, time.now()))
               : before.fullObservation(),
           manager.workspace().settings().healthLimits(),
-          manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS));
+          manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS),
+          manager.connection().hasRoot());
     }
   }
 

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
@@ -22,6 +22,8 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.server.manager.cache.ClusterCache;
@@ -42,12 +44,9 @@ public final class PageRequests {
   public static Request request(PageRequest request) {
     Action action = request.action();
     if (action == Action.APPLY) {
-      return request.isAll() ? ClusterCache.ALL : guests(new TreeSet<>(List.of(vmid(request))));
+      return request.isAll() ? ClusterCache.ALL : guests(request.vmids());
     }
-    var guests = new TreeSet<Integer>();
-    if (vmid(request) != 0 && action != Action.UNDO) {
-      guests.add(vmid(request));
-    }
+    SortedSet<Integer> guests = action == Action.UNDO ? new TreeSet<>() : request.vmids();
     MaintenanceChoices chosen =
         MaintenanceChoices.of(action.is(Action.Trait.MOVES_ALL_GUESTS) ? request.detail() : "");
     try {
@@ -100,8 +99,10 @@ public final class PageRequests {
     if (request.isAll()) {
       return;
     }
-    String guest = "/vms" + (request.object().isEmpty() ? "" : "/" + vmid(request));
-
+    List<String> guests =
+        request.object().isEmpty()
+            ? List.of("/vms")
+            : request.vmids().stream().map(vmid -> "/vms/" + vmid).toList();
     Action action = request.action();
     Request asked = request(request);
     String first = action.privileges().isEmpty() ? "" : action.privileges().getFirst();
@@ -109,10 +110,9 @@ public final class PageRequests {
       case GUEST, GUESTS, GUESTS_OR_ALL ->
           need(
               (request.object().isEmpty()
-                      ? rights.has(guest, "VM.Audit")
-                      : seesGuest(request, rights))
-                  && action.privileges().stream()
-                      .anyMatch(privilege -> rights.has(guest, privilege)),
+                      ? rights.has("/vms", "VM.Audit")
+                      : seesGuests(request, rights))
+                  && guests.stream().allMatch(guest -> holds(action, guest, rights)),
               first);
       case NODE, NODES_OR_ALL -> checkNode(action, request.object(), rights);
       case VOLUMES -> checkVolume(VolumeName.parse(request.object()), rights);
@@ -122,7 +122,7 @@ public final class PageRequests {
               .forEach(kind ->
                   need(
                       kind.equals(ResourceKinds.GUESTS)
-                          ? seesGuest(request, rights)
+                          ? seesGuests(request, rights)
                           : kind.toSee().holds(rights),
                       kind.toSee().privileges().getFirst()));
       case RUN -> {
@@ -138,8 +138,7 @@ public final class PageRequests {
   private static void checkNode(Action action, String node, AccessRights rights) {
     String path = "/nodes" + (node.isEmpty() ? "" : "/" + node);
     need(
-        node.matches("[A-Za-z0-9-]*")
-            && action.privileges().stream().anyMatch(privilege -> rights.has(path, privilege)),
+        node.matches("[A-Za-z0-9-]*") && holds(action, path, rights),
         action.privileges().getFirst());
     need(
         !action.is(Action.Trait.MOVES_ALL_GUESTS) || new Visibility(rights).seesAllGuests(),
@@ -178,13 +177,9 @@ public final class PageRequests {
     }
   }
 
-  /** Returns the actions on a guest that a person may request. */
-  public static List<Action> offered(AccessRights rights, int vmid) {
-    return Arrays.stream(Action.values())
-        .filter(action -> action.isOnGuests() && new Visibility(rights).seesGuest(vmid))
-        .filter(
-            action -> action.privileges().stream().anyMatch(one -> rights.has("/vms/" + vmid, one)))
-        .toList();
+  /** True if the user has one of the action's privileges on a path. */
+  static boolean holds(Action action, String path, AccessRights rights) {
+    return action.privileges().stream().anyMatch(privilege -> rights.has(path, privilege));
   }
 
   private static void need(boolean holds, String privilege) {
@@ -197,27 +192,30 @@ public final class PageRequests {
     }
   }
 
-  private static boolean seesGuest(PageRequest request, AccessRights rights) {
-    return vmid(request) != 0 && new Visibility(rights).seesGuest(vmid(request));
+  private static boolean seesGuests(PageRequest request, AccessRights rights) {
+    return !request.vmids().isEmpty()
+        && request.vmids().stream().allMatch(new Visibility(rights)::seesGuest);
   }
 
-  /** Returns the VMID in a request; 0 if the request isn't about a guest. */
+  /** Returns the VMID in a request; 0 if the request isn't about exactly one guest. */
   static int vmid(PageRequest request) {
-    return request.object().matches("\\d{3,9}") ? Integer.parseInt(request.object()) : 0;
+    return request.vmids().size() == 1 ? request.vmids().first() : 0;
   }
 
   /**
-   * True if git declares a different power state. In that case, the guest must be held, or it won't
-   * stay in the requested state.
+   * Returns the entries that declare a different power state. Their guests must be held, or they
+   * won't stay in the requested state.
    */
-  static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
+  public static List<DesiredGuest> against(PageRequest request, DesiredState declared) {
     DesiredGuest.Power power =
         request(request) instanceof Request.Act(_, var action, _) ? action.power() : null;
-    return entry != null
-        && power != null
-        && entry.power() != power
-        && (entry.power() == DesiredGuest.Power.RUNNING
-            || entry.power() == DesiredGuest.Power.STOPPED);
+    return request.vmids().stream()
+        .flatMap(vmid -> Stream.ofNullable(declared.guest(vmid)))
+        .filter(entry -> power != null && entry.power() != power)
+        .filter(entry ->
+            entry.power() == DesiredGuest.Power.RUNNING
+                || entry.power() == DesiredGuest.Power.STOPPED)
+        .toList();
   }
 
   /**
@@ -245,6 +243,9 @@ public final class PageRequests {
 
   /** The heading of a request's plan: {@code Shut down web-01}. */
   static String title(PageRequest request, @Nullable ObservedGuest guest) {
+    if (request.vmids().size() > 1) {
+      return request.heading(CountedNouns.of(request.vmids().size(), "guest"));
+    }
     String unnamed = vmid(request) == 0 ? request.object() : "guest " + request.object();
     return request.heading(guest == null || guest.name().isEmpty() ? unnamed : guest.name());
   }

@@ -14,7 +14,6 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -27,6 +26,7 @@ import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.CommitIndex;
 import pivm.server.manager.run.PastRuns;
+import pivm.server.manager.run.PowerHold;
 import pivm.server.manager.run.RunStarter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
@@ -99,10 +99,11 @@ public final class PlanApi implements PlanService {
     AccessRights rights = visitors.rights(visitor);
     check(request, rights);
     ClusterCache.View view = cache.plan(PageRequests.request(request));
-    if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
+    if (!PageRequests.against(request, view.planned().desired()).isEmpty()) {
       PageRequests.until(request.detail(), time.now());
     }
-    return new PlanViews(request, view, new UserPlan(request, view, rights), rights).view(commits);
+    return new PlanViews(request, view, new UserPlan(request, view, rights), rights)
+        .view(commits, cache);
   }
 
   @Override
@@ -133,7 +134,7 @@ public final class PlanApi implements PlanService {
             visitor,
             request(request, choice, view.next()),
             choice,
-            hold(visitor, request, view),
+            holds(visitor, request, chosen),
             again -> against(visitor, again)),
         NextChanges.report(chosen),
         view.dates());
@@ -337,24 +338,23 @@ public final class PlanApi implements PlanService {
     }
   }
 
-  private @Nullable Hold hold(LoggedInUser visitor, PageRequest request, ClusterCache.View view) {
-    int vmid = PageRequests.vmid(request);
-    DesiredGuest entry = view.planned().desired().guest(vmid);
-    if (entry == null || !PageRequests.against(request, entry)) {
-      return null;
-    }
+  private List<PowerHold> holds(LoggedInUser visitor, PageRequest request, PlanningResult chosen) {
     String done =
         switch (request.action()) {
           case START -> "started by ";
           case POWER_OFF -> "powered off by ";
           default -> "shut down by ";
         };
-    return new Hold(
-        vmid,
-        time.now(),
-        Hold.Cause.SWITCHED,
-        done + visitor.user(),
-        Hold.entry(entry),
-        PageRequests.until(request.detail(), time.now()));
+    return PageRequests.against(request, chosen.desired()).stream()
+        .map(entry ->
+            new Hold(
+                entry.vmid(),
+                time.now(),
+                Hold.Cause.SWITCHED,
+                done + visitor.user(),
+                Hold.entry(entry),
+                PageRequests.until(request.detail(), time.now())))
+        .map(hold -> PowerHold.of(hold, chosen.plan()))
+        .toList();
   }
 }

@@ -191,17 +191,23 @@ public final class PlanFilter {
    */
   public static String error(
       PivmException error, @Nullable PlanningResult known, AccessRights rights) {
+    return String.join(" ", errors(error, known, rights));
+  }
+
+  /** Like {@link #error}, but with a line for each problem. */
+  public static List<String> errors(
+      PivmException error, @Nullable PlanningResult known, AccessRights rights) {
     var visibility = new Visibility(rights);
-    String all = String.join(" ", error.lines());
+    List<String> all = error.lines();
     if (visibility.seesEverything()) {
       return all;
     }
     if (known == null) {
-      return error.exit() == ExitCode.BAD_MANIFEST ? HIDDEN_ERROR : all;
+      return error.exit() == ExitCode.BAD_MANIFEST ? List.of(HIDDEN_ERROR) : all;
     }
     var filter = new PlanFilter(known, rights);
     if (error.exit() != ExitCode.BAD_MANIFEST) {
-      return filter.text(all);
+      return filter.texts(all);
     }
     List<String> lines = new ArrayList<>();
     for (Finding one : error.findings()) {
@@ -212,7 +218,7 @@ public final class PlanFilter {
     if (lines.isEmpty() || lines.size() < error.findings().size()) {
       lines.add(HIDDEN_ERROR);
     }
-    return String.join(" ", lines);
+    return lines;
   }
 
   public List<String> texts(List<String> sentences) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.manager.PreparedPlan;
@@ -12,7 +11,6 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.procedures.rehearsal.Trials;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
@@ -35,7 +33,7 @@ public record PlanViews(
   /** If there are more changes than this, the title only gives their number. */
   private static final int MOST_NAMES = 3;
 
-  PlanView view(CommitIndex commits) {
+  PlanView view(CommitIndex commits, ClusterCache cache) {
     boolean runs = runs();
     boolean asks = userPlan.parts().stream().anyMatch(part -> part.kind() == Kind.ASKS);
     boolean blocked = userPlan.report().summary().blocked() > 0;
@@ -58,10 +56,8 @@ public record PlanViews(
         runs && !asks && !blocked,
         request.isAll() ? ScheduledChanges.of(seen).opens() : "",
         request.isAll()
-            && PageRequests.may(PageRequest.TRY_ALL, rights)
-            && !Trials.of(userPlan.planned().plan(), userPlan.planned().inventory(), Set.of())
-                .byGuest()
-                .isEmpty());
+            ? new GuestOffers(seen, rights).trial(userPlan.planned(), cache)
+            : PlanView.Trial.NONE);
   }
 
   private List<PlanView.Requested> requested(CommitIndex commits) {
@@ -98,6 +94,7 @@ public record PlanViews(
                 seen.prepared().objectEdits().stream().map(PreparedPlan::words))
             .toList();
     return Stream.of(
+            new PlanView.NoteSection("Left out", leftOut()),
             new PlanView.NoteSection("Can’t be undone", remains),
             new PlanView.NoteSection(
                 seen.commit().isEmpty()
@@ -105,6 +102,13 @@ public record PlanViews(
                     : "Proposed in git afterwards",
                 edits))
         .filter(one -> !one.lines().isEmpty())
+        .toList();
+  }
+
+  private List<String> leftOut() {
+    return seen.prepared().leftOut().entrySet().stream()
+        .filter(one -> userPlan.filter().sees(one.getKey()))
+        .map(one -> name(one.getKey()) + ": " + userPlan.filter().text(one.getValue()))
         .toList();
   }
 

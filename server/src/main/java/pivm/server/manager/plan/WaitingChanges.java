@@ -119,7 +119,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
         "“" + one.title() + "”",
         by + (by.isEmpty() || one.plan().isEmpty() ? "" : ": ") + one.plan(),
         one.at(),
-        "/proposals",
+        "/proposals/" + one.id(),
         "Open");
   }
 

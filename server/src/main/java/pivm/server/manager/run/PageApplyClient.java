@@ -4,7 +4,9 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
@@ -14,6 +16,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.progress.RunResult;
 import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanSelection;
 
@@ -22,13 +25,13 @@ import pivm.server.manager.plan.PlanSelection;
  *
  * @param against called when the run starts; returns the reason why the user is no longer permitted
  *     to apply the selection, or empty if they still are
- * @param afterwards runs after a successful run, before another one may start
+ * @param afterwards receives the run's result before another one may start
  */
 record PageApplyClient(
     PlanSelection choice,
     RunTracker tracker,
     Function<PlanningResult, String> against,
-    Runnable afterwards)
+    Consumer<RunResult> afterwards)
     implements ApplyClient {
 
   @Override
@@ -75,18 +78,20 @@ record PageApplyClient(
   public ProgressListener follow(StopSignal stop) {
     tracker.begin(stop);
     return new ProgressListener() {
-      private boolean well;
+      private @Nullable RunResult result;
 
       @Override
       public void on(RunEvent event) {
         tracker.on(event);
-        well = event instanceof RunEvent.RunEnded end && end.result().succeeded();
+        if (event instanceof RunEvent.RunEnded end) {
+          result = end.result();
+        }
       }
 
       @Override
       public void close() {
-        if (well) {
-          afterwards.run();
+        if (result != null) {
+          afterwards.accept(result);
         }
       }
     };

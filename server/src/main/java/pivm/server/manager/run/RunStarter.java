@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
@@ -25,6 +25,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.ProposalApi;
@@ -55,15 +56,14 @@ public final class RunStarter {
   /**
    * A run to be started.
    *
-   * @param hold the hold that keeps the change from being reset to git; null if git declares the
-   *     same state
+   * @param holds keep the change from being reset to git
    * @param against see {@link PageApplyClient#against}
    */
   public record RunOrder(
       LoggedInUser visitor,
       Request request,
       PlanSelection choice,
-      @Nullable Hold hold,
+      List<PowerHold> holds,
       Function<PlanningResult, String> against) {}
 
   public RunStarter(
@@ -129,8 +129,11 @@ public final class RunStarter {
 
   private void run(RunOrder runOrder, ClusterManager manager) throws InterruptedException {
     var person = new Actor.Human(runOrder.visitor().user());
-    Hold hold = runOrder.hold();
-    Runnable afterwards = hold == null ? () -> {} : () -> manager.answers().hold(hold);
+    Consumer<RunResult> afterwards =
+        run ->
+            runOrder.holds().stream()
+                .filter(one -> one.isDue(run))
+                .forEach(one -> manager.answers().hold(one.hold()));
     var client = new PageApplyClient(runOrder.choice(), tracker, runOrder.against(), afterwards);
     ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
     if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
@@ -138,6 +141,8 @@ public final class RunStarter {
     } else if (runOrder.request() instanceof Request.Act act && act.action().power() == null) {
       // The page switches the power for a limited time only.
       follow(manager, person, ActionFollowUp.of(manager, act, outcome));
+    } else if (runOrder.request() instanceof Request.Restore restore) {
+      follow(manager, person, ActionFollowUp.ofRestore(manager, restore.vmid(), outcome));
     }
   }
 

@@ -1,0 +1,70 @@
+package pivm.gitops.git;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The changes that a branch makes to one cluster's manifests, for readers who may have no access to
+ * the repository. Settings, scripts and other clusters' files are only counted.
+ *
+ * @param lines a unified diff, in which each file starts with {@code +++ PATH}
+ * @param omitted the number of further lines
+ * @param otherFiles the number of changed files that aren't shown
+ */
+public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
+  public static final ManifestPatch NONE = new ManifestPatch(List.of(), 0, 0);
+
+  private static final int MOST_LINES = 400;
+  private static final int MOST_FILES = 20;
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "(\"[\\w-]*(?:password|token|secret|keyring|encryption-key|headers)\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
+
+  /**
+   * Compares a commit with the one at which it left the watched branch.
+   *
+   * @param below the cluster's folder in the repository; empty for the top
+   */
+  public static ManifestPatch of(RepositoryMirror mirror, Commit branch, Commit head, String below)
+      throws GitException, InterruptedException {
+    Commit fork =
+        mirror.known(mirror.local(List.of("merge-base", branch.id(), head.id())).text().strip());
+    List<String> touched = mirror.touched(fork, head);
+    List<String> manifests =
+        touched.stream()
+            .filter(path -> below.isEmpty() || path.startsWith(below + "/"))
+            .filter(path -> path.endsWith(".json") && !path.endsWith(CommitManifests.SETTINGS))
+            .limit(MOST_FILES)
+            .toList();
+    List<String> lines = new ArrayList<>();
+    for (String path : manifests) {
+      lines.add("+++ " + path);
+      mirror
+          .local(
+              List.of(
+                  "diff",
+                  "--no-color",
+                  "--no-ext-diff",
+                  "--no-textconv",
+                  "-U4",
+                  fork.id(),
+                  head.id(),
+                  "--",
+                  ":(literal)" + path))
+          .text()
+          .lines()
+          .dropWhile(line -> !line.startsWith("@@"))
+          .skip(1)
+          .filter(line -> !line.startsWith("\\"))
+          .forEach(line ->
+              lines.add(
+                  line.startsWith("@@") ? " …" : SECRET.matcher(line).replaceAll("$1(hidden)")));
+    }
+    int shown = Math.min(lines.size(), MOST_LINES);
+    return new ManifestPatch(
+        List.copyOf(lines.subList(0, shown)),
+        lines.size() - shown,
+        touched.size() - manifests.size());
+  }
+}

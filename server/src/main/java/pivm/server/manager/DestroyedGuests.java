@@ -1,0 +1,75 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.observe.BackupReader;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.GuestOffers;
+import pivm.server.service.DestroyedGuest;
+import pivm.server.service.GuestView.RestorePoint;
+
+/** Finds the backups of guests that no longer exist. */
+record DestroyedGuests(ClusterCache cache, AccessRights rights) {
+  /** The notes, which usually name the guest, take further listings. */
+  private static final int MOST_WITH_NOTES = 4;
+
+  DestroyedGuest of(int vmid) {
+    ClusterCache.View view = cache.view();
+    Inventory seen = view.planned().inventory();
+    var visibility = new Visibility(rights);
+    if (seen.guest(vmid) != null || !seen.wouldShow(vmid) || !visibility.seesGuest(vmid)) {
+      return new DestroyedGuest(vmid, "", List.of(), false, "");
+    }
+    List<Storage.Volume> volumes =
+        cache.get(
+            "backups of " + vmid,
+            BackupsApi.FRESH,
+            manager -> new BackupReader(manager.connection().proxmox()).volumes(vmid, seen));
+    return guest(
+        view,
+        vmid,
+        volumes.stream()
+            .filter(one -> visibility.seesBackup(vmid, one.id()))
+            .map(RestorePoint::of)
+            .toList());
+  }
+
+  /** Returns each guest with at least its newest backup. */
+  List<DestroyedGuest> all(BackupStatus visible) {
+    ClusterCache.View view = cache.view();
+    List<DestroyedGuest> guests = new ArrayList<>();
+    for (GuestBackup.Backup last : visible.destroyed()) {
+      guests.add(
+          guests.size() < MOST_WITH_NOTES
+              ? of(last.vmid())
+              : guest(
+                  view,
+                  last.vmid(),
+                  List.of(new RestorePoint(false, last.volume(), last.at(), "", last.size()))));
+    }
+    guests.removeIf(one -> one.backups().isEmpty());
+    return guests;
+  }
+
+  private DestroyedGuest guest(ClusterCache.View view, int vmid, List<RestorePoint> backups) {
+    DesiredGuest entry = view.planned().desired().guest(vmid);
+    var offers = new GuestOffers(view, rights);
+    return new DestroyedGuest(
+        vmid,
+        Objects.requireNonNullElse(entry == null ? null : entry.hostname(), "Guest " + vmid),
+        backups,
+        entry != null && entry.power() == DesiredGuest.Power.ABSENT,
+        offers.permits(Action.RESTORE, vmid) && ProposalApi.mayCreate(rights, vmid)
+            ? offers.obstacle(Action.RESTORE)
+            : "To restore it, you need VM.Allocate and VM.Backup on /vms/" + vmid + ".");
+  }
+}

@@ -1,0 +1,58 @@
+package pivm.server.manager;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.report.plan.PlanComment;
+import pivm.engine.report.plan.PlanGroup;
+import pivm.gitops.proposal.Proposals;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.NextChanges;
+import pivm.server.manager.plan.PlanFilter;
+import pivm.server.service.DraftView;
+
+/** Shows a change to the manifests, as far as the user may see it. */
+record DraftViews(ClusterCache.View view, AccessRights rights) {
+  /**
+   * @param planned null if nothing would change, or there is a failure
+   */
+  DraftView of(
+      List<String> diff, @Nullable PlanningResult planned, @Nullable PivmException failure) {
+    // The lines around a change in the manifest belong to other objects.
+    List<String> lines = new Visibility(rights).seesEverything() ? diff : List.of();
+    if (planned == null) {
+      return new DraftView(
+          failure == null ? List.of() : PlanFilter.errors(failure, view.planned(), rights),
+          lines,
+          List.of(),
+          List.of());
+    }
+    var filter = new PlanFilter(planned, rights);
+    PlanningResult visible = filter.of(planned);
+    return new DraftView(
+        List.of(),
+        lines,
+        filter.masked(PlanGroup.of(NextChanges.report(visible), view.dates())),
+        filter.consequences(visible));
+  }
+
+  /** Returns the effect of a merge in one sentence. */
+  String summary(Proposals.Review review) {
+    PivmException failure = review.failure();
+    PlanningResult planned = review.planned();
+    if (failure != null) {
+      return failure.exit() == ExitCode.BAD_MANIFEST
+          ? "Its manifests have errors."
+          : "It has no plan.";
+    }
+    if (planned == null) {
+      return "Merging it changes nothing on the cluster.";
+    }
+    var filter = new PlanFilter(planned, rights);
+    return filter.text(PlanComment.answer(NextChanges.report(filter.of(planned)), view.dates()));
+  }
+}

@@ -1,0 +1,93 @@
+package pivm.server.manager;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupSelection;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.report.NameList;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.DatacenterView.Members;
+import pivm.server.service.DatacenterView.Space;
+
+/** Finds how full a storage is, and which guests are in a pool or backup job. */
+record ObjectContents(ClusterCache.View view, AccessRights rights) {
+  private static final int MOST_NAMES = 6;
+
+  List<Space> space(String id) {
+    Inventory seen = view.planned().inventory();
+    Storage storage = seen.storage(id);
+    if (storage == null) {
+      return List.of();
+    }
+    List<Space> each =
+        seen.nodes().keySet().stream()
+            .filter(storage::onNode)
+            .map(node -> space(storage, node, seen))
+            .toList();
+    if (!storage.shared()) {
+      return each;
+    }
+    // One size stands for all nodes, except for those that can't reach the storage.
+    return Stream.concat(
+            each.stream()
+                .filter(one -> one.total() > 0)
+                .limit(1)
+                .map(one -> new Space("", one.used(), one.total(), one.full())),
+            each.stream().filter(one -> one.total() == 0 && seen.online(one.node())))
+        .toList();
+  }
+
+  private Space space(Storage storage, String node, Inventory seen) {
+    Storage.Use use = storage.use().get(node);
+    Double share = new StoragePlace(storage, node, use).full();
+    Long total = use != null && use.active() && seen.online(node) ? use.total() : null;
+    return share == null || total == null
+        ? new Space(node, 0, 0, false)
+        : new Space(node, Math.round(share * total), total, share > view.limits().storage());
+  }
+
+  /** Returns null for a kind of object that has no guests. */
+  @Nullable Members members(ClusterCollection row, String id, Map<String, String> fields) {
+    if (row.equals(ClusterCollections.POOLS)) {
+      return counted(guests(guest -> id.equals(guest.pool())), "pool:" + id);
+    }
+    return row.equals(ClusterCollections.BACKUP_JOBS) ? counted(inJob(fields), "job:" + id) : null;
+  }
+
+  /** A disabled job keeps its members. */
+  List<ObservedGuest> inJob(Map<String, String> fields) {
+    BackupSelection selection =
+        BackupSelection.of(name -> name.equals("enabled") ? null : fields.get(name));
+    return guests(selection::covers);
+  }
+
+  private List<ObservedGuest> guests(Predicate<ObservedGuest> member) {
+    var visibility = new Visibility(rights);
+    return view.planned().inventory().guests().values().stream()
+        .filter(
+            guest -> member.test(guest) && !guest.template() && visibility.seesGuest(guest.vmid()))
+        .toList();
+  }
+
+  private static Members counted(List<ObservedGuest> guests, String search) {
+    return new Members(
+        guests.size(),
+        NameList.some(
+            guests.stream()
+                .map(one -> one.name().isEmpty() ? Integer.toString(one.vmid()) : one.name())
+                .toList(),
+            MOST_NAMES),
+        guests.stream().mapToLong(ObservedGuest::maxMemory).sum(),
+        search);
+  }
+}

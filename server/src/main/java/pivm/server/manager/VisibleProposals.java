@@ -1,0 +1,103 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.gitops.git.ManifestPatch;
+import pivm.gitops.proposal.Proposals;
+import pivm.gitops.proposal.Proposals.MergeCheck;
+import pivm.gitops.proposal.Proposals.OpenProposal;
+import pivm.gitops.proposal.Proposals.Review;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.DraftView;
+import pivm.server.service.ProposalView;
+import pivm.server.service.ProposalsView.Merge;
+import pivm.server.service.ProposalsView.ProposalLine;
+import pivm.server.service.ProposalsView.Rival;
+
+/** The open proposals that a user may see, with their conflicts and plans. */
+record VisibleProposals(
+    Proposals service, ClusterCache cache, AccessRights rights, List<OpenProposal> open) {
+  /** Each plan reads the cluster, so the others are only planned when somebody opens them. */
+  private static final int MOST_PLANNED = 5;
+
+  /** Returns the proposals with a conflict first. Plans follow when they are ready. */
+  List<ProposalLine> lines() {
+    Map<String, MergeCheck> checks = checks();
+    var views = new DraftViews(cache.view(), rights);
+    List<ProposalLine> lines = new ArrayList<>();
+    for (OpenProposal one : open) {
+      String plan = new Visibility(rights).seesEverything() ? one.plan() : "";
+      Review review =
+          plan.isEmpty() && lines.size() < MOST_PLANNED && !cache.isAway()
+              ? cache.getAndRefresh(
+                  one.revision(), ClusterCache.SLOWLY, _ -> service.review(one.revision()))
+              : null;
+      lines.add(line(one, review == null ? plan : views.summary(review), checks));
+    }
+    lines.sort(Comparator.comparing(line -> !line.conflicts()));
+    return lines;
+  }
+
+  ProposalView review(String id) {
+    OpenProposal found = open.stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
+    if (found == null) {
+      return new ProposalView(null, DraftView.refused(List.of()), "");
+    }
+    Review review =
+        cache.keep(found.revision(), ClusterCache.FRESH, () -> service.review(found.revision()));
+    var views = new DraftViews(cache.view(), rights);
+    return new ProposalView(
+        line(found, views.summary(review), checks()),
+        views.of(review.patch().lines(), review.planned(), review.failure()),
+        omitted(review.patch()));
+  }
+
+  private String omitted(ManifestPatch patch) {
+    if (!new Visibility(rights).seesEverything()) {
+      return "The lines of a manifest may be about any guest, so reading them needs PVEAuditor on /.";
+    }
+    List<String> parts = new ArrayList<>();
+    if (patch.omitted() > 0) {
+      parts.add(CountedNouns.of(patch.omitted(), "more line"));
+    }
+    if (patch.otherFiles() > 0) {
+      parts.add("changes to " + CountedNouns.of(patch.otherFiles(), "other file"));
+    }
+    return parts.isEmpty()
+        ? ""
+        : "Not shown: " + SpelledNumbers.list(parts) + ". Read them in git before you merge.";
+  }
+
+  private Map<String, MergeCheck> checks() {
+    return open.isEmpty()
+        ? Map.of()
+        : cache.keep(open, ClusterCache.SLOWLY, () -> service.check(open));
+  }
+
+  private ProposalLine line(OpenProposal one, String plan, Map<String, MergeCheck> checks) {
+    MergeCheck check = checks.get(one.id());
+    return new ProposalLine(
+        one.id(),
+        one.title(),
+        one.by().isEmpty() && check != null
+            ? check.head().author()
+            : Actor.parse(one.by()).displayName(),
+        check == null ? one.at() : check.head().at(),
+        plan,
+        Objects.requireNonNullElse(one.page(), ""),
+        one.merging(),
+        check == null ? Merge.UNKNOWN : check.merges() ? Merge.CLEAN : Merge.CONFLICT,
+        open.stream()
+            .filter(other -> check != null && check.rivals().contains(other.id()))
+            .map(other -> new Rival(other.id(), other.title()))
+            .toList());
+  }
+}

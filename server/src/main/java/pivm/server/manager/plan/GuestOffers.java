@@ -1,0 +1,94 @@
+package pivm.server.manager.plan;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.procedures.rehearsal.Trials;
+import pivm.engine.report.NameList;
+import pivm.server.manager.BackupsApi;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.PageRequest;
+import pivm.server.service.PlanView;
+
+/** Decides which actions on guests a page offers, so that no button leads to a certain refusal. */
+public record GuestOffers(ClusterCache.View view, AccessRights rights) {
+  private static final Set<Action> WITH_SHELL =
+      EnumSet.of(Action.REHEARSE, Action.TRY, Action.UPDATE_CONTAINERS);
+  private static final Set<Action> WITH_COPY =
+      EnumSet.of(Action.REHEARSE, Action.TRY, Action.RESTORE_COPY);
+  private static final int MOST_NAMES = 4;
+
+  /** Returns the actions that can work on a guest. */
+  public List<Action> on(int vmid) {
+    return Stream.of(Action.values())
+        .filter(action -> action.isOnGuests() && offers(action, vmid))
+        .toList();
+  }
+
+  public boolean offers(Action action, int vmid) {
+    return permits(action, vmid) && obstacle(action).isEmpty();
+  }
+
+  /** True if the user has the action's privilege on the guest itself. */
+  public boolean permits(Action action, int vmid) {
+    return new Visibility(rights).seesGuest(vmid)
+        && PageRequests.holds(action, "/vms/" + vmid, rights);
+  }
+
+  /** Says why an action can't work on any guest; empty if it can. */
+  public String obstacle(Action action) {
+    if (action.privileges().contains("VM.Backup")) {
+      List<Storage> storages =
+          view.planned().inventory().storages().values().stream()
+              .filter(BackupStatus::holdsBackups)
+              .toList();
+      if (storages.isEmpty()) {
+        return "PIVM sees no storage that takes backups.";
+      }
+      if (storages.stream()
+          .noneMatch(one -> rights.has("/storage/" + one.id(), "Datastore.AllocateSpace"))) {
+        return "To see, make or restore backups, you need Datastore.AllocateSpace on a backup storage.";
+      }
+    }
+    if (WITH_COPY.contains(action) && !rights.has("/vms/any", "VM.Allocate")) {
+      return "To make a copy of a guest, you need VM.Allocate on /vms.";
+    }
+    if (WITH_SHELL.contains(action) && !view.hasRoot()) {
+      return (WITH_COPY.contains(action)
+              ? "Rehearsals and tests on copies"
+              : "Updates of containers")
+          + " only work if PIVM runs as root on a node.";
+    }
+    return "";
+  }
+
+  /** Decides whether a plan's changes can be tried on copies, which are made from backups. */
+  PlanView.Trial trial(PlanningResult planned, ClusterCache cache) {
+    Set<Integer> vmids =
+        Trials.of(planned.plan(), planned.inventory(), Set.of()).byGuest().keySet();
+    if (vmids.isEmpty() || !PageRequests.may(PageRequest.TRY_ALL, rights)) {
+      return PlanView.Trial.NONE;
+    }
+    String obstacle = obstacle(Action.TRY);
+    if (!obstacle.isEmpty()) {
+      return new PlanView.Trial(false, obstacle);
+    }
+    SortedMap<Integer, String> lacking = BackupsApi.withoutBackup(cache, view, rights);
+    lacking.keySet().retainAll(vmids);
+    return new PlanView.Trial(
+        lacking.size() < vmids.size(),
+        lacking.isEmpty()
+            ? ""
+            : "Without a backup, "
+                + NameList.some(List.copyOf(lacking.values()), MOST_NAMES)
+                + " can’t be tried on a copy.");
+  }
+}

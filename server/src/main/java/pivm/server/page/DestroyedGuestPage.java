@@ -1,0 +1,50 @@
+package pivm.server.page;
+
+import pivm.engine.model.action.Action;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.server.service.DestroyedGuest;
+import pivm.server.service.GuestView.RestorePoint;
+import pivm.server.service.PageRequest;
+
+/** The page of a guest that only exists in backups. */
+public final class DestroyedGuestPage {
+  public static Html of(DestroyedGuest guest) {
+    return Html.of(
+        """
+        <header class="lead"><h1>{} no longer exists, but has {}</h1><p>A restore brings it back as guest {}, stopped.{} You see the plan first.</p></header>
+        <section class="narrow"><h2>Backups</h2><ul class="list">{}</ul>{}</section>
+        """,
+        guest.name(),
+        CountedNouns.of(guest.backups().size(), "backup"),
+        guest.vmid(),
+        guest.absent()
+            ? " Its entry then changes from absent to stopped, so that it isn’t destroyed again."
+            : "",
+        Html.all(guest.backups().stream().map(one -> row(guest, one, Html.NONE)).toList()),
+        ActionControls.obstacle(guest.obstacle()));
+  }
+
+  /** A row with the guest's name and its newest backup. */
+  static Html summary(DestroyedGuest guest) {
+    return row(
+        guest,
+        guest.backups().getFirst(),
+        Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a> ", guest.vmid(), guest.name()));
+  }
+
+  private static Html row(DestroyedGuest guest, RestorePoint backup, Html name) {
+    var restore = new PageRequest(Action.RESTORE, Integer.toString(guest.vmid()), backup.name());
+    return Html.of(
+        "<li class=\"apart slim saved\"><div>{}{}</div>{}</li>",
+        name,
+        RestorePointText.of(backup),
+        Html.when(
+            guest.obstacle().isEmpty(),
+            Html.of(
+                "<a class=\"button\" href=\"{}\" aria-label=\"Restore {}\">Restore</a>",
+                restore.address(),
+                backup.name())));
+  }
+
+  private DestroyedGuestPage() {}
+}

@@ -1,0 +1,99 @@
+package pivm.server.page;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.report.GuestState;
+import pivm.server.service.GuestLine;
+import pivm.server.service.SearchResult.Load;
+
+/** A table with a row for each guest. */
+final class GuestTable {
+  static Html of(List<GuestLine> guests) {
+    return table(
+        Html.NONE,
+        guests.stream().map(one -> row(one, Html.of("{}", one.vmid()), Html.NONE)).toList());
+  }
+
+  /** Adds each guest's load, and a checkbox for the surrounding form. */
+  static Html selectable(List<GuestLine> guests, List<Load> loads) {
+    Map<Integer, Load> byGuest = loads.stream().collect(Collectors.toMap(Load::vmid, one -> one));
+    return table(
+        new Html("<th scope=\"col\" class=\"c-load\">Load: CPU, memory</th>"),
+        guests.stream().map(one -> row(one, box(one), load(byGuest.get(one.vmid())))).toList());
+  }
+
+  private static Html table(Html load, List<Html> rows) {
+    return Html.of(
+        """
+        <table class="dense"><thead><tr><th scope="col" class="c-id">VMID</th><th scope="col" class="c-name">Name</th><th scope="col" class="c-type">Type</th><th scope="col" class="c-node">Node</th><th scope="col" class="c-power">Power</th><th scope="col" class="num">Memory</th>{}<th scope="col" class="c-tags">Tags</th><th scope="col">State</th><th scope="col" class="do">To do</th></tr></thead><tbody>{}</tbody></table>
+        """,
+        load,
+        Html.all(rows));
+  }
+
+  private static Html box(GuestLine guest) {
+    return Html.of(
+        "<label><input type=\"checkbox\" name=\"of\" value=\"{}\" aria-label=\"{} {}\"{}>{}</label>",
+        guest.vmid(),
+        guest.vmid(),
+        guest.name(),
+        Html.when(guest.planned(), new Html(" disabled")),
+        guest.vmid());
+  }
+
+  private static Html load(@Nullable Load load) {
+    return Html.of(
+        "<td class=\"c-load\">{}</td>",
+        load == null
+            ? Html.NONE
+            : Html.of("<span>{} %</span><span>{} %</span>", load.cpu(), load.memory()));
+  }
+
+  private static Html row(GuestLine guest, Html id, Html load) {
+    GuestState state = guest.state();
+    return Html.of(
+        """
+        <tr><td class="c-id">{}</td><td class="c-name cut"><a href="{}">{}</a></td><td class="c-type">{}</td><td class="c-node cut">{}</td><td class="c-power{}">{}</td><td class="num">{}</td>{}<td class="c-tags soft cut">{}</td><td class="c-state">{} <span class="soft">{}</span></td><td class="do">{}</td></tr>
+        """,
+        id,
+        guest.path(),
+        guest.name(),
+        guest.type(),
+        guest.node(),
+        guest.power().equals("running") ? "" : " soft",
+        guest.power(),
+        MemoryText.of(guest.memory()),
+        load,
+        String.join(", ", guest.tags()),
+        state == GuestState.SYNC
+            ? new Html("<span class=\"soft\">In sync</span>")
+            : Html.of("{}{}", Icons.swatch(state), GuestStateText.title(state)),
+        guest.why(),
+        next(guest, state));
+  }
+
+  /** The link to the next action. */
+  private static Html next(GuestLine guest, GuestState state) {
+    String word =
+        switch (state) {
+          case APPROVAL -> "Review";
+          case BLOCKED -> "See why";
+          case DIFFERS -> "Decide";
+          case PENDING -> "Restart";
+          case DECLINED -> "Ask again";
+          case SYNC, SCHEDULED, HELD, FOREIGN, UNKNOWN -> "";
+        };
+    return word.isEmpty()
+        ? Html.NONE
+        : Html.of(
+            "<a href=\"{}\" aria-label=\"{}: {}\">{}</a>",
+            state == GuestState.APPROVAL ? "/plan" : guest.path(),
+            word,
+            guest.name(),
+            word);
+  }
+
+  private GuestTable() {}
+}

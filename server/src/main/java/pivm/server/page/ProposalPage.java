@@ -1,0 +1,73 @@
+package pivm.server.page;
+
+import pivm.server.service.DraftView;
+import pivm.server.service.ProposalView;
+import pivm.server.service.ProposalsView.Merge;
+import pivm.server.service.ProposalsView.ProposalLine;
+
+/** The page of a proposal: its author, its conflicts, its plan and its diff. */
+public final class ProposalPage {
+  public static Html of(ProposalView seen) {
+    ProposalLine line = seen.line();
+    if (line == null) {
+      return new Html(
+          "<header class=\"lead\"><h1>This proposal isn’t open</h1><p>It was merged or closed, or you don’t have permission to see it. <a href=\"/proposals\">Open proposals</a></p></header>");
+    }
+    DraftView changes = seen.changes();
+    return Html.of(
+        """
+        <header class="lead"><h1>{}</h1><p>{}</p></header>{}
+        <div class="halves"><div class="stack"><section><h2>After the merge</h2><p>{}</p>{}</section><section><h2>Merge it</h2>{}</section></div>
+        <section><h2>Changes in git</h2>{}{}</section></div>
+        """,
+        line.title(),
+        origin(line),
+        line.conflicts()
+            ? Html.of(
+                "<div class=\"conflict\">{}<p>{}</p></div>",
+                conflicts(line),
+                line.merge() == Merge.CONFLICT
+                    ? "Resolve the conflict in git, or propose the change again."
+                    : "They change the same lines. After one is merged, git can’t merge the other by itself.")
+            : conflicts(line),
+        line.plan(),
+        changes.problems().isEmpty() ? DraftPreview.plan(changes) : DraftPreview.problems(changes),
+        merging(line),
+        DraftPreview.diff(changes),
+        ActionControls.obstacle(seen.omitted()));
+  }
+
+  /** {@code by anna@pve, 5 min ago}. */
+  static String origin(ProposalLine line) {
+    return (line.by().isEmpty() ? "author unknown" : "by " + line.by())
+        + (line.at() == null ? "" : ", " + MomentText.past(line.at()));
+  }
+
+  static Html conflicts(ProposalLine line) {
+    return switch (line.merge()) {
+      case CONFLICT ->
+          new Html("<p class=\"loss\">Conflicts with changes that were merged since</p>");
+      case UNKNOWN -> new Html("<p class=\"soft\">Not checked for conflicts</p>");
+      case CLEAN ->
+          Html.all(
+              line.rivals().stream()
+                  .map(one ->
+                      Html.of(
+                          "<p class=\"stir\">Conflicts with <a href=\"/proposals/{}\">{}</a></p>",
+                          one.id(),
+                          one.title()))
+                  .toList());
+    };
+  }
+
+  private static Html merging(ProposalLine line) {
+    return line.merging().matches("https?://\\S+")
+        ? Html.of(
+            "<a class=\"button main\" href=\"{}\" rel=\"noopener\">{}</a>",
+            line.merging(),
+            line.page().isEmpty() ? "Open a pull request" : "Go to the pull request")
+        : Html.of("<pre class=\"fold\">{}</pre>", line.merging());
+  }
+
+  private ProposalPage() {}
+}

@@ -1,0 +1,112 @@
+package pivm.server.page;
+
+import org.jspecify.annotations.Nullable;
+import pivm.engine.report.NameList;
+import pivm.server.service.ActionForm;
+import pivm.server.service.DraftView;
+import pivm.server.service.EntryEditRequest;
+import pivm.server.service.GuestLine;
+import pivm.server.service.GuestSelection;
+import pivm.server.service.SelectionView;
+
+/** The actions for the guests that were selected in the list. Each one leads to its plan. */
+public final class SelectionPage {
+  public static final String PATH = "/guests/selected";
+  private static final int MOST_NAMES = 12;
+
+  public static Html of(SelectionView seen, PageFrame frame) {
+    if (seen.guests().isEmpty()) {
+      return new Html(
+          "<header class=\"lead\"><h1>No guest is selected</h1><p>Tick some guests in <a href=\"/guests\">the list</a>.</p></header>");
+    }
+    return Html.of(
+        """
+        <header class="lead"><h1>{} selected</h1><p><a href="{}">{}</a>. {}</p></header>
+        <div class="narrow"><ul class="list">{}{}</ul>{}</div>
+        """,
+        NumberText.of(seen.guests().size(), "guest"),
+        GuestsPage.address(all(seen)),
+        names(seen, all(seen)),
+        seen.forms().isEmpty() && seen.jobs().isEmpty()
+            ? "No action is available to you."
+            : "Each button shows its plan first.",
+        Html.all(seen.forms().stream().map(form -> row(seen, form)).toList()),
+        Html.when(!seen.jobs().isEmpty(), jobs(seen, frame)),
+        Html.all(seen.obstacles().stream().map(ActionControls::obstacle).toList()));
+  }
+
+  private static Html row(SelectionView seen, ActionForm form) {
+    return Html.of(
+        """
+        <li><form class="together" action="/plan"><input type="hidden" name="do" value="{}"><input type="hidden" name="of" value="{}"><span>{}</span><div>{}</div><button>{}</button></form></li>
+        """,
+        form.action().word(),
+        form.object(),
+        scope(seen, GuestSelection.parse(form.object())),
+        Html.all(form.fields().stream().map(ActionControls::field).toList()),
+        form.action().title());
+  }
+
+  private static Html jobs(SelectionView seen, PageFrame frame) {
+    return Html.of(
+        """
+        <li><form class="together" method="post" action="{}">{}<span>{}</span><div><label>Job<select name="job">{}</select></label></div><button>Add to backup job</button></form></li>
+        """,
+        PATH,
+        jobFields(seen.editable(), frame),
+        scope(seen, seen.editable()),
+        Html.all(seen.jobs().stream().map(job -> EditPage.choice(job, "")).toList()));
+  }
+
+  /** The hidden fields of a form that adds guests to the backup job in its field {@code job}. */
+  static Html jobFields(GuestSelection guests, PageFrame frame) {
+    return Html.of(
+        "{}<input type=\"hidden\" name=\"what\" value=\"job\"><input type=\"hidden\" name=\"of\" value=\"{}\">",
+        frame.field(),
+        guests.text());
+  }
+
+  /**
+   * Previews the proposal that adds guests to a backup job.
+   *
+   * @param draft null if nothing can be proposed
+   */
+  public static Html preview(
+      SelectionView seen,
+      String job,
+      EntryEditRequest request,
+      @Nullable DraftView draft,
+      PageFrame frame) {
+    return Html.of(
+        """
+        <header class="lead"><h1>Add {} to backup job {}</h1><p><a href="{}">{}</a></p></header>
+        <form class="halves" method="post" action="/propose">{}<input type="hidden" name="job" value="{}"><div>{}</div></form>
+        """,
+        NumberText.of(seen.guests().size(), "guest"),
+        job,
+        GuestsPage.address(all(seen)),
+        names(seen, all(seen)),
+        jobFields(all(seen), frame),
+        job,
+        new DraftPreview(request, draft).shown(seen.followed()));
+  }
+
+  private static GuestSelection all(SelectionView seen) {
+    return GuestSelection.of(seen.guests().stream().map(GuestLine::vmid).toList());
+  }
+
+  private static String scope(SelectionView seen, GuestSelection some) {
+    return some.equals(all(seen)) ? "" : "only " + names(seen, some);
+  }
+
+  private static String names(SelectionView seen, GuestSelection some) {
+    return NameList.some(
+        seen.guests().stream()
+            .filter(one -> some.vmids().contains(one.vmid()))
+            .map(GuestLine::name)
+            .toList(),
+        MOST_NAMES);
+  }
+
+  private SelectionPage() {}
+}

@@ -1,0 +1,12 @@
+package pivm.server.service;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A proposal with its changes and its plan.
+ *
+ * @param line null if it isn't open, or the user may not see it
+ * @param omitted says which of its changes aren't shown; may be empty
+ */
+public record ProposalView(
+    ProposalsView.@Nullable ProposalLine line, DraftView changes, String omitted) {}

@@ -1,0 +1,77 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Guests are selected in the list and acted on together. */
+class SelectionPageTest {
+  private static final String RUNNING =
+      """
+      {"type": "lxc", "vmid": 100, "template": "EXISTING", "state": "running"},
+      {"type": "lxc", "vmid": 102, "template": "EXISTING", "state": "running"}
+      """;
+
+  @TempDir Path folder;
+
+  private static void run(Site site, Visitor user, String plan) throws Exception {
+    HttpResponse<String> begun = user.post("/apply", user.answers(plan));
+    assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
+    site.awaitIdle();
+  }
+
+  @Test
+  void eachGuestThatWasShutDownIsHeldEvenIfAnotherFails() throws Exception {
+    try (var site = new Site(folder, RUNNING)) {
+      site.simulation
+          .cluster()
+          .intercept((request, answer) ->
+              request.path().endsWith("/102/status/shutdown")
+                  ? SimResponse.empty(403, "Permission check failed")
+                  : answer.apply(request));
+      Visitor root = site.root();
+      site.await(() -> root.get("/guests").body().contains("<td class=\"c-load\"><span>"));
+      assertThat(root.get("/guests/selected?of=100&of=101&of=102").body())
+          .contains("3 guests selected", "value=\"100,101,102\"", "for 4 hours")
+          .doesNotContain(">Start<");
+      assertThat(root.get("/plan?do=shutdown&of=100,101,102").body()).contains("choose how long");
+
+      run(site, root, "/plan?do=shutdown&of=100,101,102&with=4h");
+
+      assertThat(Stream.of(100, 101, 102, 103).filter(site::runs)).containsExactly(102, 103);
+      site.await(() -> root.get("/guests/100").body().contains("shut down by root@pam, until"));
+      assertThat(root.get("/guests/102").body()).doesNotContain("shut down by root@pam, until");
+    }
+  }
+
+  @Test
+  void aRollbackNeedsASharedSnapshotAndEachGuestsName() throws Exception {
+    try (var site = new Site(folder, RUNNING)) {
+      Visitor root = site.root();
+      run(site, root, "/plan?do=snapshot&of=100,102&with=both");
+      assertThat(root.get("/guests/selected?of=100,101").body()).doesNotContain("Roll back");
+      assertThat(root.get("/guests/selected?of=100,102").body()).contains("Roll back", ">both<");
+      assertThat(root.get("/plan?do=roll-back&of=100,102&with=both").body())
+          .contains("Roll 2 guests back", "Type <strong>ct100", "Type <strong>ct102");
+    }
+  }
+
+  @Test
+  void everySelectedGuestNeedsThePermission() throws Exception {
+    try (var site = new Site(folder, RUNNING)) {
+      Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
+      assertThat(mara.get("/guests/selected?of=100,102").body())
+          .contains("1 guest selected")
+          .doesNotContain("ct102");
+      assertThat(mara.get("/plan?do=restart&of=100,102").statusCode()).isEqualTo(403);
+
+      Visitor root = site.root();
+      assertThat(root.get("/guests/selected").body()).contains("No guest is selected");
+      for (String wrong :
+          List.of("restart&of=100,", "update-containers&of=100,x", "restore&of=100,102")) {
+        assertThat(root.get("/plan?do=" + wrong).statusCode()).as(wrong).isEqualTo(403);
+      }
+    }
+  }
+}
