@@ -1,5 +1,6 @@
 package pivm.server;
 
+import pivm.simulator.state.Pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;

@@ -355,4 +355,14 @@ class ProposalPageTest {
     assertThat(root.post("/new", form + "&of=420&hostname=ok&memory=512&disk=8").body())
         .contains("pivm guest add 420");
   }
+
+@Test void aGuestThatAJobsEntryExcludesIsAddedThere() throws Exception {
+site.simulation.cluster().change(cluster -> cluster.backupJobs().put("nightly", new TreeMap<>(Map.of("schedule", "02:00", "all", "1", "exclude", "100,101"))));
+String jobs = "{\"backup_jobs\": [{\"id\": \"nightly\", \"exclude\": [100, 101]}]}\n";
+site.write("cluster/backup-jobs.json", jobs);
+site.write("work/cluster/backup-jobs.json", jobs);
+git("add", "-A"); git("commit", "-q", "-m", "Job");
+follow();
+Visitor root = site.root();
+assertThat(root.post("/guests/selected", root.form("/backups") + "&what=job&of=100&job=nightly").body()).contains("exclude 100,101 → 101", "Open proposal"); }
 }

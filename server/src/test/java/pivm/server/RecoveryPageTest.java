@@ -1,5 +1,6 @@
 package pivm.server;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package pivm.server;
 
+import java.util.List;
+import pivm.simulator.api.call.SimResponse;
+import java.util.stream.Stream;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package pivm.server;
 
+import pivm.simulator.state.Access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

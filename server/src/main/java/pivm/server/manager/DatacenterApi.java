@@ -134,7 +134,23 @@ record DatacenterApi(ClusterCache cache) {
         .toList();
   }
 
-  /** Returns the guests that a backup job backs up; none if the user may not see the job. */
+  /** Returns the edits that add guests to a backup job. Membership is declared in one place only, so a guest that the job's entry names is handled there. */
+List<ManifestChange> joining(AccessRights rights, String id, SortedSet<Integer> vmids) {
+ClusterCollection row = ClusterCollections.BACKUP_JOBS;
+if (!row.toChange(id).holds(rights) || !joinableJobs(rights).contains(id)) {
+throw new AccessRefused(false, "There is no such backup job, or you don't have permission to change it."); }
+DesiredObject job = listing(row).declared().objects().get(id);
+SortedSet<String> excluded = CollectionField.words(job == null ? null : job.value("exclude"));
+Set<String> listed = CollectionField.words(job == null ? null : job.value("vmid"));
+var others = new TreeSet<>(vmids);
+others.removeIf(vmid -> listed.contains(vmid.toString()) || excluded.contains(vmid.toString()));
+List<ManifestChange> changes = new ArrayList<>();
+changes.add(new ManifestChange.SetFields(others, List.of("backup_job=" + id)));
+if (excluded.removeAll(vmids.stream().map(String::valueOf).toList())) {
+changes.add(new ManifestChange.SetObject(row.word(), id, List.of("all=true", "exclude=" + String.join(",", excluded)))); }
+return changes; }
+
+/** Returns the guests that a backup job backs up; none if the user may not see the job. */
   Set<Integer> inJob(String id, AccessRights rights) {
     var contents = new ObjectContents(cache.view(), rights);
     return jobs(rights).entrySet().stream()

@@ -38,7 +38,8 @@ final class NewGuestCheck {
     // These come from the fields that are left out here.
     List<String> expected = faults(chosen);
     for (String field : request.fields()) {
-      if (TYPED.matcher(field).lookingAt()) {
+      // A manifest would take any other text for the name of an existing volume.
+if (field.startsWith("storage=") && !Size.isSize(field.substring(field.indexOf(':') + 1))) { problems.add("The disk's size is '" + field.substring(field.indexOf(':') + 1) + "'; use a number of GiB."); } else if (TYPED.matcher(field).lookingAt()) {
         faults(Stream.concat(chosen.stream(), Stream.of(field)).toList()).stream()
             .filter(one -> !expected.contains(one))
             .map(PrintableText::ended)

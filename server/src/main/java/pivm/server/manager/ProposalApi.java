@@ -184,7 +184,7 @@ public final class ProposalApi implements ProposalService {
           case PLACE -> OtherNodes.toPlace(overview, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case OBJECT -> "";
-          case SET_SEVERAL ->
+          case JOIN_JOB ->
               NameList.some(
                       several(request).stream()
                           .map(vmid -> guest(overview, rights, vmid).name())
@@ -197,8 +197,7 @@ public final class ProposalApi implements ProposalService {
     String title =
         request.title().isBlank() ? title(name, request, change) : request.title().strip();
     try {
-      return service.draft(
-          List.of(change),
+      return service.draft(request.kind() == Kind.JOIN_JOB ? new DatacenterApi(cache).joining(rights, request.fields().getFirst().replaceFirst("^backup_job=", ""), several(request)) : List.of(change),
           title.substring(0, Math.min(LONGEST_TITLE, title.length())),
           new Actor.Human(visitor.user()));
     } catch (ProxmoxException away) {
@@ -223,7 +222,7 @@ public final class ProposalApi implements ProposalService {
     var one = new TreeSet<>(List.of(request.vmid()));
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
-      case SET_SEVERAL ->
+      case JOIN_JOB ->
           new ManifestChange.SetFields(several(request), known(request.fields(), false));
       case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(overview, request));
       case ADD -> {

@@ -95,7 +95,7 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
     boolean added = request.kind() == EntryEditRequest.Kind.ADD;
     List<String> words = request.fields().stream().map(DraftPreview::quoted).toList();
     Collection<Integer> vmids =
-        request.kind() == EntryEditRequest.Kind.SET_SEVERAL
+        request.kind() == EntryEditRequest.Kind.JOIN_JOB
             ? GuestSelection.parse(request.object()).vmids()
             : List.of(request.vmid());
     return vmids.stream()

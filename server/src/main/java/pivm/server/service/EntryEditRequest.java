@@ -7,10 +7,10 @@ import java.util.List;
  * proposal is merged.
  *
  * @param fields the fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only
- *     for {@link Kind#SET}, {@link Kind#SET_SEVERAL}, {@link Kind#ADD} and {@link Kind#PLACE}
+ *     for {@link Kind#SET}, {@link Kind#JOIN_JOB}, {@link Kind#ADD} and {@link Kind#PLACE}
  * @param title the title of the proposal; empty for a generated one
  * @param object the collection and ID for {@link Kind#OBJECT}: {@code storages/nas}; the guests for
- *     {@link Kind#SET_SEVERAL}; otherwise empty
+ *     {@link Kind#JOIN_JOB}; otherwise empty
  */
 public record EntryEditRequest(
     Kind kind, int vmid, List<String> fields, String title, String object) {
@@ -21,8 +21,8 @@ public record EntryEditRequest(
     SET,
     /** Changes or adds the entry of a storage, pool or other datacenter object. */
     OBJECT,
-    /** Gives the entries of several guests the same values. */
-    SET_SEVERAL,
+    /** Adds several guests to the backup job in the field {@code backup_job}. */
+    JOIN_JOB,
     /** Adds a new guest. */
     ADD,
     /** Assigns a different node to a guest, and pins an existing guest to that node. */

@@ -99,7 +99,7 @@ record DeclarationForms(ClusterService service) {
               form.text("kind") + "/" + form.text("id").strip());
       case "job" ->
           new EntryEditRequest(
-              Kind.SET_SEVERAL,
+              Kind.JOIN_JOB,
               0,
               List.of("backup_job=" + form.text("job")),
               title,
