@@ -337,7 +337,7 @@ class ProposalPageTest {
     push("Broken", RUNNING.replace("640", "\"<much>\", \"password\": \"hunter2\""));
     Visitor root = site.root();
     assertThat(root.get(review(root, "Broken")).body())
-        .contains("Its manifests have errors", "memory is &#39;&lt;much", "1 other file")
+        .contains("Its manifests have errors", "password must not be stored", "1 other file")
         .doesNotContain("hunter2", "<much>");
   }
 
@@ -356,13 +356,26 @@ class ProposalPageTest {
         .contains("pivm guest add 420");
   }
 
-@Test void aGuestThatAJobsEntryExcludesIsAddedThere() throws Exception {
-site.simulation.cluster().change(cluster -> cluster.backupJobs().put("nightly", new TreeMap<>(Map.of("schedule", "02:00", "all", "1", "exclude", "100,101"))));
-String jobs = "{\"backup_jobs\": [{\"id\": \"nightly\", \"exclude\": [100, 101]}]}\n";
-site.write("cluster/backup-jobs.json", jobs);
-site.write("work/cluster/backup-jobs.json", jobs);
-git("add", "-A"); git("commit", "-q", "-m", "Job");
-follow();
-Visitor root = site.root();
-assertThat(root.post("/guests/selected", root.form("/backups") + "&what=job&of=100&job=nightly").body()).contains("exclude 100,101 → 101", "Open proposal"); }
+  @Test
+  void aGuestThatAJobsEntryExcludesIsAddedThere() throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .backupJobs()
+                .put(
+                    "nightly",
+                    new TreeMap<>(Map.of("schedule", "02:00", "all", "1", "exclude", "100,101"))));
+    String jobs = "{\"backup_jobs\": [{\"id\": \"nightly\", \"exclude\": [100, 101]}]}\n";
+    site.write("cluster/backup-jobs.json", jobs);
+    site.write("work/cluster/backup-jobs.json", jobs);
+    git("add", "-A");
+    git("commit", "-q", "-m", "Job");
+    follow();
+    Visitor root = site.root();
+    assertThat(
+            root.post("/guests/selected", root.form("/backups") + "&what=job&of=100&job=nightly")
+                .body())
+        .contains("exclude 100,101 → 101", "Open proposal");
+  }
 }

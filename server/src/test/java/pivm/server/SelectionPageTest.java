@@ -1,20 +1,21 @@
 package pivm.server;
 
-import java.util.List;
-import pivm.simulator.api.call.SimResponse;
-import java.util.stream.Stream;
-import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.api.call.SimResponse;
 
 /** Guests are selected in the list and acted on together. */
 class SelectionPageTest {
   private static final String RUNNING =
       """
       {"type": "lxc", "vmid": 100, "template": "EXISTING", "state": "running"},
+      {"type": "vm", "vmid": 101, "template": "EXISTING", "state": "running"},
       {"type": "lxc", "vmid": 102, "template": "EXISTING", "state": "running"}
       """;
 
@@ -32,21 +33,21 @@ class SelectionPageTest {
       site.simulation
           .cluster()
           .intercept((request, answer) ->
-              request.path().endsWith("/102/status/shutdown")
+              request.path().endsWith("/101/status/shutdown")
                   ? SimResponse.empty(403, "Permission check failed")
                   : answer.apply(request));
       Visitor root = site.root();
       site.await(() -> root.get("/guests").body().contains("<td class=\"c-load\"><span>"));
       assertThat(root.get("/guests/selected?of=100&of=101&of=102").body())
-          .contains("3 guests selected", "value=\"100,101,102\"", "for 4 hours")
-          .doesNotContain(">Start<");
+          .contains(
+              "3 guests selected", "value=\"100,101,102\"", "for 4 hours", "only ct100, vm101");
       assertThat(root.get("/plan?do=shutdown&of=100,101,102").body()).contains("choose how long");
 
       run(site, root, "/plan?do=shutdown&of=100,101,102&with=4h");
 
-      assertThat(Stream.of(100, 101, 102, 103).filter(site::runs)).containsExactly(102, 103);
+      assertThat(Stream.of(100, 101, 102, 103).filter(site::runs)).containsExactly(101, 103);
       site.await(() -> root.get("/guests/100").body().contains("shut down by root@pam, until"));
-      assertThat(root.get("/guests/102").body()).doesNotContain("shut down by root@pam, until");
+      assertThat(root.get("/guests/101").body()).doesNotContain("shut down by root@pam, until");
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionField;
@@ -134,23 +135,18 @@ record DatacenterApi(ClusterCache cache) {
         .toList();
   }
 
-  /** Returns the edits that add guests to a backup job. Membership is declared in one place only, so a guest that the job's entry names is handled there. */
-List<ManifestChange> joining(AccessRights rights, String id, SortedSet<Integer> vmids) {
-ClusterCollection row = ClusterCollections.BACKUP_JOBS;
-if (!row.toChange(id).holds(rights) || !joinableJobs(rights).contains(id)) {
-throw new AccessRefused(false, "There is no such backup job, or you don't have permission to change it."); }
-DesiredObject job = listing(row).declared().objects().get(id);
-SortedSet<String> excluded = CollectionField.words(job == null ? null : job.value("exclude"));
-Set<String> listed = CollectionField.words(job == null ? null : job.value("vmid"));
-var others = new TreeSet<>(vmids);
-others.removeIf(vmid -> listed.contains(vmid.toString()) || excluded.contains(vmid.toString()));
-List<ManifestChange> changes = new ArrayList<>();
-changes.add(new ManifestChange.SetFields(others, List.of("backup_job=" + id)));
-if (excluded.removeAll(vmids.stream().map(String::valueOf).toList())) {
-changes.add(new ManifestChange.SetObject(row.word(), id, List.of("all=true", "exclude=" + String.join(",", excluded)))); }
-return changes; }
+  /** Returns the edits that add guests to a backup job, if the user may change it. */
+  List<ManifestChange> joining(AccessRights rights, String id, SortedSet<Integer> vmids) {
+    ClusterCollection row = ClusterCollections.BACKUP_JOBS;
+    if (!row.toChange(id).holds(rights) || !joinableJobs(rights).contains(id)) {
+      throw new AccessRefused(
+          false, "There is no such backup job, or you don't have permission to change it.");
+    }
+    DesiredObject job = listing(row).declared().objects().get(id);
+    return BackupJobMembers.joining(id, job, vmids);
+  }
 
-/** Returns the guests that a backup job backs up; none if the user may not see the job. */
+  /** Returns the guests that a backup job backs up; none if the user may not see the job. */
   Set<Integer> inJob(String id, AccessRights rights) {
     var contents = new ObjectContents(cache.view(), rights);
     return jobs(rights).entrySet().stream()

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.report.PrintableText;
@@ -39,7 +40,12 @@ final class NewGuestCheck {
     List<String> expected = faults(chosen);
     for (String field : request.fields()) {
       // A manifest would take any other text for the name of an existing volume.
-if (field.startsWith("storage=") && !Size.isSize(field.substring(field.indexOf(':') + 1))) { problems.add("The disk's size is '" + field.substring(field.indexOf(':') + 1) + "'; use a number of GiB."); } else if (TYPED.matcher(field).lookingAt()) {
+      if (field.startsWith("storage=") && !Size.isSize(field.substring(field.indexOf(':') + 1))) {
+        problems.add(
+            "The disk's size is '"
+                + field.substring(field.indexOf(':') + 1)
+                + "'; use a number of GiB.");
+      } else if (TYPED.matcher(field).lookingAt()) {
         faults(Stream.concat(chosen.stream(), Stream.of(field)).toList()).stream()
             .filter(one -> !expected.contains(one))
             .map(PrintableText::ended)

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
 
 /**
  * Combines the guests listed in a backup job's entry with the guests whose own entries name the
@@ -63,6 +65,30 @@ public final class BackupJobMembers {
           }
         });
     return faults;
+  }
+
+  /**
+   * Returns the edits that add guests to a job. Membership is declared in one place only, so a
+   * guest that the job's entry names is handled there.
+   *
+   * @param job null if it has no entry
+   */
+  public static List<ManifestChange> joining(
+      String id, @Nullable DesiredObject job, SortedSet<Integer> vmids) {
+    SortedSet<String> excluded = CollectionField.words(job == null ? null : job.value("exclude"));
+    Set<String> listed = CollectionField.words(job == null ? null : job.value("vmid"));
+    var others = new TreeSet<>(vmids);
+    others.removeIf(vmid -> listed.contains(vmid.toString()) || excluded.contains(vmid.toString()));
+    List<ManifestChange> changes = new ArrayList<>();
+    changes.add(new ManifestChange.SetFields(others, List.of("backup_job=" + id)));
+    if (excluded.removeAll(vmids.stream().map(String::valueOf).toList())) {
+      changes.add(
+          new ManifestChange.SetObject(
+              ClusterCollections.BACKUP_JOBS.word(),
+              id,
+              List.of("all=true", "exclude=" + String.join(",", excluded))));
+    }
+    return changes;
   }
 
   private static @Nullable String contradiction(DesiredObject job, DesiredGuest guest) {

@@ -196,7 +196,7 @@ public record CollectionField(
   }
 
   /** Splits a list of values in the same way as Proxmox (pve-common, {@code split_list}). */
-  public static SortedSet<String> words(@Nullable String text) {
+  static SortedSet<String> words(@Nullable String text) {
     var words = new TreeSet<>(WORDS);
     words.addAll(List.of(Objects.requireNonNullElse(text, "").split("[,;\\s]+")));
     words.remove("");
