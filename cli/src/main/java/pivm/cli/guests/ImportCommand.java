@@ -38,6 +38,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.SameReasons;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
@@ -295,7 +296,7 @@ public final class ImportCommand implements Command {
   private static void printAdopted(
       CommandCall call, Store store, GuestAdoption adoption, ImportReport report)
       throws IOException {
-    adoption.notes().forEach(note -> call.printProgress("note: " + note));
+    SameReasons.ofLines(adoption.notes()).forEach(note -> call.printProgress("note: " + note));
     if (call.parsed().has("--print")) {
       call.output().text(adoption.standaloneManifest());
       return;
@@ -306,8 +307,9 @@ public final class ImportCommand implements Command {
       remember(call, store, adoption);
       GuestAdoption.Result result =
           adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
-      result.kept().forEach(line -> call.printProgress("warning: " + line));
-      result.differing().forEach(line -> call.printProgress("warning: " + line));
+      SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));
+      SameReasons.ofLines(result.differing())
+          .forEach(line -> call.printProgress("warning: " + line));
       next = result.differing().isEmpty() ? next : "pivm plan, to see the differences";
     }
     report.imported(file, adoption.guests());

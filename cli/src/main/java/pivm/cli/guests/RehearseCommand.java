@@ -22,6 +22,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.report.RehearsalText;
+import pivm.engine.report.SameReasons;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm rehearse}: tests backups by restoring temporary copies. */
@@ -141,6 +142,7 @@ public final class RehearseCommand implements Command {
   }
 
   private static void printSkipped(CommandCall call, SortedMap<Integer, String> left) {
-    left.forEach((vmid, reason) -> call.printProgress(vmid + " is left out: " + reason));
+    SameReasons.of(left, vmid -> vmid + " is left out", "are left out")
+        .forEach(call::printProgress);
   }
 }

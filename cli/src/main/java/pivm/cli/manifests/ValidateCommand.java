@@ -12,6 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.SameReasons;
 import pivm.engine.workspace.AllManifests;
 import pivm.proxmox.json.Json;
 
@@ -41,7 +42,12 @@ public final class ValidateCommand implements Command {
       output.json(
           form.put("findings", Json.array(findings.stream().map(this::form).toList())).build());
     } else {
-      findings.forEach(finding -> output.line(word(finding) + ": " + finding));
+      if (output.terminal()) {
+        SameReasons.warnings(findings).forEach(output::line);
+      }
+      findings.stream()
+          .filter(finding -> finding.isError() || !output.terminal())
+          .forEach(finding -> output.line(word(finding) + ": " + finding));
       output.line((wrong ? "Not valid: " : "Valid: ") + declared(call, all.manifests()));
     }
     return wrong ? ExitCode.BAD_MANIFEST : ExitCode.DONE;

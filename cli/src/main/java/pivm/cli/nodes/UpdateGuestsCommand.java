@@ -28,6 +28,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.rails.Actor;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
@@ -151,8 +152,8 @@ public final class UpdateGuestsCommand implements Command {
 
   static void printSkipped(CommandCall call, String noun, SortedMap<Integer, String> left) {
     if (!call.output().json()) {
-      left.forEach(
-          (vmid, reason) -> call.printProgress(noun + " " + vmid + " is left out: " + reason));
+      SameReasons.of(left, vmid -> noun + " " + vmid + " is left out", "are left out")
+          .forEach(call::printProgress);
     }
   }
 

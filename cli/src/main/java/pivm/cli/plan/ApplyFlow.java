@@ -31,6 +31,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
@@ -140,7 +141,7 @@ public final class ApplyFlow implements ApplyClient {
     if (request instanceof Request.Maintenance) {
       remarks(prepared);
     }
-    PlanPrinter.show(call, prepared.planned());
+    PlanPrinter.show(call, prepared);
     UndoPrinter.show(call, manager.workspace(), prepared);
     left = ApplyExitCodes.ofPlan(prepared.planned()).orElse(ExitCode.DONE);
     return prepared;
@@ -232,7 +233,7 @@ public final class ApplyFlow implements ApplyClient {
     PlanningResult planned = prepared.planned();
     remarks(prepared);
     if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent())) {
-      PlanPrinter.show(call, planned);
+      PlanPrinter.show(call, prepared);
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
     ReviewedPlan reviewed = planned.reviewed();
@@ -264,7 +265,7 @@ public final class ApplyFlow implements ApplyClient {
    */
   private void remarks(PreparedPlan prepared) {
     if (!(request instanceof Request.Maintenance) || call.output().json()) {
-      prepared.settled().forEach(one -> call.printProgress(one + "."));
+      SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));
       return;
     }
     prepared.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));

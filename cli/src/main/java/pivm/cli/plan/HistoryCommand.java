@@ -216,7 +216,9 @@ public final class HistoryCommand implements Command {
               + ": "
               + result(run));
       output.line("");
-      start.changes().forEach(change -> output.line("  " + PrintableText.line(change)));
+      start
+          .summaries()
+          .forEach(change -> output.line("  " + PrintableText.line(change.shown().sentence())));
     }
     for (JournalRecord.Remark remark : run.remarks()) {
       String step = remark.step() == null ? "" : remark.step() + ": ";

@@ -15,6 +15,8 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.report.SameReasons;
+import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanHtml;
 import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanReport;
@@ -81,7 +83,7 @@ public final class PlanCommand implements Command {
       GitSource git = GitSource.of(manager.context().store());
       follows = git != null && git.pauseAt(manager.context().time().now()) == null;
     }
-    prepared.settled().forEach(one -> call.printProgress(one + "."));
+    SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));
     Instant applied = applied(call);
     if (guests.size() == 1 && call.format() == CommandCall.Format.TABLE) {
       PlanPrinter.details(call, planned, guests.first());
@@ -105,6 +107,14 @@ public final class PlanCommand implements Command {
         && call.format() == CommandCall.Format.TABLE
         && !PlanPrinter.next(planned).isEmpty()) {
       call.printProgress("\n" + next(call, planned, follows));
+      if (guests.size() != 1 && call.output().terminal()) {
+        report.changes().stream()
+            .filter(change -> change.vmid() != null && !ValueText.omitted(change).isEmpty())
+            .findFirst()
+            .ifPresent(change ->
+                call.printProgress(
+                    "      pivm plan " + change.vmid() + "     shows all values of one guest"));
+      }
       if (applied != null && !planned.reviewed().openConfirmations().isEmpty()) {
         call.printProgress(
             "      pivm approve "

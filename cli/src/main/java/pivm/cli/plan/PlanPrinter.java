@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -21,6 +23,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.NodeScript;
 import pivm.engine.report.PendingRestart;
 import pivm.engine.report.plan.PlanDetails;
@@ -54,13 +57,25 @@ public final class PlanPrinter {
     CommandOutput output = call.output();
     switch (call.format()) {
       case JSON -> output.json(PlanJson.of(report));
-      case MARKDOWN -> output.text(PlanMarkdown.of(report));
+      case MARKDOWN -> output.text(PlanMarkdown.of(report, output.dates()));
       case TABLE -> {
         output.text(PlanText.of(report, output.screen(), applied));
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
           output.text("\nEquivalent commands:\n" + NodeScript.of(report));
         }
       }
+    }
+  }
+
+  /** Prints the plan for a request. If no guest can be rehearsed, that isn't "nothing to do". */
+  static void show(CommandCall call, PreparedPlan prepared) {
+    if (prepared.request() instanceof Request.Rehearse
+        && !prepared.leftOut().isEmpty()
+        && !call.output().json()
+        && report(prepared.planned()).isEmpty()) {
+      call.output().line("No backup can be rehearsed.");
+    } else {
+      show(call, prepared.planned());
     }
   }
 
@@ -121,6 +136,10 @@ public final class PlanPrinter {
   /** Returns the command that the user should run next; empty if there is none. */
   public static String next(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
+    if ((reviewed.stopped() || !isApplyNext(reviewed))
+        && reviewed.verdicts().stream().anyMatch(RightsRail::lacksShell)) {
+      return "Next: " + RightsRail.AS_ROOT;
+    }
     if (reviewed.isReadOnly()) {
       return APPLY
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
@@ -171,10 +190,10 @@ public final class PlanPrinter {
     int questions = planned.reviewed().openConfirmations().size();
     int unseen = planned.plan().coverage().unseen().size();
     if (questions > 0) {
-      return "     asks about " + (questions == 1 ? "that one" : "those " + questions);
+      return "     asks for your approval first";
     }
     if (planned.reviewed().blocked()) {
-      return "     does the rest";
+      return "     applies what isn't blocked";
     }
     return unseen > 0 ? "     skips what could not be checked" : "";
   }
@@ -193,8 +212,8 @@ public final class PlanPrinter {
       default ->
           Optional.of(
               reviewed.notPermitted()
-                  ? "Next: grant the privileges above, then run pivm plan"
-                  : "Next: run one of the commands above, then pivm plan");
+                  ? "Next: grant the privileges above, then try again"
+                  : "Next: follow the advice above, then try again");
     };
   }
 

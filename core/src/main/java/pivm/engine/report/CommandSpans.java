@@ -27,6 +27,10 @@ final class CommandSpans {
 
   private static final Pattern ADDRESS = Pattern.compile("[a-z]+://\\S*[^\\s,]");
 
+  /** Options that are to be added to a command: {@code --yes --confirm 9445c55f}. */
+  private static final Pattern OPTIONS =
+      Pattern.compile("(?<!\\S)--[a-z-]++(?: --[a-z-]++| [0-9a-f]{4,}\\b)++");
+
   private static final Pattern PLAIN_WORD = Pattern.compile("[a-z']+");
 
   /** Words with which a sentence goes on after a command. */
@@ -51,6 +55,7 @@ final class CommandSpans {
       from = Math.max(end, start.end());
     }
     ADDRESS.matcher(line).results().forEach(found -> spans.set(found.start(), found.end()));
+    OPTIONS.matcher(line).results().forEach(found -> spans.set(found.start(), found.end()));
     return spans;
   }
 

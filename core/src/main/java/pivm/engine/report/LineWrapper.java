@@ -46,7 +46,7 @@ public final class LineWrapper {
    *
    * @param longestCommand the most that a command counts, unless one of its words is longer
    */
-  static int longestPiece(String text, int longestCommand) {
+  public static int longestPiece(String text, int longestCommand) {
     int longest = 0;
     for (String line : text.split("\n")) {
       longest = Math.max(longest, longestPiece(line, new BitSet()));

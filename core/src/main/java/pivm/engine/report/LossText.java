@@ -171,7 +171,7 @@ public final class LossText {
     if (words.isEmpty()) {
       return words;
     }
-    return (words.matches("(?s)[a-z-]*\\d.*|pve-.*")
+    return (words.matches("(?s)[a-z-]*\\d.*|pve-.*|(?:lxc|vm) \\d.*")
             ? words
             : Character.toUpperCase(words.charAt(0)) + words.substring(1))
         + ".";

@@ -35,6 +35,26 @@ public final class ValueText {
     return String.join(", ", words);
   }
 
+  /** Returns the fields whose values {@link #of} leaves out. */
+  public static List<FieldChange> omitted(Change change) {
+    return change.fields().stream()
+        .filter(field ->
+            switch (change.action()) {
+              case CREATE ->
+                  !isShown(change, field) || String.valueOf(field.to()).length() > LONGEST;
+              case DESTROY -> field.to() != null;
+              default ->
+                  isShown(change, field)
+                      && field.effect() != ChangeEffect.REPORTED
+                      && inFull(field).length() > LONGEST;
+            })
+        .toList();
+  }
+
+  private static String inFull(FieldChange field) {
+    return field.path().replaceFirst("\\.size$", "") + " " + PrintableText.line(field.values());
+  }
+
   /** Sorts the settings of a new guest by importance. */
   private static List<FieldChange> inOrder(Change change) {
     return change.action() == ChangeAction.CREATE
@@ -69,11 +89,18 @@ public final class ValueText {
           + (from == null ? "" : " " + field.counted(from))
           + (to == null ? "" : ", declared " + field.counted(to));
     }
+    if (field.path().equals("packages") && "upgraded".equals(to)) {
+      return "upgrade packages";
+    }
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    String words =
-        field.path().replaceFirst("\\.size$", "") + " " + PrintableText.line(field.values());
+    if (field.path().equals("snapshot")
+        && field.effect() == ChangeEffect.NONE
+        && (from == null || to == null)) {
+      return to == null ? "delete snapshot " + from : "new snapshot " + to;
+    }
+    String words = inFull(field);
     return words.length() <= LONGEST
         ? words
         : field.path() + (to == null ? " removed" : " changes");

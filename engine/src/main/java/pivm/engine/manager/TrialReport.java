@@ -15,6 +15,7 @@ import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
+import pivm.engine.report.SameReasons;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 
@@ -23,11 +24,13 @@ import pivm.engine.run.progress.StepResult;
  *
  * @param names the guests' names, by VMID
  * @param untried sentences about everything that wasn't tried
+ * @param reasons the same, with one sentence for each reason
  */
 public record TrialReport(
     List<RehearsalResult> results,
     Map<Integer, String> names,
     List<String> untried,
+    List<String> reasons,
     Duration took) {
 
   /** Collects the results of a run that has just ended. */
@@ -41,19 +44,21 @@ public record TrialReport(
         .guests()
         .forEach((vmid, guest) ->
             names.put(vmid, guest.name().isEmpty() ? guest.subject() : guest.name()));
-    List<String> untried = new ArrayList<>(prepared.settled());
-    prepared
-        .leftOut()
-        .forEach((vmid, why) -> untried.add(names.get(vmid) + " isn't tried: " + why));
+    var left = new TreeMap<>(prepared.leftOut());
     for (Step step : prepared.planned().plan().steps()) {
       if (step.operation() instanceof RehearsalOperation.Rehearse rehearsal) {
         int vmid = rehearsal.members().getLast().vmid();
         if (results.stream().noneMatch(one -> one.vmid() == vmid)) {
-          untried.add(names.get(vmid) + " isn't tried: " + reason(step, outcome));
+          left.put(vmid, reason(step, outcome));
         }
       }
     }
-    return new TrialReport(results, names, untried, Duration.between(began, context.time().now()));
+    List<String> untried = new ArrayList<>(prepared.settled());
+    List<String> reasons = new ArrayList<>(SameReasons.ofLines(untried));
+    left.forEach((vmid, why) -> untried.add(names.get(vmid) + " isn't tried: " + why));
+    reasons.addAll(SameReasons.of(left, vmid -> names.get(vmid) + " isn't tried", "aren't tried"));
+    return new TrialReport(
+        results, names, untried, reasons, Duration.between(began, context.time().now()));
   }
 
   private static String reason(Step step, ApplyOutcome outcome) {
@@ -91,7 +96,7 @@ public record TrialReport(
                         + " (from "
                         + one.backup()
                         + ")"),
-            untried.stream())
+            reasons.stream())
         .map(PrintableText::line)
         .toList();
   }

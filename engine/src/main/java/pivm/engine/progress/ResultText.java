@@ -39,7 +39,12 @@ final class ResultText {
     if (any(done, Operation.Start.class::isInstance)) {
       return down ? "restarted" : "started";
     }
-    return down ? "shut down" : "changed";
+    if (down) {
+      return any(done, Operation.Stop.class::isInstance) ? "powered off" : "shut down";
+    }
+    return done.size() == 1 && done.getFirst() instanceof Operation.TakeSnapshot take
+        ? "got the snapshot " + take.name()
+        : "changed";
   }
 
   private static String word(Operation operation) {

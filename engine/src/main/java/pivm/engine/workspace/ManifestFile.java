@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.report.SameReasons;
 
 /**
  * The manifest of one kind of resource in a workspace: usually a single file, although guests can
@@ -175,9 +176,7 @@ public final class ManifestFile<T> {
    * @throws PivmException if there are errors; the message lists them all
    */
   public static void check(Workspace workspace, List<Finding> findings) {
-    findings.stream()
-        .filter(finding -> !finding.isError())
-        .forEach(finding -> workspace.remark("warning: " + finding));
+    SameReasons.warnings(findings).forEach(workspace::remark);
     List<Finding> errors = findings.stream().filter(Finding::isError).toList();
     if (!errors.isEmpty()) {
       throw new PivmException(errors, "Nothing was changed. Check again with: pivm validate");

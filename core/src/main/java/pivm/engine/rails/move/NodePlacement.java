@@ -128,12 +128,18 @@ public final class NodePlacement {
                     memory.total() - after,
                     memory.total()));
           } else {
-            reasons.add(node.name() + " would have only " + free(memory, after) + " % free");
+            reasons.add(
+                node.name()
+                    + " would have only "
+                    + free(memory, after)
+                    + " % free, but "
+                    + policy.ramHeadroomPercent()
+                    + " % of its memory must stay free");
           }
         }
       }
     }
-    return candidates.isEmpty() ? none(reasons, policy) : best(candidates);
+    return candidates.isEmpty() ? none(reasons) : best(candidates);
   }
 
   private static long free(NodeMemory.Known memory, long after) {
@@ -167,14 +173,8 @@ public final class NodePlacement {
     return new Chosen(best.node(), why + ": " + free + " % free after" + load);
   }
 
-  private static Choice none(List<String> reasons, RailPolicy policy) {
-    return new NoneSuitable(
-        reasons.isEmpty()
-            ? "no node is known"
-            : "no node has what it needs, with "
-                + policy.ramHeadroomPercent()
-                + " % of the memory left free: "
-                + String.join("; ", reasons));
+  private static Choice none(List<String> reasons) {
+    return new NoneSuitable(reasons.isEmpty() ? "no node is known" : String.join("; ", reasons));
   }
 
   /** Returns a requirement that the node doesn't meet; null if it meets them all. */

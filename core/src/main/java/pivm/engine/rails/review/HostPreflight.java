@@ -53,11 +53,15 @@ public record HostPreflight(
   public List<MarkedNote> notes() {
     String running = "services: " + describe(services, HostPreflight::list);
     return List.of(
-        MarkedNote.of("up for " + describe(uptime, HostPreflight::days), Mark.MOMENTARY),
+        MarkedNote.of(
+            (uptime instanceof Preflight.Reading.Known ? "up for " : "uptime: ")
+                + describe(uptime, HostPreflight::days),
+            Mark.MOMENTARY),
         isNone(services)
             ? MarkedNote.of(running, Mark.MOMENTARY, Mark.EMPTY)
             : MarkedNote.of(running, Mark.MOMENTARY),
-        note("guests that run: " + list(guests), guests.isEmpty()),
+        MarkedNote.of(
+            "guests that run: " + list(guests), guests.isEmpty() ? Mark.EMPTY : Mark.GUEST_LIST),
         note("HA brings elsewhere: " + list(failover), failover.isEmpty()),
         MarkedNote.of("quorum: " + quorum),
         note("held packages: " + describe(held, HostPreflight::list), isNone(held)),

@@ -42,6 +42,9 @@ public final class RightsRail implements RailRule {
   private static final RequiredPrivileges VIEW_GUESTS =
       RequiredPrivileges.on("/vms", "see which guests exist", "VM.Audit");
 
+  /** What to do about work that needs a root shell. */
+  public static final String AS_ROOT = "run this as root on a node of the cluster";
+
   private final boolean readOnly;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
@@ -66,7 +69,7 @@ public final class RightsRail implements RailRule {
                   step.id(),
                   work.subject(),
                   "needs a root shell on " + node + ", which isn't available from here")
-              .advising("run this as root on a node of the cluster"));
+              .advising(AS_ROOT));
     }
     AccessRights seen = before.inventory().rights();
     if (seen.everything()) {
@@ -178,5 +181,10 @@ public final class RightsRail implements RailRule {
             Advice.grant(
                 privileges.size() == 1 ? "grant it" : "grant them",
                 before.request().grant().command(path, privileges)));
+  }
+
+  /** True if the verdict is about a missing root shell, which no privilege can replace. */
+  public static boolean lacksShell(Verdict verdict) {
+    return verdict.advice().equals(Advice.of(AS_ROOT));
   }
 }

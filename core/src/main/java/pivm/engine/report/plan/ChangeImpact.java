@@ -15,34 +15,38 @@ import pivm.proxmox.GuestType;
  * Describes how a change affects the users of a guest or other object, using one word and a symbol.
  */
 public enum ChangeImpact {
-  DESTROYED(PlanSign.DESTROYS, "destroyed"),
-  RECREATED(PlanSign.DESTROYS, "re-created"),
-  STOPS(PlanSign.DISTURBS, "stops"),
-  RESTARTS(PlanSign.DISTURBS, "restarts"),
+  DESTROYED(PlanSign.DESTROYS, "destroyed", "destroy"),
+  RECREATED(PlanSign.DESTROYS, "re-created", "re-create"),
+  STOPS(PlanSign.DISTURBS, "stops", "stop"),
+  RESTARTS(PlanSign.DISTURBS, "restarts", "restart"),
 
   /** The VM stands still while a snapshot is taken or deleted. */
-  PAUSES(PlanSign.DISTURBS, "pauses"),
+  PAUSES(PlanSign.DISTURBS, "pauses", "pause"),
   /** The node keeps running while its guests are moved to other nodes. */
-  EMPTIED(PlanSign.DISTURBS, "emptied"),
+  EMPTIED(PlanSign.DISTURBS, "emptied", "empty"),
   /** The node keeps running while its guests are moved back to it. */
-  BROUGHT_BACK(PlanSign.DISTURBS, "returns"),
-  ROLLED_BACK(PlanSign.DISTURBS, "rolled back"),
-  CONVERTED(PlanSign.DISTURBS, "template"),
-  WAITS(PlanSign.DISTURBS, "waits"),
-  CREATED(PlanSign.ADDS, "created"),
-  FETCHED(PlanSign.ADDS, "fetched"),
-  REHEARSED(PlanSign.ADDS, "on a copy"),
-  STARTS(PlanSign.ADDS, "starts"),
+  BROUGHT_BACK(PlanSign.DISTURBS, "returns", "return"),
+  ROLLED_BACK(PlanSign.DISTURBS, "rolled back", "roll back"),
+  CONVERTED(PlanSign.DISTURBS, "template", "template"),
+  WAITS(PlanSign.DISTURBS, "waits", "waits"),
+  CREATED(PlanSign.ADDS, "created", "create"),
+  FETCHED(PlanSign.ADDS, "fetched", "download"),
+  REHEARSED(PlanSign.ADDS, "on a copy", "on a copy"),
+  STARTS(PlanSign.ADDS, "starts", "start"),
   /** The change is already written, but only takes effect after the guest's next restart. */
-  LATER(PlanSign.CHANGES, "at restart"),
-  LIVE(PlanSign.CHANGES, "live"),
-  CHANGED(PlanSign.CHANGES, "changed"),
-  LEFT(PlanSign.UNKNOWN, "left alone");
+  LATER(PlanSign.CHANGES, "at restart", "at restart"),
+  LIVE(PlanSign.CHANGES, "live", "live"),
+  /** Some fields change at once, and the others wait for a restart. */
+  PARTLY_LIVE(PlanSign.CHANGES, "live", "partly live"),
+  CHANGED(PlanSign.CHANGES, "changed", "change"),
+  LEFT(PlanSign.UNKNOWN, "left alone", "left alone");
 
   private final PlanSign sign;
   private final String word;
+  private final String verb;
 
-  ChangeImpact(PlanSign sign, String word) {
+  ChangeImpact(PlanSign sign, String word, String verb) {
+    this.verb = verb;
     this.sign = sign;
     this.word = word;
   }
@@ -51,22 +55,59 @@ public enum ChangeImpact {
     return sign;
   }
 
+  /** The first word of a line in a pipe. Scripts look for it, so it can't be reworded. */
   public String word() {
     return word;
   }
 
+  /** The words before a name: {@code destroy}. */
+  String verb() {
+    return verb;
+  }
+
+  /** The words that stand alone, or after a name and a colon: {@code to be destroyed}. */
+  String label() {
+    return isPassive() ? "to be " + word : this == PARTLY_LIVE ? verb : word;
+  }
+
+  private boolean isPassive() {
+    return switch (this) {
+      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED, ROLLED_BACK, CHANGED -> true;
+      case LIVE,
+          PARTLY_LIVE,
+          STOPS,
+          RESTARTS,
+          PAUSES,
+          WAITS,
+          STARTS,
+          BROUGHT_BACK,
+          REHEARSED,
+          CONVERTED,
+          LATER,
+          LEFT ->
+          false;
+    };
+  }
+
   /**
-   * The verb phrase that follows one or more names: {@code is destroyed}, {@code restart}.
+   * A blocked line starts with its cause, so its values have to say that an object comes or goes.
+   */
+  String whileBlocked(String values) {
+    String start = this == CREATED ? "new" : destroys() ? verb : "";
+    return start.isEmpty() || values.isEmpty() ? start + values : start + ", " + values;
+  }
+
+  /**
+   * The verb phrase that follows one or more names: {@code will be destroyed}, {@code restart}.
    *
    * @param several true after more than one name
    */
   String predicate(boolean several) {
     return switch (this) {
-      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED -> (several ? "are " : "is ") + word;
-      case LIVE, CHANGED -> several ? "change" : "changes";
-      case STOPS, RESTARTS, PAUSES, WAITS, STARTS, BROUGHT_BACK ->
-          several ? word.substring(0, word.length() - 1) : word;
-      case REHEARSED, ROLLED_BACK, CONVERTED, LATER, LEFT -> word;
+      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED, ROLLED_BACK -> "will be " + word;
+      case LIVE, PARTLY_LIVE, CHANGED -> several ? "change" : "changes";
+      case STOPS, RESTARTS, PAUSES, WAITS, STARTS, BROUGHT_BACK -> several ? verb : word;
+      case REHEARSED, CONVERTED, LATER, LEFT -> word;
     };
   }
 
@@ -121,7 +162,7 @@ public enum ChangeImpact {
     if (change.vmid() == null || !has(change, ChangeEffect.LIVE)) {
       return change.waits() ? LATER : CHANGED;
     }
-    return LIVE;
+    return change.waits() ? PARTLY_LIVE : LIVE;
   }
 
   private static boolean any(List<StepLine> steps, Predicate<Operation> predicate) {

@@ -52,12 +52,12 @@ public final class PlanComment {
 
   /** The summary in one line: {@code 2 guests to change: 1 needs approval.} */
   public static String answer(PlanReport report, DateText dates) {
-    return PlanHeadline.impersonal(report, PlanLines.joined(PlanLines.each(report, dates)));
+    return PlanHeadline.impersonal(report, PlanLines.each(report, dates));
   }
 
   private static void names(PlanReport report, DateText dates, List<String> lines) {
     Category group = null;
-    for (PlanLine line : PlanLines.joined(PlanLines.each(report, dates))) {
+    for (PlanLine line : SimilarLines.byReason(PlanLines.each(report, dates))) {
       if (line.category() == Category.UNCHECKED) {
         continue;
       }

@@ -51,7 +51,12 @@ public final class PlanDetails {
     String group = line.category().title().toLowerCase(java.util.Locale.ROOT);
     boolean selfExplanatory =
         line.cause() == BlockCause.OTHER || line.category() == PlanGroup.Category.LEFT;
-    folded(subject.name() + ": " + line.word() + (selfExplanatory ? "" : ", " + group), 0);
+    folded(
+        subject.name()
+            + ": "
+            + line.word(ChangeImpact::label)
+            + (selfExplanatory ? "" : ", " + group),
+        0);
     folded(PlanSubject.places(line.subjects()), 0);
     line.notes().forEach(note -> folded("  " + note, 2));
   }
@@ -62,11 +67,12 @@ public final class PlanDetails {
     }
     boolean createsOrDestroys =
         change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
-    TextTable.Builder table = TextTable.of("Field", "Proxmox", "Git", "Effect");
+    TextTable.Builder table = TextTable.of("Field", "Proxmox", "Manifest", "Effect");
     for (FieldChange field : change.compared()) {
       FieldChange pending = change.pendingOf(field);
       String effect =
-          PlanWords.effect(field) + (pending == null ? "" : "; " + PlanWords.effect(pending));
+          PlanWords.effect(change, field)
+              + (pending == null ? "" : "; " + PlanWords.effect(change, pending));
       table.row(
           field.path(),
           value(field, field.from()),

@@ -93,10 +93,10 @@ public record PlanGroup(Category category, List<Line> lines) {
 
     /** Describes the change in one or two words: {@code restarts}. Empty for a question. */
     public String word() {
-      return impact != null ? impact.word() : cause != null ? cause.word() : "";
+      return impact != null ? impact.label() : cause != null ? cause.word() : "";
     }
 
-    /** The verb phrase that follows the names: {@code is destroyed}, {@code restart}. */
+    /** The verb phrase that follows the names: {@code will be destroyed}, {@code restart}. */
     public String predicate() {
       boolean several = vmids.size() > 1;
       if (impact != null) {
@@ -132,7 +132,7 @@ public record PlanGroup(Category category, List<Line> lines) {
                 line.subjects().stream()
                     .allMatch(subject -> !subject.isGuest() || known.test(subject.vmid())))
             .toList();
-    return of(PlanLines.joined(each));
+    return of(SimilarLines.joined(each, _ -> true));
   }
 
   /**
@@ -144,7 +144,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     boolean many =
         each.stream().filter(line -> line.category() == Category.TOGETHER).count() > MOST_TO_ANSWER;
     return of(
-        PlanLines.joined(
+        SimilarLines.joined(
             each,
             category ->
                 switch (category) {
@@ -170,13 +170,13 @@ public record PlanGroup(Category category, List<Line> lines) {
     List<String> names = line.subjects().stream().map(PlanSubject::name).toList();
     return new Line(
         line.sign(),
-        line.impact(),
+        line.cause() == null ? line.impact() : null,
         line.cause(),
         NameList.some(names, MOST_NAMES).replace(LineWrapper.TIE, ' '),
         PlanSubject.places(line.subjects()).replace(LineWrapper.TIE, ' '),
         line.values().replace(LineWrapper.TIE, ' '),
-        line.notes(),
-        line.pageNotes(),
+        line.newGuests().before(line.notes()),
+        line.newGuests().before(line.pageNotes()),
         line.subjects().stream().filter(PlanSubject::isGuest).map(PlanSubject::vmid).toList(),
         line.steps());
   }

@@ -12,9 +12,11 @@ import pivm.engine.report.plan.PlanGroup.Category;
 
 /** Writes the first line of a plan, which summarizes the plan in numbers. */
 final class PlanHeadline {
+  private static final List<String> VERBS =
+      List.of("create", "download", "run", "change", "start", "stop", "re-create", "destroy");
 
   /**
-   * @param lines the plan's lines, with similar changes combined
+   * @param lines a line for each object
    */
   static String of(PlanReport report, List<PlanLine> lines) {
     return of(report, lines, "your approval");
@@ -34,7 +36,10 @@ final class PlanHeadline {
     if (nothing.isPresent()) {
       return nothing.get();
     }
-    String head = countSubjects(changes) + states(report, changes, approval);
+    String head =
+        changes.stream().allMatch(line -> line.category() == Category.BLOCKED)
+            ? allBlocked(changes)
+            : totals(changes) + states(report, changes, approval);
     String rest = rest(report, lines);
     return rest.isEmpty() ? head : head + "." + rest;
   }
@@ -53,18 +58,48 @@ final class PlanHeadline {
         .findFirst();
   }
 
-  private static String countSubjects(List<PlanLine> changes) {
-    Map<String, Integer> counts = new LinkedHashMap<>();
-    for (PlanSubject subject : distinct(changes.stream())) {
-      if (!subject.equals(PlanSubject.ALL)) {
-        String noun =
-            subject.isGuest() ? "guest" : subject.type().isEmpty() ? "setting" : subject.type();
-        counts.merge(noun, 1, Integer::sum);
+  private static String allBlocked(List<PlanLine> changes) {
+    List<PlanSubject> subjects =
+        distinct(changes.stream()).stream().filter(one -> !one.equals(PlanSubject.ALL)).toList();
+    return (subjects.isEmpty() ? "The plan" : counted(subjects))
+        + (subjects.size() > 1 ? " are" : " is")
+        + " blocked";
+  }
+
+  /** {@code 4 guests to create, 3 to change, 1 to destroy}. */
+  private static String totals(List<PlanLine> changes) {
+    boolean oneNoun =
+        distinct(planned(changes)).stream().map(PlanHeadline::noun).distinct().count() == 1;
+    List<String> totals = new ArrayList<>();
+    for (String verb : VERBS) {
+      Collection<PlanSubject> subjects =
+          distinct(
+              changes.stream()
+                  .filter(line -> line.impact() != null && verb(line.impact()).equals(verb)));
+      if (!subjects.isEmpty()) {
+        totals.add(
+            (oneNoun && !totals.isEmpty() ? "" + subjects.size() : counted(subjects))
+                + " to "
+                + verb);
       }
     }
+    return String.join(", ", totals);
+  }
+
+  private static Stream<PlanLine> planned(List<PlanLine> changes) {
+    return changes.stream().filter(line -> line.impact() != null);
+  }
+
+  private static String counted(Collection<PlanSubject> subjects) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    subjects.forEach(subject -> counts.merge(noun(subject), 1, Integer::sum));
     List<String> words = new ArrayList<>();
     counts.forEach((noun, count) -> words.add(CountedNouns.of(count, noun)));
-    return words.isEmpty() ? "The plan" : PlanWords.listed(words);
+    return PlanWords.listed(words);
+  }
+
+  private static String noun(PlanSubject subject) {
+    return subject.isGuest() ? "guest" : subject.type().isEmpty() ? "setting" : subject.type();
   }
 
   /**
@@ -85,7 +120,8 @@ final class PlanHeadline {
     int asked = count(changes, Category.APPROVAL, Category.TOGETHER);
     int declined = count(changes, Category.DECLINED);
     int approvals = asked == 0 && declined == 0 ? report.confirmations().size() : asked;
-    int blocked = count(changes, Category.BLOCKED);
+    int unplanned = distinct(changes.stream()).size() - distinct(planned(changes)).size();
+    int blocked = count(changes, Category.BLOCKED) - unplanned;
     List<String> words = new ArrayList<>();
     if (approvals > 0) {
       words.add(approvals + (approvals == 1 ? " needs " : " need ") + approval);
@@ -96,11 +132,10 @@ final class PlanHeadline {
     if (declined > 0) {
       words.add(declined + (declined == 1 ? " is" : " are") + " declined");
     }
-    boolean one = distinct(changes.stream()).size() == 1;
-    if (one && words.size() == 1) {
-      return words.getFirst().substring(1);
-    }
-    return " to " + verb(changes) + (words.isEmpty() ? "" : ": " + String.join(", ", words));
+    return (words.isEmpty() ? "" : ": " + String.join(", ", words))
+        + (unplanned == 0
+            ? ""
+            : "; " + CountedNouns.of(unplanned, "more is", "more are") + " blocked");
   }
 
   private static int count(List<PlanLine> changes, Category... categories) {
@@ -108,15 +143,9 @@ final class PlanHeadline {
         .size();
   }
 
-  private static String verb(List<PlanLine> changes) {
-    ChangeImpact first = changes.getFirst().impact();
-    if (first == null || changes.stream().anyMatch(line -> line.impact() != first)) {
-      return "change";
-    }
-    return switch (first) {
-      case CREATED -> "create";
-      case DESTROYED -> "destroy";
-      case FETCHED -> "download";
+  private static String verb(ChangeImpact impact) {
+    return switch (impact) {
+      case CREATED, FETCHED, STARTS, STOPS, RECREATED, DESTROYED -> impact.verb();
       case REHEARSED -> "run";
       default -> "change";
     };

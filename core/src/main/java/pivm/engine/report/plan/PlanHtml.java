@@ -119,7 +119,7 @@ public final class PlanHtml {
         .append(PrintableText.html(PlanWords.values(change, field)))
         .append("</code></td>");
     if (!createsOrDestroys) {
-      element("td", "faint", PlanWords.effect(field));
+      element("td", "faint", PlanWords.effect(change, field));
     }
     html.append("</tr>\n");
   }

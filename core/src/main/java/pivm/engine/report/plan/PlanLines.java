@@ -4,14 +4,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.operation.DrainOperation;
@@ -31,6 +28,7 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.DateText;
 import pivm.engine.report.LossText;
 import pivm.engine.report.PrintableText;
@@ -93,29 +91,6 @@ public final class PlanLines {
     return builder.lines;
   }
 
-  /** Combines similar lines. */
-  static List<PlanLine> joined(List<PlanLine> each) {
-    return joined(each, _ -> true);
-  }
-
-  /**
-   * Combines similar lines within the selected categories.
-   *
-   * @param categories selects the categories to combine
-   */
-  static List<PlanLine> joined(List<PlanLine> each, Predicate<Category> categories) {
-    SequencedMap<PlanLine, List<PlanLine>> joined = new LinkedHashMap<>();
-    for (PlanLine line : each) {
-      PlanLine first =
-          joined.keySet().stream()
-              .filter(known -> categories.test(line.category()) && line.alike(known))
-              .findFirst()
-              .orElse(line);
-      joined.computeIfAbsent(first, _ -> new ArrayList<>()).add(line);
-    }
-    return joined.values().stream().map(PlanLine::of).toList();
-  }
-
   private void change(Change change) {
     List<StepLine> steps = steps(change);
     Category category = category(change, steps);
@@ -125,6 +100,7 @@ public final class PlanLines {
     boolean later = blocker != null && blocker.rail() == Rail.WINDOW;
     var happening = ChangeImpact.of(change, steps);
     List<String> notes = notes(change, category, steps, against);
+    String values = ValueText.of(change, report.preflights().get(vmid(change)));
     List<Verdict> plain =
         against.stream().map(one -> one.without(Advice.Kind.GUEST_ACTION)).toList();
     lines.add(
@@ -133,7 +109,7 @@ public final class PlanLines {
             category == Category.HELD
                 ? PlanSign.HELD
                 : !isBlocked ? happening.sign() : later ? PlanSign.DISTURBS : PlanSign.BLOCKED,
-            isBlocked ? null : happening,
+            change.action() == ChangeAction.GONE ? null : happening,
             !isBlocked
                 ? null
                 : blocker != null
@@ -142,8 +118,8 @@ public final class PlanLines {
                         ? BlockCause.GONE
                         : BlockCause.DEPENDENCY,
             List.of(PlanSubject.of(change.about(), change.node())),
-            (category == Category.BLOCKED && happening == ChangeImpact.CREATED ? "new, " : "")
-                + ValueText.of(change, report.preflights().get(vmid(change))),
+            category == Category.BLOCKED ? happening.whileBlocked(values) : values,
+            NewGuestText.of(change),
             Stream.concat(decline(steps), notes.stream()).toList(),
             plain.equals(against) ? notes : notes(change, category, steps, plain),
             steps.stream().map(StepLine::id).toList()));
@@ -160,6 +136,15 @@ public final class PlanLines {
 
   private List<String> notes(
       Change change, Category category, List<StepLine> steps, List<Verdict> against) {
+    List<Verdict> noShell = against.stream().filter(RightsRail::lacksShell).toList();
+    if (!noShell.isEmpty() && !report.coverage().compares()) {
+      // Root has all privileges, and sees what can't be read from here.
+      return sentences(
+          change,
+          against.stream()
+              .filter(one -> one.rail() != Rail.RIGHTS || noShell.contains(one))
+              .toList());
+    }
     var happening = ChangeImpact.of(change, steps);
     List<String> notes =
         new ArrayList<>(
@@ -176,14 +161,15 @@ public final class PlanLines {
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)
         || (isOfBackup(change) && category == Category.FREE)) {
+      List<String> rows = DrainRows.of(steps, report, dates);
       List<String> lists =
           change.notesWith(Mark.GUEST_LIST).stream().map(MarkedNote::text).toList();
       change.notesWithout(Mark.EMPTY).stream()
-          .filter(note -> !lists.contains(note))
+          .filter(note -> rows.isEmpty() || !lists.contains(note))
           .map(LossText::sentence)
           .filter(note -> !notes.contains(note))
           .forEach(notes::add);
-      notes.addAll(DrainRows.of(steps, report, dates));
+      notes.addAll(rows);
     }
     // A guest's update only restarts it if needed, so its services are only listed in a question.
     // A drain lists them in the rows of its guests.
@@ -265,6 +251,8 @@ public final class PlanLines {
     return verdicts.stream()
         .map(verdict ->
             verdict.subject().equals(change.subject())
+                    || (change.vmid() != null
+                        && verdict.subject().equals(change.about().type() + " " + change.vmid()))
                 ? "it " + verdict.predicate()
                 : verdict.message())
         .map(this::sentence)
@@ -298,7 +286,7 @@ public final class PlanLines {
 
   private String name(StepLine line) {
     return report.changes().stream()
-        .filter(change -> change.vmid() != null && change.vmid() == line.step().vmid())
+        .filter(change -> change.includes(line.step()))
         .map(change -> change.about().name())
         .findFirst()
         .orElse(line.id());
@@ -357,7 +345,8 @@ public final class PlanLines {
             .filter(field -> field.effect() == ChangeEffect.PENDING)
             .map(FieldChange::path)
             .toList();
-    if (!later.isEmpty() && (happening == ChangeImpact.LIVE || happening == ChangeImpact.PAUSES)) {
+    if (!later.isEmpty()
+        && (happening == ChangeImpact.PARTLY_LIVE || happening == ChangeImpact.PAUSES)) {
       notes.add(
           PlanWords.listed(later) + (later.size() == 1 ? " waits" : " wait") + " for a restart.");
     }

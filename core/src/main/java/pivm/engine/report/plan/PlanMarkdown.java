@@ -1,30 +1,36 @@
 package pivm.engine.report.plan;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.rails.Verdict;
+import pivm.engine.report.DateText;
+import pivm.engine.report.LineWrapper;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.report.ValueText;
+import pivm.engine.report.plan.PlanGroup.Category;
 
 /** Formats a plan as Markdown, for example for a code review. */
 public final class PlanMarkdown {
-  private static final List<String> CHANGES = List.of("", "Guest", "Field", "From", "To", "Effect");
+  private static final int MOST_NAMES = 20;
+  private static final Set<String> NAMING = Set.of("hostname", "name");
 
-  public static String of(PlanReport report) {
+  public static String of(PlanReport report, DateText dates) {
+    List<PlanLine> each = PlanLines.each(report.withOneGrant(), dates);
     var text = new StringBuilder();
     text.append("## Plan ").append(report.id()).append("\n\n");
-    text.append(PlanWords.totals(report.summary())).append(" · ");
-    text.append(PlanWords.seen(report.seen())).append("\n");
-    if (report.isEmpty()) {
-      text.append('\n').append(report.status()).append('\n');
-    }
-    if (!report.changes().isEmpty()) {
-      List<List<String>> changes = new ArrayList<>();
-      report.changes().forEach(change -> change(changes, change));
-      text.append('\n').append(TextTable.markdown(CHANGES, changes));
+    text.append("**").append(escaped(PlanHeadline.impersonal(report, each))).append("**\n");
+    List<PlanLine> lines = SimilarLines.byReason(each);
+    for (Category category : Category.values()) {
+      table(text, category, lines.stream().filter(line -> line.category() == category).toList());
     }
     list(
         text,
@@ -36,71 +42,86 @@ public final class PlanMarkdown {
                     + "** "
                     + PrintableText.markdown(one.guests() + ": " + one.text()))
             .toList());
-    list(
-        text,
-        "Pre-flight check",
-        report.changes().stream()
-            .flatMap(change ->
-                ServicesText.of(change, report).stream()
-                    .map(line -> PrintableText.markdown(change.subject() + ": " + line)))
-            .toList());
-    if (!report.verdicts().isEmpty()) {
-      TextTable.Builder rails = TextTable.of("Rail", "Step", "Result", "Why");
-      report.verdicts().forEach(verdict -> verdict(rails, verdict));
-      text.append("\n### Rails\n\n").append(rails.build().markdown());
-    }
+    list(text, "Further values", further(report));
     list(
         text,
         "To confirm",
         report.confirmations().stream()
             .map(one -> "`" + one.id() + "` " + PrintableText.markdown(one.question()))
             .toList());
-    list(
-        text,
-        "Unknown",
-        report.unknown().stream()
-            .map(one -> PrintableText.markdown(one.subject() + ": " + one.reason()))
-            .toList());
-    list(
-        text,
-        "Not in any manifest",
-        report.foreign().stream().map(Subject::text).map(PrintableText::markdown).toList());
+    List<String> footer = new ArrayList<>(new PlanFooter(report).sentences(false));
+    if (!report.foreign().isEmpty()) {
+      footer.add(
+          "Not in any manifest: "
+              + NameList.some(report.foreign().stream().map(Subject::name).toList(), MOST_NAMES)
+              + ".");
+    }
+    footer.add(PlanWords.seen(report.seen()) + ".");
+    list(text, "Notes", footer.stream().map(PlanMarkdown::escaped).toList());
     return text.toString();
   }
 
-  private static void change(List<List<String>> table, Change change) {
-    String sign = "`" + change.action().sign() + "` " + change.action().word();
-    String title = PlanWords.title(change);
-    if (change.fields().isEmpty()) {
-      row(table, sign, title, "", "", "", String.join("; ", change.notes()));
+  private static void table(StringBuilder text, Category category, List<PlanLine> lines) {
+    List<List<String>> rows = new ArrayList<>();
+    List<String> above = List.of();
+    for (PlanLine line : lines) {
+      boolean repeats = !above.isEmpty() && above.equals(line.notes());
+      above = line.notes();
+      rows.add(
+          List.of(
+              "`"
+                  + line.sign().text()
+                  + "` "
+                  + (line.sign() == PlanSign.DESTROYS ? "**" + line.word() + "**" : line.word()),
+              escaped(NameList.of(line.subjects().stream().map(PlanSubject::name).toList())),
+              escaped(line.what()),
+              escaped(PlanSubject.places(line.subjects())),
+              escaped(
+                  String.join(
+                      " ",
+                      line.newGuests()
+                          .before(repeats ? List.of("Same notes as above.") : above)))));
     }
-    for (FieldChange field : change.fields()) {
-      row(
-          table,
-          sign,
-          title,
-          field.path(),
-          field.from() == null ? "" : field.from(),
-          field.to() == null ? "" : field.to(),
-          PlanWords.effect(field));
+    if (!rows.isEmpty()) {
+      text.append("\n### ").append(category.title()).append("\n\n");
+      text.append(TextTable.markdown(List.of("Action", "Name", "What", "Where", "Notes"), rows));
     }
   }
 
-  /**
-   * @param sign trusted Markdown, which is not escaped
-   */
-  private static void row(List<List<String>> table, String sign, String... cells) {
-    List<String> row = new ArrayList<>(List.of(sign));
-    List.of(cells).forEach(cell -> row.add(PrintableText.markdown(cell)));
-    table.add(row);
+  /** Lists the values that the rows leave out, because a reviewer can't ask for them. */
+  private static List<String> further(PlanReport report) {
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    for (Change change : report.changes()) {
+      boolean isNew = change.action() == ChangeAction.CREATE;
+      String values =
+          ValueText.omitted(change).stream()
+              .filter(field -> !isNew || !NAMING.contains(field.path()))
+              .map(field ->
+                  field.path() + " " + (isNew ? withoutAddress(change, field) : field.values()))
+              .collect(Collectors.joining("; "));
+      if (!values.isEmpty()) {
+        names.computeIfAbsent(values, _ -> new ArrayList<>()).add(change.about().name());
+      }
+    }
+    return names.entrySet().stream()
+        .map(one ->
+            "**"
+                + escaped(NameList.of(one.getValue().stream().distinct().toList()))
+                + "**: "
+                + escaped(one.getKey()))
+        .toList();
   }
 
-  private static void verdict(TextTable.Builder table, Verdict verdict) {
-    table.row(
-        verdict.rail().word(),
-        verdict.step() == null ? "" : verdict.step(),
-        verdict.result().word(),
-        verdict.message());
+  /** A new guest's address is in its row. Without it, similar guests have the same values. */
+  private static String withoutAddress(Change change, FieldChange field) {
+    String value = PlanWords.values(change, field);
+    return field.path().matches("(?:net|ipconfig)\\d+")
+        ? value.replaceAll("\\b(ip6?=)[^,/]+/", "$1…/")
+        : value;
+  }
+
+  private static String escaped(String text) {
+    return PrintableText.markdown(text.replace(LineWrapper.TIE, ' '));
   }
 
   private static void list(StringBuilder text, String title, List<String> entries) {

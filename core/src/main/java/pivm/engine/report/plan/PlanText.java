@@ -2,27 +2,14 @@ package pivm.engine.report.plan;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
-import pivm.engine.rails.Rail;
-import pivm.engine.rails.Verdict;
-import pivm.engine.rails.backup.BackupPurpose;
-import pivm.engine.report.ColumnGrid;
 import pivm.engine.report.LineWrapper;
-import pivm.engine.report.NameList;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.plan.PlanGroup.Category;
-import pivm.engine.report.plan.PlanReport.StepLine;
-import pivm.engine.report.plan.PlanReport.StepState;
 
 /**
  * Formats a plan for a terminal: the summary first, then the changes that need a decision. Similar
@@ -30,13 +17,6 @@ import pivm.engine.report.plan.PlanReport.StepState;
  */
 public final class PlanText {
   private static final String INDENT = "  ";
-  private static final int MOST_NAMES = 8;
-  private static final List<ColumnGrid.Column> LAYOUT =
-      List.of(
-          ColumnGrid.Column.PLAIN,
-          ColumnGrid.Column.PLAIN,
-          ColumnGrid.Column.PLAIN,
-          ColumnGrid.Column.PLAIN);
 
   private final PlanReport report;
   private final OutputMedium screen;
@@ -84,19 +64,18 @@ public final class PlanText {
     OutputMedium screen = text.screen;
     List<PlanLine> each = PlanLines.each(report.withOneGrant(), screen.dates());
     if (screen.terminal()) {
-      text.forPeople(PlanLines.joined(each), applied);
+      text.forPeople(each, applied);
     } else {
       text.forPrograms(each);
     }
     return text.text.toString();
   }
 
-  private void forPeople(List<PlanLine> lines, @Nullable Instant applied) {
-    folded("", PlanHeadline.of(report, lines));
-    List<List<String>> rows = lines.stream().map(this::cells).toList();
-    var grid = new ColumnGrid(LAYOUT, rows, screen.width() - INDENT.length());
-    int sign = rows.stream().mapToInt(row -> row.getFirst().length()).max().orElse(0);
-    String note = " ".repeat(2 * INDENT.length() + sign + 2);
+  private void forPeople(List<PlanLine> each, @Nullable Instant applied) {
+    folded("", PlanHeadline.of(report, each));
+    List<PlanLine> lines = SimilarLines.byReason(each);
+    var rows = new PlanRows(lines, style, screen.width() - INDENT.length());
+    String note = INDENT + rows.hanging();
     // In this case, the title already contains the summary.
     boolean onlyWaits = lines.stream().allMatch(line -> line.category() == Category.WAITING);
     Category group = null;
@@ -109,9 +88,13 @@ public final class PlanText {
           line(style.strong(title(group, applied)));
         }
       }
-      row(line, grid.lines(rows.get(i)));
-      boolean repeatedBelow = i + 1 < lines.size() && lines.get(i + 1).notes().equals(line.notes());
-      if (!repeatedBelow) {
+      row(line, rows.lines(i));
+      line.newGuests().before(List.of()).forEach(sentence -> folded(note, sentence));
+      int sharing = line.notes().isEmpty() ? 0 : SimilarLines.sharingNotes(lines, i);
+      if (sharing > line.subjects().size()) {
+        folded(note, "For each of these " + sharing + ":");
+      }
+      if (sharing > 0) {
         line.notes().forEach(sentence -> folded(note, sentence));
       }
     }
@@ -156,21 +139,6 @@ public final class PlanText {
         : group == Category.FREE ? free : group.title();
   }
 
-  private List<String> cells(PlanLine line) {
-    List<String> names = line.subjects().stream().map(PlanSubject::name).toList();
-    // If a change needs approval, every affected object is listed by name.
-    boolean all = line.category() == Category.APPROVAL;
-    String name = all ? NameList.of(names) : NameList.some(names, MOST_NAMES);
-    String each = line.subjects().size() > 1 && line.sign() == PlanSign.DESTROYS ? " each" : "";
-    return Stream.of(
-            LineWrapper.tied(line.sign().text() + " " + line.word()),
-            name,
-            line.values() + LineWrapper.tied(each),
-            PlanSubject.places(line.subjects()))
-        .map(cell -> style.signs(PrintableText.line(cell)))
-        .toList();
-  }
-
   private void row(PlanLine line, List<String> lines) {
     int lead = line.sign().text().length() + 1 + line.word().length();
     String first = lines.getFirst();
@@ -187,90 +155,27 @@ public final class PlanText {
     };
   }
 
-  /** Adds messages about the plan as a whole. */
   private void rest() {
-    List<String> rest = new ArrayList<>();
-    report.confirmations().stream()
-        .filter(Question::isAboutWholePlan)
-        .forEach(open ->
-            rest.add(
-                "One approval covers all of them: "
-                    + open.action()
-                    + (screen.terminal() || !this.open ? "." : ": --confirm " + open.id())));
-    rest.addAll(saved());
-    if (!report.grant().isEmpty()) {
-      rest.add("Grant all missing privileges: " + report.grant());
-    }
-    for (Verdict verdict : report.verdicts()) {
-      if (verdict.rail() == Rail.MANAGERS && !report.steps().isEmpty()) {
-        rest.add("Note: " + verdict.message());
-      }
-    }
+    List<String> rest = new PlanFooter(report).sentences(open && !screen.terminal());
     if (!rest.isEmpty()) {
       line("");
       rest.forEach(sentence -> folded("", sentence));
     }
   }
 
-  /** Counts the guests that can be restored afterwards. */
-  private List<String> saved() {
-    long snapshots = saved(Operation.TakeSnapshot.class);
-    long backups = saved(Operation.Backup.class);
-    List<String> saved = new ArrayList<>();
-    if (snapshots > 0) {
-      saved.add(CountedNouns.of(snapshots, "guest gets", "guests get") + " a snapshot first.");
-    }
-    var names = new TreeSet<String>();
-    var replaced = new TreeSet<Integer>();
-    var taken = new HashSet<String>();
-    for (StepLine line : report.steps()) {
-      if (line.step().operation() instanceof Operation.TakeSnapshot take) {
-        taken.add(take.vmid() + "/" + take.name());
-      } else if (line.state() != StepState.BLOCKED
-          && line.step().operation() instanceof Operation.DeleteSnapshot old
-          && OwnSnapshot.isLastingName(old.name())
-          && !taken.contains(old.vmid() + "/" + old.name())) {
-        names.add(old.name());
-        replaced.add(old.vmid());
-      }
-    }
-    if (snapshots > 0 && !replaced.isEmpty()) {
-      saved.add(
-          "This replaces the earlier "
-              + String.join(" or ", names)
-              + " of "
-              + CountedNouns.of(replaced.size(), "guest")
-              + ".");
-    }
-    if (backups > 0) {
-      saved.add(CountedNouns.of(backups, "guest is", "guests are") + " backed up first.");
-    }
-    return saved;
-  }
-
-  private long saved(Class<? extends Operation> how) {
-    return report.steps().stream()
-        .filter(
-            line -> line.state() != StepState.BLOCKED && how.isInstance(line.step().operation()))
-        .filter(line -> BackupPurpose.of(line.step().operation()) != BackupPurpose.REQUESTED)
-        .mapToInt(line -> line.step().vmid())
-        .distinct()
-        .count();
-  }
-
   private void forPrograms(List<PlanLine> lines) {
-    line(PlanHeadline.of(report, PlanLines.joined(lines)));
+    line(PlanHeadline.of(report, lines));
     for (PlanLine line : lines) {
       PlanSubject subject = line.subjects().getFirst();
       List<String> cells = new ArrayList<>();
-      cells.add(line.word());
+      cells.add(line.word(ChangeImpact::word));
       cells.add(subject.isGuest() ? subject.type() + " " + subject.vmid() : subject.type());
       cells.add(subject.name());
       cells.add(subject.node());
       cells.add(line.values());
       String status = status(line);
       cells.add(status.equals(line.word()) ? "" : status);
-      cells.addAll(line.notes());
+      cells.addAll(line.newGuests().before(line.notes()));
       cells.removeIf(String::isEmpty);
       line(PrintableText.line(String.join("  ", cells)).replace(LineWrapper.TIE, ' '));
     }

@@ -69,11 +69,15 @@ final class PlanWords {
   }
 
   /** The effect of a change on the running guest. */
-  static String effect(FieldChange field) {
+  static String effect(Change change, FieldChange field) {
+    String quiet =
+        change.action() == ChangeAction.DESTROY
+            ? field.to() == null ? "will be destroyed" : "replaces the old guest"
+            : field.to() == null ? "will be removed" : "no downtime";
     String words =
         switch (field.effect()) {
           case REPORTED -> "left alone";
-          case NONE -> "no disturbance";
+          case NONE -> quiet;
           case LIVE -> "live";
           case PENDING -> "waits for a restart";
           case RESTART -> "restart";
@@ -173,17 +177,17 @@ final class PlanWords {
       List<String> paths = left.stream().flatMap(one -> one.left().stream()).distinct().toList();
       sentences.add(
           CountedNouns.of(left.size(), "guest differs", "guests differ")
-              + " from git in "
+              + " from the manifests in "
               + listed(paths)
               + ", which PIVM doesn't change.");
     }
     if (more > 0) {
       sentences.add(
           CountedNouns.of(more, "guest has", "guests have")
-              + " settings that git doesn't declare. They are left alone.");
+              + " settings that no manifest declares. They are left alone.");
     }
     return sentences.isEmpty()
-        ? managed(coverage) + " in sync with git."
+        ? managed(coverage) + " in sync with the manifests."
         : String.join(" ", sentences);
   }
 

@@ -45,6 +45,7 @@ record UnplannedLines(PlanReport report, DateText dates) {
         BlockCause.of(verdict.rail()),
         List.of(known == null ? PlanSubject.ALL : PlanSubject.of(known.about(), null)),
         "",
+        NewGuestText.NONE,
         notes(verdict, known),
         notes(verdict.without(Advice.Kind.GUEST_ACTION), known),
         List.of());
@@ -65,6 +66,7 @@ record UnplannedLines(PlanReport report, DateText dates) {
         one.offline() ? BlockCause.OFFLINE : BlockCause.UNREADABLE,
         List.of(PlanSubject.of(one.about(), null)),
         "",
+        NewGuestText.NONE,
         notes,
         notes,
         List.of());

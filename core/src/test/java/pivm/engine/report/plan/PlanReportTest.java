@@ -22,6 +22,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.report.Plans;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
@@ -149,9 +150,9 @@ public class PlanReportTest {
                 Coverage.of(1, List.of()),
                 new PlanReport.Observed(1, 1, null),
                 "",
-                List.of()));
-
-    assertThat(text).contains("| a\\|b | c d | live |");
+                List.of()),
+            Plans.pipe().dates());
+    assertThat(text).contains("| description a\\|b → c↵d |");
   }
 
   @Test

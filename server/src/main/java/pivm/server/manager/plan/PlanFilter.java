@@ -50,7 +50,7 @@ public final class PlanFilter {
       Pattern.compile(
           "(?:vm|lxc|guest|VMID|VM|CT) (?<vmid>\\d{3,9})(?: (?<name>[\\p{L}\\d][\\p{L}\\d._-]*))?"
               + "|(?:vm|ct|subvol|base|basevol|vzdump-lxc|vzdump-qemu)[-:](?<volume>\\d{3,9})\\b[\\w-]*"
-              + "|(?<!→ |[=.:])(?:/vms/)?(?<number>\\d{3,9})(?:/[a-z-]+)?"
+              + "|(?<!→ |VLAN |[=.:])(?:/vms/)?(?<number>\\d{3,9})(?:/[a-z-]+)?"
               + "(?![\\p{L}\\d_-]|\\.\\d| (?:→|%|[KMGT]iB|s\\b))"
               + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
 

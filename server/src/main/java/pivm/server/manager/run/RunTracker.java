@@ -141,7 +141,9 @@ public final class RunTracker implements RunEventListener {
    */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
-    return lost || line.what().isEmpty() ? line.word() : line.what();
+    return lost || line.what().isEmpty()
+        ? (line.impact() == null ? line.word() : line.impact().word())
+        : line.what();
   }
 
   /** Discards the announced plan, even if its run never started. */
