@@ -354,6 +354,6 @@ class ClusterPowerTest {
         .containsPattern("vm 101 vm101 has been up for \\d+ minute")
         .doesNotContain("ct102 has been up");
     assertThat(pivm.run("cluster", "shutdown", "--dry-run", "--output", "markdown").out())
-        .contains("### Pre-flight check", "vm 101 vm101 has been up");
+        .contains("### Needs approval", "vm 101 vm101 has been up");
   }
 }

@@ -349,7 +349,7 @@ class CommandsOnAClusterTest {
   void statusSaysWhatToTypeNext() throws IOException {
     declare();
 
-    assertThat(here().run().out()).contains("Not in git", "Next: pivm import");
+    assertThat(here().run().out()).contains("Not declared", "Next: pivm import");
     declare(container(210, 512));
     assertThat(here().run("status").out()).contains("Next: pivm plan");
   }

@@ -28,7 +28,8 @@ import pivm.simulator.state.User;
 @Tag("long")
 class CompletenessTest {
   private static final String SECRET = "5157c0de-0000-4000-8000-000000000001";
-  private static final List<String> ALL_CLEAR = List.of("in sync with git.", "no differences");
+  private static final List<String> ALL_CLEAR =
+      List.of("in sync with the manifests.", "no differences");
 
   @TempDir Path folder;
   private Simulation simulation;
@@ -85,7 +86,7 @@ class CompletenessTest {
   void aDeclaredGuestThatWasDestroyedIsNoAllClear() {
     check(pivm(), ExitCode.DONE, "import");
     assertThat(check(pivm(), ExitCode.DONE, "drift", "--detailed-exitcode").out())
-        .contains("in sync with git");
+        .contains("in sync with the manifests");
 
     destroy(102);
 
@@ -165,7 +166,7 @@ class CompletenessTest {
     var applied = check(pivm(), ExitCode.PARTLY_DONE, "apply", "guests", "--yes");
     assertThat(applied.out())
         .contains("1 change waits for a restart")
-        .doesNotContain("Verified", "in sync with git");
+        .doesNotContain("Verified", "in sync with the manifests");
     assertThat(applied.err()).contains("Next: pivm guest reboot 101");
     nobodySaysThatAllIsWell(pivm(), ExitCode.DIFFERENCES);
     assertThat(check(pivm(), ExitCode.PARTLY_DONE, "apply", "guests", "--yes").err())
@@ -177,7 +178,7 @@ class CompletenessTest {
             .replaceAll("(?s).*--confirm (\\S+).*", "$1");
     check(pivm(), ExitCode.DONE, "guest", "reboot", "101", "--confirm", id);
     assertThat(check(pivm(), ExitCode.DONE, "plan", "guests", "--detailed-exitcode").out())
-        .contains("in sync with git");
+        .contains("in sync with the manifests");
   }
 
   @Test

@@ -81,7 +81,7 @@ class ImagesScriptIT {
     List<Json> events = script(pivm, "--json").ends(ExitCode.DONE).json();
     assertThat(events).hasSizeGreaterThan(2);
     assertThat(stored()).isEqualTo(CONTENT);
-    assertThat(script(pivm).ends(ExitCode.DONE).out()).contains("in sync with git");
+    assertThat(script(pivm).ends(ExitCode.DONE).out()).contains("in sync with the manifests");
     assertThat(mirror.requests())
         .filteredOn(one -> one.startsWith("GET") && one.endsWith(".iso"))
         .hasSize(1);

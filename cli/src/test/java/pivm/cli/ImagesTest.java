@@ -126,7 +126,7 @@ class ImagesTest {
     for (String node : List.of("pve-1", "pve-2")) {
       assertThat(stored(node, "local:iso/debian-13.0-netinst.iso")).isEqualTo(DEBIAN);
     }
-    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with git");
+    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with the manifests");
     assertThat(here().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
     assertThat(here().run("history").out()).contains("local:iso/debian-13.0-netinst.iso created");
   }
@@ -214,7 +214,7 @@ class ImagesTest {
       assertThat(stored(node, "local:import/cloud.raw")).isEqualTo(DEBIAN);
     }
     assertThat(mirror.requests()).filteredOn(line -> line.equals("GET /cloud.raw.gz")).hasSize(1);
-    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with git");
+    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with the manifests");
   }
 
   @Test
@@ -266,7 +266,7 @@ class ImagesTest {
     assertThat(volume("pve-1", "shared:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst"))
         .isNotNull();
     assertThat(volume("pve-1", "local:vztmpl/alpine_3.22.1.tar")).isNotNull();
-    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with git");
+    assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with the manifests");
   }
 
   private void guests(String... entries) throws IOException {

@@ -120,7 +120,7 @@ class PlanLifecycleTest extends AssistantScene {
     timePasses();
 
     assertThat(timer().err()).contains("Not started: shut down 100");
-    assertThat(person("status").out()).contains("Not started: shut down 100");
+    assertThat(person("status").out()).containsPattern("Ended +Not started: shut down 100");
   }
 
   @Test

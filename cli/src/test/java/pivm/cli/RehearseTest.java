@@ -63,7 +63,7 @@ class RehearseTest {
     assertThat(pivm.run("rehearse", "--yes").out()).contains("needs a root shell");
     pivm = InProcess.in(folder).with(InProcess.onNode(simulation, folder));
     assertThat(done("rehearse", "--yes"))
-        .contains("1 of 1 came back, in ", "102 is left out: no backup of it was found");
+        .contains("1 of 1 came back, in ", "are left out. For each, no backup of it was found");
     declare(", \"memory\": 700");
     assertThat(done("plan", "--try"))
         .contains("1 guest to change", ": 1 works.", "ct100 works with the change");

@@ -80,38 +80,39 @@ class ScreensTest {
         .isEqualTo(
             """
             $ pivm status
-            1 change needs your approval. 4 guests differ from git.
+            1 change needs your approval. 4 guests differ from the manifests.
 
-              Needs approval    1  ct104
-              Differs from git  4  ct100, vm103, cache-03, cache-04
-              Not in git        3  vm101, ct102, vm105
-              Backups           6 guests are in no backup job
+              Needs approval  1  ct104
+              Differs         4  ct100, vm103, cache-03, cache-04
+              Not declared    3  vm101, ct102, vm105
+              Backups         6 guests are in no backup job
 
             Next: pivm plan
             $ pivm plan
-            5 guests to change: 1 needs your approval
+            2 guests to create, 2 to change, 1 to destroy: 1 needs your approval
 
             Needs approval
-              - destroyed   ct104               rootfs, 8 GiB            lxc 104, pve-2
+              - destroy     ct104               rootfs, 8 GiB         lxc 104, pve-2
                               No backup was found.
                               Up for N minutes. Services can't be read: no shell on pve-2.
 
             No approval needed
-              ~ live        ct100               memory 512 → 768 MiB     lxc 100, pve-1
-              ~ at restart  vm103               memory 2 → 40 GiB  vm 103, pve-1
-              + created     cache-03, cache-04  1 GiB, 2 cores        lxc 412-413, pve-2
+              ~ live        ct100               memory 512 → 768 MiB  lxc 100, pve-1
+              ~ at restart  vm103               memory 2 → 40 GiB     vm 103, pve-1
+              + create      cache-03, cache-04  1 GiB, 2 cores        lxc 412-413, pve-2
+                              From debian-13-standard_13.1-2, 8 GiB disk on local-lvm.
                               No password or ssh_keys declared: use pivm guest console.
 
             2 guests get a snapshot first.
             $ pivm drift
-            5 guests differ from git.
+            5 guests differ from the manifests. 3 only have edits that aren't applied yet.
 
-            Guest             Field   Proxmox   Git        Seen since
-            lxc 100 ct100     memory  512 MiB   768 MiB    DAY TIME
-            vm 103 vm103      memory  2 GiB  40 GiB  DAY TIME
-            lxc 104 ct104             there     absent     DAY TIME
-            lxc 412 cache-03          missing   declared   DAY TIME
-            lxc 413 cache-04          missing   declared   DAY TIME
+            Guest             Field   Proxmox  Manifest  Changed in  Seen since
+            lxc 100 ct100     memory  512 MiB  768 MiB   unknown     DAY TIME
+            vm 103 vm103      memory  2 GiB    40 GiB    unknown     DAY TIME
+            lxc 104 ct104             there    absent    manifest    DAY TIME
+            lxc 412 cache-03          missing  declared  manifest    DAY TIME
+            lxc 413 cache-04          missing  declared  manifest    DAY TIME
             $ pivm nodes
             All 3 nodes are online. Most room: pve-3, 48 GiB.
 
@@ -134,14 +135,14 @@ class ScreensTest {
                                                                  templates
             $ pivm guest list
             VMID  Name   Type  Node   Power     Memory  Address       State
-             100  ct100  lxc   pve-1  running  512 MiB  10.213.0.102  differs from git
-             101  vm101  vm    pve-2  running    2 GiB                not in git
-             102  ct102  lxc   pve-3  stopped  512 MiB                not in git
-             103  vm103  vm    pve-1  running    2 GiB                differs from git
+             100  ct100  lxc   pve-1  running  512 MiB  10.213.0.102  differs
+             101  vm101  vm    pve-2  running    2 GiB                not declared
+             102  ct102  lxc   pve-3  stopped  512 MiB                not declared
+             103  vm103  vm    pve-1  running    2 GiB                differs
              104  ct104  lxc   pve-2  running  512 MiB  10.213.0.106  needs approval
-             105  vm105  vm    pve-3  stopped    2 GiB                not in git
+             105  vm105  vm    pve-3  stopped    2 GiB                not declared
 
-            6 guests: 2 differ from git, 1 needs approval, 3 not in git
+            6 guests: 2 differ, 1 needs approval, 3 not declared
             """);
   }
 

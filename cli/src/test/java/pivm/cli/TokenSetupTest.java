@@ -66,6 +66,9 @@ class TokenSetupTest {
         .containsOnlyOnce("is read-only")
         .contains("PIVM_TOKEN set to the read-write token")
         .doesNotContain("no right", "issing", "pveum", "blocked");
+    assertThat(run("plan", "--markdown").out()).doesNotContain("blocked");
+    assertThat(run("status").out())
+        .containsPattern("backups can't be checked: .*(VM.Backup|Datastore)");
     assertThat(run("doctor").out())
         .containsOnlyOnce("this token is read-only")
         .doesNotContain("pveum", "issing");

@@ -101,7 +101,7 @@ class WholeEntriesTest {
     InProcess.Result plan = here().run("plan", "guests");
     assertThat(plan.out())
         .contains("net0.tag 40", "pivm guest approve 102")
-        .doesNotContain("in sync with git");
+        .doesNotContain("in sync with the manifests");
     assertThat(here().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DIFFERENCES);
     assertThat(here().run("drift", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DIFFERENCES);
     InProcess.Result apply = here().run("apply", "--yes");

@@ -48,6 +48,7 @@ class RecoveryPageTest {
       assertThat(root.get("/plan").body())
           .contains("Without a backup, ct100")
           .doesNotContain("do=try");
+      assertThat(root.get("/plan?do=try&of=").body()).contains("tried: no backup of it was found");
       backUp(site, root);
       assertThat(root.get("/plan").body()).contains("Try on copies");
       root.post("/apply", root.answers("/plan?do=try&of=") + "&answer=rest");

@@ -34,6 +34,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
@@ -134,7 +135,10 @@ public final class GuestListCommand implements Command {
           one -> table.row(Integer.toString(one.vmid()), one.name(), one.node(), aspect.text(one)));
       call.output().table(table.build());
     } else {
-      show(call.output(), guests, addresses, states);
+      // Scripts look for the states by their released words.
+      DeclaredIn source =
+          call.output().terminal() ? FollowedCluster.declaredIn(call) : DeclaredIn.GIT;
+      show(call.output(), source, guests, addresses, states);
     }
     return ExitCode.DONE;
   }
@@ -221,6 +225,7 @@ public final class GuestListCommand implements Command {
 
   private static void show(
       CommandOutput output,
+      DeclaredIn source,
       List<ObservedGuest> guests,
       SortedMap<Integer, List<String>> addresses,
       SortedMap<Integer, GuestState> states) {
@@ -240,11 +245,11 @@ public final class GuestListCommand implements Command {
           state(guest),
           DisplayUnits.roughly(guest.maxMemory()),
           addresses.getOrDefault(guest.vmid(), List.of("")).getFirst(),
-          state == GuestState.SYNC ? "" : state.text());
+          state == GuestState.SYNC ? "" : source.text(state, 1));
     }
     output.table(table.build());
     List<String> sums = new ArrayList<>();
-    counts.forEach((state, count) -> sums.add(count + " " + state.text(count)));
+    counts.forEach((state, count) -> sums.add(count + " " + source.text(state, count)));
     if (!output.markdown() && output.terminal()) {
       output.line("");
       output.line(CountedNouns.of(guests.size(), "guest") + ": " + String.join(", ", sums));

@@ -40,6 +40,7 @@ import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.report.DateText;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
@@ -128,14 +129,15 @@ public final class GuestShowCommand implements Command {
 
   private static String state(
       CommandCall call, @Nullable PlanningResult planned, int vmid, boolean declared) {
+    DeclaredIn source = FollowedCluster.declaredIn(call);
     if (!declared) {
-      return GuestState.FOREIGN.text();
+      return source.text(GuestState.FOREIGN, 1);
     }
     if (planned == null) {
-      return "declared in git, not compared";
+      return "declared, not compared";
     }
     GuestState state = GuestStates.of(PlanPrinter.report(planned), call.output().dates()).get(vmid);
-    return state == null ? "in sync with git" : state.text();
+    return state == null ? "in sync with " + source.words() : source.text(state, 1);
   }
 
   private static void head(
@@ -183,7 +185,7 @@ public final class GuestShowCommand implements Command {
             }
           });
     }
-    TextTable.Builder table = TextTable.of("Field", "Proxmox", "After a restart", "Git");
+    TextTable.Builder table = TextTable.of("Field", "Proxmox", "After a restart", "Manifest");
     rows.forEach((key, row) -> table.row(key, row[0], row[1], row[2]));
     output.table(table.build());
     String warning =

@@ -39,6 +39,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.SameReasons;
+import pivm.engine.run.history.SyncedValues;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
@@ -288,6 +289,7 @@ public final class ImportCommand implements Command {
     try {
       new DeclaredStore(store)
           .markComplete(adoption.guests().stream().map(ObservedGuest::vmid).toList());
+      SyncedValues.record(store, adoption.guests(), List.of());
     } catch (UncheckedIOException unwritable) {
       call.printProgress("warning: " + unwritable.getMessage() + ".");
     }

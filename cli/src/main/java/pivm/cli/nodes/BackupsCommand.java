@@ -3,6 +3,7 @@ package pivm.cli.nodes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -18,9 +19,12 @@ import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
+import pivm.engine.report.PrintableText;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
@@ -29,6 +33,8 @@ import pivm.proxmox.json.Json;
  * backup.
  */
 public final class BackupsCommand implements Command {
+  /** If more guests than this have no backup for the same reason, they share one line. */
+  private static final int MOST_ALIKE = 8;
 
   @Override
   public void declare(CommandOptions options) {
@@ -58,9 +64,16 @@ public final class BackupsCommand implements Command {
     } else {
       show(output, status);
     }
-    status
-        .unread()
-        .forEach(part -> call.printProgress("Not known: " + part.subject() + ": " + part.reason()));
+    for (List<UnreadPart> same : SameReasons.groups(status.unread(), UnreadPart::reason)) {
+      call.printProgress(
+          "Not known: "
+              + String.join(", ", same.stream().map(UnreadPart::subject).toList())
+              + ": "
+              + same.getFirst().reason());
+    }
+    if (status.unread().isEmpty() && !status.in(State.UNKNOWN).isEmpty()) {
+      call.printProgress("Not known: " + BackupText.whyUnknown(status));
+    }
     boolean known = status.unread().isEmpty() && status.in(State.UNKNOWN).isEmpty();
     boolean good =
         status.having(BackupGap.FAILED_REHEARSAL).isEmpty()
@@ -75,12 +88,27 @@ public final class BackupsCommand implements Command {
   private static void show(CommandOutput output, BackupStatus status) {
     var text = new BackupText(output.dates());
     output.line(text.summary(status));
-    output.line("");
+    var listed = new TreeMap<>(status.guests());
+    List<GuestBackup> without =
+        listed.values().stream()
+            .filter(one -> one.last() == null && one.rehearsal() == null)
+            .toList();
+    for (List<GuestBackup> same : SameReasons.groups(without, text::state)) {
+      if (same.size() > MOST_ALIKE && output.terminal() && !output.markdown()) {
+        List<Integer> vmids = same.stream().map(one -> one.guest().vmid()).toList();
+        output.line(
+            SameReasons.guests(vmids)
+                + ": "
+                + PrintableText.line(text.state(same.getFirst()))
+                + ".");
+        vmids.forEach(listed::remove);
+      }
+    }
     TextTable.Builder table =
         TextTable.of("VMID", "Name", "Last backup", "Storage", "Left out", "Proven", "State")
             .right("VMID")
             .spare("Storage", "Left out");
-    status.guests().values().stream()
+    listed.values().stream()
         .sorted(
             Comparator.comparing(GuestBackup::exempt)
                 .thenComparing(GuestBackup::state)
@@ -96,7 +124,10 @@ public final class BackupsCommand implements Command {
               text.proven(one),
               text.state(one));
         });
-    output.table(table.build());
+    if (!listed.isEmpty()) {
+      output.line("");
+      output.table(table.build());
+    }
     List<JobContent> jobs = status.jobs();
     if (jobs != null && !jobs.isEmpty()) {
       output.line("");

@@ -42,6 +42,7 @@ import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.History;
@@ -159,12 +160,15 @@ public final class StatusCommand implements Command {
     PlanReport report = PlanPrinter.report(planned);
     ClusterHealth health = health(call, seen);
     List<ClusterHealth.Risk> risks = health.risks();
-    var rows = new StatusRows(output.screen(), planned, commit);
+    var rows = new StatusRows(output.screen(), planned, commit, FollowedCluster.declaredIn(call));
     rows.offline(seen);
     rows.states(planned.desired().guests().size());
-    risks.stream()
-        .filter(risk -> risk.cause() != ClusterHealth.Cause.OFFLINE)
-        .forEach(risk -> rows.add("At risk", risk.subject() + ": " + risk.message()));
+    SameReasons.ofLines(
+            risks.stream()
+                .filter(risk -> risk.cause() != ClusterHealth.Cause.OFFLINE)
+                .map(risk -> risk.subject() + ": " + risk.message())
+                .toList())
+        .forEach(risk -> rows.add("At risk", risk));
     for (OutOfService one : out) {
       String command = "pivm node maintenance " + one.node();
       rows.add(
@@ -177,7 +181,9 @@ public final class StatusCommand implements Command {
                   : ". Not all of its guests have moved: " + command + " [--end]"));
     }
     BackupText.coverage(backups).forEach(one -> rows.add("Backups", one));
-    waiting.forEach(one -> rows.add("Open", one));
+    List<String> ended = new ScheduledPlans(store).unsuccessful(planned.request().now());
+    SameReasons.ofLines(waiting)
+        .forEach(one -> rows.add(ended.contains(one) ? "Ended" : "Open", one));
     NoticeSender.undelivered(call.workspace()).forEach(one -> rows.add("Notices", one));
     if (last != null) {
       rows.add("Last run", lastRun(call, last, holder));
@@ -194,8 +200,8 @@ public final class StatusCommand implements Command {
     if (timers != null) {
       rows.add("Timers", timers.text(output.dates()));
     }
-    output.text(
-        rows.answer(headline(store, seen, output.dates()), seen, health) + "\n" + rows.text());
+    output.line(rows.answer(headline(store, seen, output.dates()), seen, health));
+    output.text(rows.text());
     String next = next(planned, report, risks, last, holder);
     if (!next.isEmpty()) {
       output.line("\nNext: " + next);
@@ -253,7 +259,7 @@ public final class StatusCommand implements Command {
     }
     for (Change change : report.isEmpty() ? report.waiting() : List.<Change>of()) {
       if (change.vmid() != null) {
-        return PlanPrinter.next(planned).substring("Next: ".length());
+        return PlanPrinter.next(planned).replaceFirst("^Next: ", "");
       }
     }
     if (!report.isEmpty() || !report.waiting().isEmpty() || !report.coverage().complete()) {

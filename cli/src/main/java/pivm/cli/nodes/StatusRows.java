@@ -16,6 +16,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.OutputMedium;
@@ -32,11 +33,17 @@ final class StatusRows {
   private final Map<GuestState, List<String>> states = new LinkedHashMap<>();
   private final List<Answer> declined;
   private final int questions;
+  private final DeclaredIn source;
 
   /**
    * @param commit the plan for what is left of the applied commit; null if there is none
    */
-  StatusRows(OutputMedium screen, PlanningResult planned, @Nullable PlanningResult commit) {
+  StatusRows(
+      OutputMedium screen,
+      PlanningResult planned,
+      @Nullable PlanningResult commit,
+      DeclaredIn source) {
+    this.source = source;
     this.screen = screen;
     this.report = PlanPrinter.report(planned);
     ReviewedPlan asking = (commit == null ? planned : commit).reviewed();
@@ -66,7 +73,10 @@ final class StatusRows {
     headline.add(ClusterConcern.APPROVAL, questions);
     headline.add(ClusterConcern.DECLINED, declined.size());
     headline.add(ClusterConcern.BLOCKED, states.getOrDefault(GuestState.BLOCKED, List.of()).size());
-    headline.add(ClusterConcern.DIFFERS, states.getOrDefault(GuestState.DIFFERS, List.of()).size());
+    int differing = states.getOrDefault(GuestState.DIFFERS, List.of()).size();
+    if (differing > 0) {
+      headline.add(ClusterConcern.DIFFERS, source.differing(differing));
+    }
     headline.add(ClusterConcern.UNCHECKED, GuestStates.unchecked(report, seen, screen.dates()));
     if (!headline.isEmpty()) {
       return headline.text();
@@ -112,7 +122,7 @@ final class StatusRows {
   void states(int declared) {
     int others = 0;
     for (var state : states.entrySet()) {
-      String label = state.getKey().text();
+      String label = source.text(state.getKey(), 1);
       List<String> names = state.getValue();
       others += state.getKey() == GuestState.FOREIGN ? 0 : names.size();
       add(

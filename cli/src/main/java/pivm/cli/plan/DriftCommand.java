@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,16 +21,16 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.Actor;
-import pivm.engine.report.DateText;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
+import pivm.engine.run.history.SyncedValues;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
 public final class DriftCommand implements Command {
@@ -64,16 +63,23 @@ public final class DriftCommand implements Command {
     SortedMap<Field, Instant> since;
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
+    SyncedValues synced;
+    DeclaredIn source = FollowedCluster.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
       planned = manager.plan(SelectedResources.toPlan(call, manager)).planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
+      if (manager.context().actor() instanceof Actor.Human) {
+        SyncedValues.record(
+            manager.context().store(), planned.plan(), planned.desired(), planned.inventory());
+      }
+      synced = SyncedValues.of(manager.context().store());
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
         authors = authors(planned, manager);
       }
       if (manager.context().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
-        TimerNotices.drift(call, answer(planned.plan()), fields(planned.plan()));
+        TimerNotices.drift(call, answer(planned.plan(), source), fields(planned.plan()));
       }
       if (manager.context().actor() instanceof Actor.Timer) {
         TimerNotices.backups(call, manager, planned.inventory());
@@ -87,10 +93,11 @@ public final class DriftCommand implements Command {
     } else if (none && plan.coverage().complete()) {
       call.output().line(PlanPrinter.report(planned).status());
     } else {
-      call.output().line(answer(plan));
+      var table = new DriftTable(plan, planned.inventory(), since, authors, synced);
+      call.output().line(answer(plan, source) + table.edits());
       call.output().line("");
-      call.output().table(forPeople(plan, since, authors, call.output().dates()));
-      answers(call, planned, watched);
+      call.output().table(table.forPeople(source, call.output().dates()));
+      answers(call, planned, watched, synced);
     }
     return ExitCode.of(
         List.of(
@@ -135,24 +142,10 @@ public final class DriftCommand implements Command {
     }
   }
 
-  private static String since(
-      Change change, @Nullable String path, SortedMap<Field, Instant> since, DateText dates) {
-    return since.entrySet().stream()
-        .filter(one -> change.vmid() != null && one.getKey().vmid() == change.vmid())
-        .filter(one -> path == null || one.getKey().path().equals(path))
-        .map(Map.Entry::getValue)
-        .min(Comparator.naturalOrder())
-        .map(dates::moment)
-        .orElse("");
-  }
-
-  private static String answer(Plan plan) {
+  private static String answer(Plan plan, DeclaredIn source) {
     long guests = plan.changes().stream().filter(change -> change.vmid() != null).count();
     long others = plan.changes().size() - guests;
-    String summary =
-        guests > 0 || others == 0
-            ? CountedNouns.of(guests, "guest differs", "guests differ") + " from git."
-            : "";
+    String summary = guests > 0 || others == 0 ? source.differing(guests) : "";
     if (others > 0) {
       summary += (summary.isEmpty() ? "" : " ") + CountedNouns.of(others, "other difference") + ".";
     }
@@ -164,82 +157,22 @@ public final class DriftCommand implements Command {
     return unseen == 0 ? summary : summary + " " + unseen + " could not be checked.";
   }
 
-  private static TextTable forPeople(
-      Plan plan,
-      SortedMap<Field, Instant> since,
-      SortedMap<Field, String> authors,
-      DateText dates) {
-    TextTable.Builder table =
-        TextTable.of("Guest", "Field", "Proxmox", "Git", "Seen since", "By")
-            .noWrap("Seen since")
-            .spare("By")
-            .spare("Seen since");
-    for (Change change : plan.changes()) {
-      String name = name(change);
-      boolean createsOrDestroys =
-          change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
-      if (createsOrDestroys || change.fields().isEmpty()) {
-        String first = since(change, null, since, dates);
-        table.row(name, "", is(change.action()), wanted(change.action()), first, "");
-        continue;
-      }
-      for (FieldChange field : change.compared()) {
-        table.row(
-            name,
-            field.path(),
-            shown(field, field.from()),
-            shown(field, field.to()),
-            since(change, field.path(), since, dates),
-            change.vmid() == null
-                ? ""
-                : authors.getOrDefault(new Field(change.vmid(), field.path()), ""));
-      }
-    }
-    for (Obstacle obstacle : plan.obstacles()) {
-      table.row(obstacle.subject(), "", "", obstacle.sentence(), "", "");
-    }
-    for (UnreadPart unseen : plan.coverage().unseen()) {
-      table.row(unseen.subject(), "", "unknown", unseen.reason(), "", "");
-    }
-    return table.build();
-  }
-
-  private static String is(ChangeAction action) {
-    return switch (action) {
-      case CREATE, GONE -> "missing";
-      case DESTROY, REPORT -> "there";
-      default -> "";
-    };
-  }
-
-  private static String wanted(ChangeAction action) {
-    return switch (action) {
-      case CREATE, GONE -> "declared";
-      case DESTROY -> "absent";
-      case REPORT -> "not declared";
-      default -> action.word();
-    };
-  }
-
-  private static String name(Change change) {
-    return change.vmid() == null && change.node() != null
-        ? change.subject() + " on " + change.node()
-        : change.subject();
-  }
-
   /**
    * Shows ready-to-run commands that resolve the drift, using the first suitable field as an
    * example.
    *
    * @param watched true if the cluster follows git, so that changes are proposed
    */
-  private static void answers(CommandCall call, PlanningResult planned, boolean watched) {
+  private static void answers(
+      CommandCall call, PlanningResult planned, boolean watched, SyncedValues synced) {
     Plan plan = planned.plan();
     for (Change change : plan.changes()) {
       for (FieldChange field : change.compared()) {
         String name = SETTABLE.get(field.path());
         boolean settable = name != null && field.from() != null && field.to() != null;
-        if (change.vmid() != null && (watched || settable)) {
+        boolean edited =
+            synced.side(change, field, planned.inventory()) == SyncedValues.Side.MANIFEST;
+        if (change.vmid() != null && (watched || (settable && !edited))) {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
           answers(
               call,
@@ -271,8 +204,14 @@ public final class DriftCommand implements Command {
   }
 
   private static void answers(CommandCall call, String reset, String update, String ignore) {
+    boolean git = FollowedCluster.declaredIn(call) == DeclaredIn.GIT;
     call.printProgress(
-        "\nReset to git   " + reset + "\nUpdate git     " + update + "\nIgnore         " + ignore);
+        (git ? "\nReset to git   " : "\nRevert it      ")
+            + reset
+            + (git ? "\nUpdate git     " : "\nDeclare it     ")
+            + update
+            + "\nIgnore         "
+            + ignore);
   }
 
   /** Other programs parse this output, so the format and the column titles must not change. */
@@ -302,9 +241,5 @@ public final class DriftCommand implements Command {
           field.to() == null ? "" : field.recorded(field.to()),
           field.effect().word());
     }
-  }
-
-  private static String shown(FieldChange field, @Nullable String value) {
-    return value == null ? "" : field.counted(value);
   }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.settings.GitKeys;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
@@ -87,5 +89,12 @@ public interface FollowedCluster {
   default ClusterManager acting(CommandCall call) throws InterruptedException {
     Workspace workspace = usesRepository(call) ? appliedWorkspace(call) : null;
     return ClusterManager.open(workspace == null ? call.workspace() : workspace, call.caller());
+  }
+
+  /** Tells whether this call compares the cluster with a commit or with working files. */
+  static DeclaredIn declaredIn(CommandCall call) {
+    return usesRepository(call) && call.settings().text(GitKeys.URL) != null
+        ? DeclaredIn.GIT
+        : DeclaredIn.FOLDER;
   }
 }

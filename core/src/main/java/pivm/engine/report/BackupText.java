@@ -1,6 +1,7 @@
 package pivm.engine.report;
 
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,7 +35,8 @@ public record BackupText(DateText dates) {
                 + CountedNouns.of(all, "guest")
                 + (all == 1 || current == 1 ? " has" : " have")
                 + " a current backup.";
-    return count
+    int unknown = status.in(State.UNKNOWN).size();
+    return (unknown > 0 && unknown >= all ? "No guest's backups can be checked." : count)
         + (jobs != null && jobs.stream().noneMatch(one -> one.job().enabled())
             ? " No backup job is enabled."
             : "");
@@ -87,9 +89,27 @@ public record BackupText(DateText dates) {
     int unknown = status.in(State.UNKNOWN).size();
     if (unknown > 0) {
       gaps.add(
-          CountedNouns.of(unknown, "guest's backups", "guests' backups") + " can't be checked");
+          CountedNouns.of(unknown, "guest's backups", "guests' backups")
+              + " can't be checked: "
+              + whyUnknown(status));
     }
     return gaps;
+  }
+
+  /** Returns the main reason why the state of some guests' backups isn't known. */
+  public static String whyUnknown(BackupStatus status) {
+    if (!status.unread().isEmpty()) {
+      return status.unread().getFirst().subject() + ": " + status.unread().getFirst().reason();
+    }
+    if (status.jobs() == null) {
+      return "reading the backup jobs requires Sys.Audit";
+    }
+    return status.in(State.UNKNOWN).stream()
+            .allMatch(one ->
+                one.last() != null
+                    && one.jobs().stream().anyMatch(job -> job.times(ZoneOffset.UTC) == null))
+        ? "PIVM can't read their job's schedule"
+        : "Proxmox only lists them for users with VM.Backup";
   }
 
   /** Like {@link #gaps}, but if there are no gaps, returns a sentence that says so. */

@@ -34,7 +34,7 @@ public enum ClusterConcern {
     return switch (this) {
       case APPROVAL -> CountedNouns.of(guests, "change needs", "changes need") + " your approval.";
       case BLOCKED -> CountedNouns.of(guests, "guest is", "guests are") + " blocked.";
-      case DIFFERS -> CountedNouns.of(guests, "guest differs", "guests differ") + " from git.";
+      case DIFFERS -> DeclaredIn.GIT.differing(guests);
       case DECLINED -> CountedNouns.of(guests, "change was", "changes were") + " declined.";
       case PENDING -> CountedNouns.of(guests, "change waits", "changes wait") + " for a restart.";
       case UNCHECKED -> CountedNouns.of(guests, "guest") + " could not be checked.";

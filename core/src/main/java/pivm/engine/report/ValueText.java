@@ -95,10 +95,11 @@ public final class ValueText {
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    if (field.path().equals("snapshot")
-        && field.effect() == ChangeEffect.NONE
-        && (from == null || to == null)) {
-      return to == null ? "delete snapshot " + from : "new snapshot " + to;
+    if (field.path().equals("snapshot")) {
+      return PrintableText.line(field.text());
+    }
+    if (field.path().equals("state") && "now".equals(from)) {
+      return "to " + to;
     }
     String words = inFull(field);
     return words.length() <= LONGEST

@@ -64,4 +64,12 @@ class WrappedTextTest {
             of the server.\
             """);
   }
+
+  @Test
+  void optionsToAddStayTogetherAndAnExplanationGoesBelowItsCommand() {
+    assertThat(WrappedText.fit("rerun it with --yes --confirm 9445c55f --confirm 520c2f2c", 50))
+        .isEqualTo("rerun it with\n--yes --confirm 9445c55f --confirm 520c2f2c");
+    assertThat(WrappedText.fit("Next: pivm apply     asks for your approval first", 40))
+        .isEqualTo("Next: pivm apply\n      asks for your approval first");
+  }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 
 /**
@@ -13,7 +14,8 @@ import pivm.engine.model.inventory.Subject;
  */
 public record ChangeSummary(Subject about, ChangeAction action, String values) {
   private static final Pattern FIELD =
-      Pattern.compile("(power|memory|swap|balloon|\\w+\\.size) (\\S+)(?: MiB)? → (\\S+)(?: MiB)?");
+      Pattern.compile(
+          "(power|snapshot|memory|swap|balloon|\\w+\\.size) (\\S+)(?: MiB)? → (\\S+)(?: MiB)?");
 
   /** Returns the guest's VMID; 0 for a change to anything else. */
   public int vmid() {
@@ -42,10 +44,19 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
       } else if (!field.group(1).equals("power")
           || !(switches || field.group(2).equals(field.group(3)))) {
         parts.add(
-            new FieldChange(field.group(1), field.group(2), field.group(3), ChangeEffect.NONE, "")
+            new FieldChange(
+                    field.group(1),
+                    value(field.group(2)),
+                    value(field.group(3)),
+                    ChangeEffect.NONE,
+                    "")
                 .text());
       }
     }
     return new ChangeSummary(about, action, String.join(", ", parts));
+  }
+
+  private static @Nullable String value(String recorded) {
+    return recorded.equals("none") ? null : recorded;
   }
 }

@@ -57,6 +57,9 @@ public record FieldChange(
 
   /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */
   public String text() {
+    if (path.equals("snapshot") && (from == null) != (to == null)) {
+      return to == null ? "delete snapshot " + from : "new snapshot " + to;
+    }
     return withPath(values());
   }
 

@@ -44,7 +44,9 @@ record NewGuestText(String storage, List<Card> cards) {
               .filter(some -> !some.isEmpty())
               .map(NewGuestText::listed)
               .collect(Collectors.joining(" and "));
-      return ((all.isEmpty() ? "Network" : all) + " " + network).strip();
+      return network.isEmpty()
+          ? "Address: " + all
+          : (all.isEmpty() ? "Network" : all) + " " + network;
     }
   }
 

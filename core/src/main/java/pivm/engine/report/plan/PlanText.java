@@ -72,7 +72,11 @@ public final class PlanText {
   }
 
   private void forPeople(List<PlanLine> each, @Nullable Instant applied) {
-    folded("", PlanHeadline.of(report, each));
+    String headline = PlanHeadline.of(report, each);
+    // Too long for one line, the totals get the first, and the approvals and obstacles the second.
+    folded(
+        "",
+        headline.length() > screen.width() ? headline.replaceFirst(": (?=\\d)", ":\n") : headline);
     List<PlanLine> lines = SimilarLines.byReason(each);
     var rows = new PlanRows(lines, style, screen.width() - INDENT.length());
     String note = INDENT + rows.hanging();

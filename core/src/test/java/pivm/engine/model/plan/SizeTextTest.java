@@ -41,6 +41,7 @@ class SizeTextTest {
         "change vm 203 db: cores 2 → 4, memory 12288 → 16384 MiB | cores 2 → 4, memory 12 → 16 GiB",
         "change lxc 203 db: swap 1024 MiB → none | swap 1 GiB → none",
         "change vm 203 db: power stopped → running | power stopped → running",
+        "change vm 203 db: snapshot none → test | new snapshot test",
         "restart vm 203 db: power running → running | restarted"
       })
   void theHistoryShowsWhatTheJournalRecordedInTheSameWay(String recorded, String shown) {

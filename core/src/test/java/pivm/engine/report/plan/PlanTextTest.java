@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
@@ -29,26 +30,27 @@ class PlanTextTest {
     assertThat(PlanText.of(Plans.ofADay(), Plans.screen(80), TONIGHT))
         .isEqualTo(
             """
-            41 guests to change: 2 need your approval, 1 is blocked
+            3 guests to create, 37 to change, 1 to destroy:
+            2 need your approval, 1 is blocked
 
             Needs approval
-              - destroyed  jenkins-old         scsi0, 32 GiB             vm 147, pve-3
+              - destroy    jenkins-old         scsi0, 32 GiB        vm 147, pve-3
                              1 snapshot is lost too. Last backup: 6 Nov, 41 days old. Never
                              tested in a rehearsal.
                              Up for 41 days: jenkins, ssh; ports tcp/22, tcp/8080.
-              ! restarts   db-01               memory 32 → 48 GiB  vm 203, pve-1
+              ! restart    db-01               memory 32 → 48 GiB   vm 203, pve-1
                              Up for 41 days: postgresql; ports tcp/5432. Last time it was
                              down for 41 s.
 
             Blocked
-              x no memory  build-07            new, 8 GiB             vm 227, pve-5
+              x no memory  build-07            new, 8 GiB           vm 227, pve-5
                              9.9 GiB are missing to keep 20 % free on pve-5.
 
             Scheduled for tonight 22:00
-              ~ live       web-01 to web-34    memory 1 → 1.5 GiB    34 lxc, 4 nodes
-              + created    cache-03, cache-04  4 GiB, 2 cores         lxc 412-413, pve-4
-              ~ live       erp-01              node pve-2 → pve-4        vm 231, pve-2
-              ~ live       mail-01             scsi1 400 → 600 GiB       vm 118, pve-3
+              ~ live       web-01 to web-34    memory 1 → 1.5 GiB   34 lxc, 4 nodes
+              + create     cache-03, cache-04  4 GiB, 2 cores       lxc 412-413, pve-4
+              ~ live       erp-01              node pve-2 → pve-4   vm 231, pve-2
+              ~ live       mail-01             scsi1 400 → 600 GiB  vm 118, pve-3
 
             36 guests get a snapshot first.
             """);
@@ -131,11 +133,11 @@ class PlanTextTest {
     var old = new OutputMedium(80, new ScreenStyle(false, false), true, plain.dates());
 
     String text = PlanText.of(Plans.ofADay(), coloured, null);
-    assertThat(text).contains("\u001b[31m- destroyed\u001b[0m");
+    assertThat(text).contains("\u001b[31m- destroy\u001b[0m");
     assertThat(text.replaceAll("\u001b\\[[0-9;]*m", ""))
         .isEqualTo(PlanText.of(Plans.ofADay(), plain, null));
     assertThat(PlanText.of(Plans.ofADay(), old, null))
-        .contains("memory 1024 -> 1.5 GiB    34 lxc, 4 nodes")
+        .contains("memory 1 -> 1.5 GiB")
         .matches(Pattern.compile("[\\x00-\\x7f]+"));
   }
 
@@ -154,7 +156,7 @@ class PlanTextTest {
               ~ live     cache-01          memory 6 → 4 GiB  lxc 210, pve-1
 
             Not checked
-              ? offline  app-01 to app-41                          lxc 501-541
+              ? offline  app-01 to app-41                    lxc 501-541
                            Its node pve-3 is offline.
 
             1 guest gets a snapshot first.
@@ -210,7 +212,7 @@ class PlanTextTest {
   @Test
   void withNothingToDoTheAnswerIsAll() {
     assertThat(PlanText.of(new Plans().report(195), Plans.screen(80), null))
-        .isEqualTo("All 195 managed guests are in sync with git.\n");
+        .isEqualTo("All 195 managed guests are in sync with the manifests.\n");
   }
 
   @Test
@@ -221,5 +223,29 @@ class PlanTextTest {
         .isEqualTo("web-09 to web-11, db, a1, a2");
     assertThat(NameList.some(List.of("a", "b", "c1", "c2", "c3", "d"), 2))
         .isEqualTo("a, b and 4 more");
+  }
+
+  @Test
+  void aCommandForOneGuestAtATimeIsShownOnceWithAPlaceholder() {
+    Advice[] advice =
+        IntStream.range(100, 104)
+            .mapToObj(vmid -> Advice.command("unlock it", "pct unlock " + vmid))
+            .toArray(Advice[]::new);
+    PlanReport report = Plans.blockedBy(Rail.LOCK, "locked for 100 s", advice);
+
+    assertThat(PlanText.of(report, Plans.screen(80), null))
+        .containsOnlyOnce("Locked for 100 s; unlock it: pct unlock VMID");
+    assertThat(PlanText.of(report, Plans.pipe(), null)).contains("pct unlock 103");
+  }
+
+  @Test
+  void aBlockedNewGuestWithoutSizesIsJustNew() {
+    PlanReport report =
+        new Plans()
+            .change("vm 203 db", "pve-1", ChangeAction.CREATE)
+            .step("vm 203", "pve-1", StepState.BLOCKED, new Operation.Start(GuestType.QEMU, 203))
+            .report(1);
+
+    assertThat(PlanText.of(report, Plans.screen(80), null)).contains("db  new  vm 203");
   }
 }

@@ -59,7 +59,7 @@ class HostUpdateRefusalTest extends HostUpdateScene {
             planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
     var dates = new DateText(ZoneOffset.UTC, proxmox.now(), true);
     assertThat(PlanText.of(report, new OutputMedium(120, ScreenStyle.PLAIN, false, dates), null))
-        .startsWith("2 nodes to change: 2 are blocked");
+        .startsWith("2 nodes are blocked");
   }
 
   @Test
