@@ -2,14 +2,14 @@ package pivm.engine.observe;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Runs reads in parallel, but only opens additional connections if they make the reads faster. */
 final class ParallelReads {
@@ -47,7 +47,7 @@ final class ParallelReads {
       // takes about ten milliseconds.
       return inTurn(items, function);
     }
-    Map<Integer, R> results = new ConcurrentSkipListMap<>();
+    var results = new AtomicReferenceArray<R>(items.size());
     var next = new AtomicInteger();
     var failed = new AtomicBoolean();
     try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory())) {
@@ -57,7 +57,7 @@ final class ParallelReads {
       }
       workers.forEach(ParallelReads::join);
     }
-    return List.copyOf(results.values());
+    return IntStream.range(0, items.size()).mapToObj(results::get).toList();
   }
 
   private static <T, R> List<R> inTurn(List<T> items, Function<T, R> function) {
@@ -70,7 +70,7 @@ final class ParallelReads {
 
   private static <T, R> void work(
       List<T> items,
-      Map<Integer, R> results,
+      AtomicReferenceArray<R> results,
       Function<T, R> function,
       AtomicInteger next,
       AtomicBoolean failed) {
@@ -78,7 +78,7 @@ final class ParallelReads {
       for (int i = next.getAndIncrement();
           i < items.size() && !failed.get();
           i = next.getAndIncrement()) {
-        results.put(i, function.apply(items.get(i)));
+        results.set(i, function.apply(items.get(i)));
       }
     } catch (RuntimeException failure) {
       failed.set(true);

@@ -32,7 +32,8 @@ final class HttpExchange {
     // DELETE has no body: its parameters are sent in the query, as for GET.
     boolean body = call.method() == ApiCall.Method.POST || call.method() == ApiCall.Method.PUT;
     String target = body || form.isEmpty() ? path : path + "?" + form;
-    var request = new BasicClassicHttpRequest(call.method().name(), target);
+    // With a null scheme and host, the target isn't parsed again.
+    var request = new BasicClassicHttpRequest(call.method().name(), null, null, target);
     request.addHeader("Host", endpoint.address().getAuthority());
     request.addHeader("Accept", "application/json");
     if (body) {

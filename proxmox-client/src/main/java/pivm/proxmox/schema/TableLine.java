@@ -18,7 +18,9 @@ final class TableLine {
 
   /** Reads the lines of a table in this package, without comments. */
   static List<String> lines(String resource) {
-    try (InputStream stream = TableLine.class.getResourceAsStream(resource)) {
+    // Asking the class would first search all of Java's own modules.
+    String path = "pivm/proxmox/schema/" + resource;
+    try (InputStream stream = TableLine.class.getModule().getResourceAsStream(path)) {
       if (stream == null) {
         throw new IllegalStateException(
             "the table " + resource + " is missing from the class path");

@@ -1,5 +1,6 @@
 package pivm.engine.model.dependency;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +20,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
+import pivm.proxmox.config.WordList;
 
 /**
  * Finds out which guests depend on each other: through {@code needs}, a storage that a guest
@@ -34,6 +36,7 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
   private static final Pattern STORAGE =
       Pattern.compile("(?:^|,)(?:file=|volume=)?(?:([A-Za-z][\\w.-]*):|/mnt/pve/([^/,]+))");
 
+  private static final Pattern WITH_PORT = Pattern.compile("^([^:]+|\\[.*]):\\d+$");
   private static final Pattern CARD = Pattern.compile("(?:net|ipconfig)\\d+");
   private static final Pattern STATIC = Pattern.compile("(?:^|,)ip6?=([^,/]+)");
 
@@ -47,7 +50,7 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
     if (hosts.getOrDefault(guest.vmid(), Set.of()).contains(wanted)) {
       return true;
     }
-    String address = Subnet.address(wanted.replaceAll("[\\[\\]]", ""));
+    String address = Subnet.address(wanted.replace("[", "").replace("]", ""));
     if (address != null) {
       return staticAddresses(guest).anyMatch(address::equals);
     }
@@ -63,11 +66,13 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
   public List<String> hostsOf(Storage storage) {
     Storage base = inventory.storage(storage.fields().getOrDefault("base", "").split(":", 2)[0]);
     Map<String, String> fields = (base == null ? storage : base).fields();
-    return Stream.of("server", "portal", "monhost")
-        .flatMap(field -> Stream.of(fields.getOrDefault(field, "").split("[ ,;]+")))
-        .map(host -> host.replaceFirst("^([^:]+|\\[.*]):\\d+$", "$1").toLowerCase(Locale.ROOT))
-        .filter(host -> !host.isEmpty())
-        .toList();
+    List<String> found = new ArrayList<>();
+    for (String field : List.of("server", "portal", "monhost")) {
+      for (String host : WordList.split(fields.get(field))) {
+        found.add(WITH_PORT.matcher(host).replaceFirst("$1").toLowerCase(Locale.ROOT));
+      }
+    }
+    return found;
   }
 
   /** True if the guest serves the storage, judging by names and addresses. */
@@ -181,7 +186,7 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
     return config == null
         ? Stream.of()
         : config.values().entrySet().stream()
-            .filter(one -> CARD.matcher(one.getKey()).matches())
+            .filter(one -> one.getValue().contains("ip") && CARD.matcher(one.getKey()).matches())
             .flatMap(card -> STATIC.matcher(card.getValue()).results())
             .flatMap(found -> Stream.ofNullable(Subnet.address(found.group(1))));
   }

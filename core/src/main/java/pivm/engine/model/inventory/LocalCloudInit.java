@@ -18,6 +18,9 @@ public final class LocalCloudInit {
     GuestConfig config = guest.config();
     List<String> volumes = new ArrayList<>();
     for (String value : config == null ? List.<String>of() : config.values().values()) {
+      if (!value.contains("-cloudinit")) {
+        continue;
+      }
       Matcher drive = VOLUME.matcher(value);
       Storage storage = drive.matches() ? inventory.storage(drive.group(2)) : null;
       if (storage != null && !storage.shared()) {

@@ -209,9 +209,7 @@ public final class ImageFetcher {
     long checked = done;
     while (true) {
       byte[] buffer = hashing.buffer();
-      // The kernel writes fastest if each write starts at a multiple of its size.
-      int most = buffer.length - (int) (done % buffer.length);
-      int length = read(answer, buffer, most, request);
+      int length = read(answer, buffer, request);
       if (length < 0) {
         return done;
       }
@@ -233,10 +231,10 @@ public final class ImageFetcher {
     }
   }
 
-  private static int read(WebAnswer answer, byte[] buffer, int most, FetchRequest request)
+  private static int read(WebAnswer answer, byte[] buffer, FetchRequest request)
       throws WebException {
     try {
-      return answer.body().read(buffer, 0, most);
+      return answer.body().read(buffer);
     } catch (SocketTimeoutException slow) {
       throw WebClient.failure(
           URI.create(WebAddresses.shown(request.url()).replace("?…", "")), slow);
