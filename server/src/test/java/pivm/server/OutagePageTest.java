@@ -80,4 +80,23 @@ class OutagePageTest {
     assertThat(order.body()).contains("Nothing was done").doesNotContain("session has expired");
     assertThat(title(root.get("/"))).contains(" has been unreachable since ");
   }
+
+  @Test
+  void predictionsAreNeverOlderThanTheObservationThatThePageShows() throws Exception {
+    Visitor root = site.root();
+    root.get("/guests");
+    site.later(Duration.ofSeconds(40));
+    assertThat(root.get("/outages").body()).contains("ct100");
+
+    site.simulation
+        .cluster()
+        .change(cluster ->
+            cluster.guests().stream()
+                .filter(guest -> guest.vmid() == 100)
+                .forEach(guest -> guest.config().put("hostname", "renamed")));
+    site.later(Duration.ofSeconds(25));
+    site.await(() -> root.get("/guests").body().contains("renamed"));
+
+    assertThat(root.get("/outages").body()).contains("renamed");
+  }
 }

@@ -1,6 +1,7 @@
 package pivm.server.manager;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -49,8 +50,7 @@ record OutageApi(ClusterCache cache) {
               + " /.");
     }
     ClusterCache.View view = cache.view();
-    OutageForecast forecast =
-        visible(cache.get(KEY, FRESH, manager -> read(manager, view)), rights);
+    OutageForecast forecast = visible(current(view), rights);
     List<String> unread = new ArrayList<>();
     forecast.unread().stream()
         .filter(one -> new Visibility(rights).sees(one.about().address()))
@@ -73,9 +73,8 @@ record OutageApi(ClusterCache cache) {
    * background.
    */
   @Nullable OutageForecast last(ClusterCache.View view, AccessRights rights) {
-    OutageForecast forecast =
-        cache.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));
-    return forecast == null ? null : visible(forecast, rights);
+    Dated last = cache.shortly(KEY, ClusterCache.SLOWLY, dated(view));
+    return last == null ? null : visible(last.forecast(), rights);
   }
 
   /**
@@ -155,5 +154,22 @@ record OutageApi(ClusterCache cache) {
     }
     return new Prediction(
         outage.node(), OutageText.headline(outage), filter.texts(OutageText.remarks(outage)), rows);
+  }
+
+  /** A forecast, with the time of the observation that it was made from. */
+  private record Dated(Instant observed, OutageForecast forecast) {}
+
+  private static ClusterCache.Reading<Dated> dated(ClusterCache.View view) {
+    return manager -> new Dated(view.dates().now(), read(manager, view));
+  }
+
+  /** A large cluster's first page after a change is still made from the earlier observation. */
+  private OutageForecast current(ClusterCache.View view) {
+    Dated known = cache.get(KEY, FRESH, dated(view));
+    if (known.observed().isBefore(view.dates().now())) {
+      cache.drop(KEY);
+      known = cache.get(KEY, FRESH, dated(view));
+    }
+    return known.forecast();
   }
 }
