@@ -47,6 +47,8 @@ final class AotTraining {
               run(folder, environment, CONNECTED);
               var timer = new HashMap<>(environment);
               timer.put("PIVM_ACTOR", "timer:pivm-guests");
+              // Unlike imported guests, those that are only declared have their parts recorded.
+              timer.put("PIVM_SETUP_STATE_DIR", folder.resolve("timer-state").toString());
               run(folder, timer, onNode(folder.resolve(FILES).toString()));
             });
       }
@@ -166,7 +168,8 @@ final class AotTraining {
   private static List<List<String>> onNode(String files) {
     return List.of(
         List.of("drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files),
-        List.of("apply", "guests", "--yes", "--quiet", "--pmxcfs", files));
+        List.of("apply", "guests", "--yes", "--quiet", "--pmxcfs", files),
+        List.of("plan", "--pmxcfs", files));
   }
 
   private static void run(Path folder, Map<String, String> environment, List<List<String>> lines) {

@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** The declared guests, sorted by VMID. */
 public record DesiredState(List<DesiredGuest> guests) {
   public DesiredState {
-    guests = guests.stream().sorted(Comparator.comparingInt(DesiredGuest::vmid)).toList();
+    guests =
+        guests.stream().sorted((one, other) -> Integer.compare(one.vmid(), other.vmid())).toList();
   }
 
   /** Finds a guest's entry; null if not found. */

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -208,7 +207,7 @@ public final class StartOrder {
         }
       }
     }
-    cycles.sort(Comparator.comparing(List::getFirst));
+    cycles.sort((one, other) -> one.getFirst().compareTo(other.getFirst()));
     return cycles;
   }
 

@@ -96,9 +96,11 @@ final class PlanReview {
     List<Question> open = questions.open();
     Map<String, Integer> places = new HashMap<>();
     plan.steps().forEach(step -> places.put(step.id(), places.size()));
-    verdicts.sort(
-        Comparator.comparing(Verdict::rail)
-            .thenComparing(one -> places.getOrDefault(String.valueOf(one.step()), -1)));
+    if (verdicts.size() > 1) {
+      verdicts.sort(
+          Comparator.comparing(Verdict::rail)
+              .thenComparing(one -> places.getOrDefault(String.valueOf(one.step()), -1)));
+    }
     SortedSet<String> unconfirmed = unconfirmed(open);
     var idle = new TreeSet<>(blocked);
     idle.addAll(unconfirmed);

@@ -36,7 +36,7 @@ public final class SyncedValues {
       List.of(
           "power", "node", "pool", "ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate");
 
-  /** For each VMID: {@code cores=1d memory=14nq}. */
+  /** For each VMID: {@code cores=1d memory=14nq}, after a {@link #stamp} if all values matched. */
   private final Json.Obj known;
 
   /** The side on which a difference arose. */
@@ -89,28 +89,43 @@ public final class SyncedValues {
     try {
       store
           .local()
-          .change(
-              DOCUMENT,
-              document -> {
-                var before = new SyncedValues(document);
-                var all = new TreeMap<>(before.known.members());
-                for (ObservedGuest guest : guests) {
-                  GuestConfig config = guest.config();
-                  if (config != null) {
-                    all.put(
-                        "" + guest.vmid(),
-                        Json.of(
-                            before.updated(
-                                guest, config, differing.getOrDefault(guest.vmid(), List.of()))));
-                  }
-                }
-                Json.Builder after = Json.object();
-                all.forEach(after::put);
-                return after.build();
-              });
+          .change(DOCUMENT, document -> new SyncedValues(document).with(guests, differing));
     } catch (UncheckedIOException unwritable) {
       // A label isn't worth a failed command.
     }
+  }
+
+  private Json with(Collection<ObservedGuest> guests, Map<Integer, List<FieldChange>> differing) {
+    var changed = new TreeMap<String, String>();
+    for (ObservedGuest guest : guests) {
+      GuestConfig config = guest.config();
+      if (config == null) {
+        continue;
+      }
+      String vmid = Integer.toString(guest.vmid());
+      List<FieldChange> fields = differing.getOrDefault(guest.vmid(), List.of());
+      String stamp = fields.isEmpty() && config.digest() != null ? stamp(guest, config) : "";
+      if (stamp.isEmpty() || !known.text(vmid, "").startsWith(stamp)) {
+        changed.put(vmid, stamp + updated(guest, config, fields));
+      }
+    }
+    if (changed.isEmpty()) {
+      return known;
+    }
+    Json.Builder after = known.toBuilder();
+    changed.forEach(after::put);
+    return after.build();
+  }
+
+  /**
+   * Changes with any of a guest's values, so that timers needn't hash those of unchanged guests.
+   */
+  private static String stamp(ObservedGuest guest, GuestConfig config) {
+    int hash = Objects.hashCode(config.digest()) + config.values().size();
+    for (String key : NO_CONFIG_KEYS) {
+      hash = 31 * hash + Objects.hashCode(guest.value(key));
+    }
+    return hash + " ";
   }
 
   private String updated(ObservedGuest guest, GuestConfig config, List<FieldChange> differing) {
