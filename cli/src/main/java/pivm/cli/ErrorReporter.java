@@ -4,7 +4,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
@@ -30,7 +33,11 @@ final class ErrorReporter {
     var style = ScreenStyle.of(shell.terminal().err() && shell.terminal().colour());
     shell.out().flush();
     boolean first = true;
-    for (String messageLine : failure.lines()) {
+    List<String> lines = new ArrayList<>(failure.lines());
+    if (thrown instanceof FileSystemException file && isBorrowed(file.getFile())) {
+      lines.add("To work in a manifest folder of your own: pivm init infra && cd infra");
+    }
+    for (String messageLine : lines) {
       String line = (first ? "error: " : "") + PrintableText.text(messageLine);
       if (shell.terminal().err()) {
         line = WrappedText.fit(line, shell.terminal().width());
@@ -44,6 +51,14 @@ final class ErrorReporter {
       shell.err().print(trace);
     }
     return failure.exit();
+  }
+
+  /** True for a file of the installation that was used because there is no manifest folder here. */
+  private boolean isBorrowed(@Nullable String file) {
+    return file != null
+        && !shell.home().equals(shell.shipped())
+        && shell.tree() == null
+        && Path.of(file).startsWith(shell.home());
   }
 
   /** Converts any failure to a message for the user, with its exit code. */

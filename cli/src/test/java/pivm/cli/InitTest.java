@@ -2,15 +2,22 @@ package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.manifests.ManifestTree;
+import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.schema.GuestSchema;
@@ -101,5 +108,47 @@ class InitTest {
     assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
     assertThat(manifest()).contains("\"vmid\": 100", "\"vmid\": 105", "ceph");
     assertThat(nobody().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void anOlderFolderGetsTheNewSchemasAndKeepsItsEditorSettings() throws IOException {
+    InProcess pivm = InProcess.in(folder);
+    assertThat(pivm.run("schema", "--write").exit()).isEqualTo(ExitCode.WRONG_USAGE);
+    assertThat(pivm.run("init", "--no-git").out()).doesNotContain("schemas/");
+    Path schema = Files.writeString(folder.resolve("schemas/guest.json"), "{}");
+    Path settings = Files.writeString(folder.resolve(".vscode/settings.json"), "// mine");
+    assertThat(pivm.run("init", "--no-git").err()).contains("pivm schema --write");
+    assertThat(pivm.run("validate").err()).contains("pivm schema --write");
+
+    assertThat(pivm.run("schema", "--write").out()).contains("Updated 1 file");
+    assertThat(schema).content().contains("\"allowComments\": true");
+    assertThat(pivm.run("validate").err()).isEmpty();
+
+    Files.delete(schema);
+    Files.createSymbolicLink(schema, settings);
+    assertThat(pivm.run("schema", "--write").err()).contains("symbolic link");
+    assertThat(settings).hasContent("// mine");
+  }
+
+  @Test
+  void whoCannotWriteTheInstalledManifestsIsSentToInit() throws IOException {
+    nobody().run("init", "--no-git", "etc");
+    Path installed = folder.resolve("etc");
+    Files.setPosixFilePermissions(
+        installed.resolve(ManifestTree.GUESTS), PosixFilePermissions.fromString("r--r--r--"));
+    var said = new ByteArrayOutputStream();
+    PrintStream out = CommandEnvironment.stream(said);
+    var shell =
+        new CommandEnvironment(
+            folder,
+            installed,
+            folder.resolve("share"),
+            nobody().environment(),
+            InputStream.nullInputStream(),
+            out,
+            out,
+            nobody().terminal());
+    assertThat(new CommandLineInterface(shell).run("import")).isEqualTo(ExitCode.FAILED);
+    assertThat(said.toString(StandardCharsets.UTF_8)).contains("read-only", "pivm init infra");
   }
 }

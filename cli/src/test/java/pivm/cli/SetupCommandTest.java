@@ -215,10 +215,14 @@ class SetupCommandTest {
     String watching = "[Service]\nExecStart=/usr/bin/pivm gitops watch\n";
     Files.writeString(agent, watching);
     wrote(machine, agent, watching);
+    Files.delete(machine.resolve("etc/systemd/system/pivm-rehearse.timer"));
+    Files.writeString(machine.resolve("etc/pivm/schemas/guest.json"), "{}");
 
     InProcess.Result upgrade = elsewhere().run("setup", "--upgrade", "--yes", "--root", "machine");
     assertThat(upgrade.exit()).as(upgrade.toString()).isEqualTo(ExitCode.DONE);
     assertThat(Files.readString(unit)).isEqualTo(now);
+    assertThat(upgrade.err())
+        .contains("aren't installed: pivm-rehearse.timer. ", "pivm schema --write");
     assertThat(Files.readString(agent)).contains("pivm gitops run");
     assertThat(Files.readString(edited)).contains(" --skip-blocked");
     assertThat(Files.readString(script)).isEqualTo("# mine\n" + ours);

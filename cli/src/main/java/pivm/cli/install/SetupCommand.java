@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
+import pivm.cli.manifests.EditorFiles;
 import pivm.cli.manifests.ManifestTree;
 import pivm.cli.manifests.StorageQuestion;
 import pivm.cli.terminal.Actors;
@@ -112,10 +113,10 @@ public final class SetupCommand implements Command {
   private static ExitCode upgrade(CommandCall call, Machine machine, SetupParts parts)
       throws IOException {
     var installer = new PartInstaller(machine.setupRecord());
-    List<Intent> plan =
-        installer.plan(parts.outdated()).stream()
-            .filter(intent -> intent.action() == Action.CHANGE)
-            .toList();
+    List<Intent> all = installer.plan(parts.outdated());
+    noteNewTimers(call, all);
+    EditorFiles.noteOutdated(call, machine.layout().at(machine.layout().install()));
+    List<Intent> plan = all.stream().filter(intent -> intent.action() == Action.CHANGE).toList();
     if (plan.isEmpty()) {
       return ExitCode.DONE;
     }
@@ -129,6 +130,22 @@ public final class SetupCommand implements Command {
     carryOut(call, installer, plan);
     machine.systemd().reload();
     return ExitCode.DONE;
+  }
+
+  private static void noteNewTimers(CommandCall call, List<Intent> plan) {
+    List<String> timers =
+        plan.stream()
+            .filter(intent -> intent.action() == Action.MAKE)
+            .map(intent -> intent.part().name())
+            .filter(path -> path.endsWith(".timer"))
+            .map(path -> path.substring(path.lastIndexOf('/') + 1))
+            .toList();
+    if (!timers.isEmpty()) {
+      call.printProgress(
+          "note: this version has timers that aren't installed: "
+              + String.join(", ", timers)
+              + ". To add them: pivm setup");
+    }
   }
 
   private static boolean matters(Intent intent) {

@@ -15,6 +15,8 @@ import pivm.engine.workspace.SafeFile;
 
 /** {@code pivm init}: creates a manifest folder. */
 public final class InitCommand implements Command {
+  private static final int MOST_NAMED = 4;
+
   @Override
   public void declare(CommandOptions options) {
     options
@@ -45,6 +47,12 @@ public final class InitCommand implements Command {
         make(folder, item, created);
       }
     }
+    if (created.size() > MOST_NAMED) {
+      String files =
+          hasManifest ? created.size() + " missing files" : "empty manifests, schemas for editors";
+      created.clear();
+      created.add(files);
+    }
     if (!call.parsed().has("--no-git") && !Files.exists(folder.resolve(".git"))) {
       git(folder, created);
     }
@@ -53,6 +61,9 @@ public final class InitCommand implements Command {
             created.isEmpty()
                 ? folder + " is already complete."
                 : "Created in " + folder + ": " + String.join(", ", created));
+    if (hasManifest) {
+      EditorFiles.noteOutdated(call, folder);
+    }
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }

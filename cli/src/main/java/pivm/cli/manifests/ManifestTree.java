@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandEnvironment;
-import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.text.ManifestFormatter;
 import pivm.engine.workspace.GuestManifests;
@@ -41,9 +40,7 @@ public final class ManifestTree {
       throws IOException {
     List<Item> items = new ArrayList<>();
     items.add(text(GUESTS, guests(storage)));
-    for (ResourceKind<?> kind : ResourceKinds.ALL) {
-      items.add(text(schema(kind), kind.format().schema().get().stripTrailing() + "\n"));
-    }
+    items.addAll(EditorFiles.items());
     items.add(text(".gitignore", IGNORED));
     for (String file : FILES) {
       Path path = shell.shipped().resolve(file);
@@ -89,16 +86,13 @@ public final class ManifestTree {
         Files.isExecutable(file));
   }
 
-  private static String schema(ResourceKind<?> kind) {
-    return "schemas/" + kind.format().schemaName() + ".json";
-  }
-
   private static Item text(String name, String text) {
     return new Item(name, text, false);
   }
 
   private static String guests(@Nullable String storage) {
-    Json.Builder manifest = Json.object().put("$schema", "../../" + schema(ResourceKinds.GUESTS));
+    Json.Builder manifest =
+        Json.object().put("$schema", "../../" + EditorFiles.path(ResourceKinds.GUESTS));
     if (storage != null) {
       manifest.put("defaults", Json.object().put("storage", storage).build());
     }

@@ -1,6 +1,7 @@
 package pivm.cli.manifests;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.terminal.Command;
@@ -49,6 +50,10 @@ public final class ValidateCommand implements Command {
           .filter(finding -> finding.isError() || !output.terminal())
           .forEach(finding -> output.line(word(finding) + ": " + finding));
       output.line((wrong ? "Not valid: " : "Valid: ") + declared(call, all.manifests()));
+      Path folder = call.shell().tree();
+      if (folder != null) {
+        EditorFiles.noteOutdated(call, folder);
+      }
     }
     return wrong ? ExitCode.BAD_MANIFEST : ExitCode.DONE;
   }

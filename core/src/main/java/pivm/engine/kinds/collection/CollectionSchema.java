@@ -122,10 +122,7 @@ public final class CollectionSchema {
                     .build())
             .put("required", names("secret"))
             .build();
-    Json.Builder root =
-        Json.object()
-            .put("$schema", "https://json-schema.org/draft/2020-12/schema")
-            .put("title", "PIVM " + row.kind().noun() + " manifest");
+    Json.Builder root = GuestSchema.document("PIVM " + row.kind().noun() + " manifest");
     top.members().forEach(root::put);
     root.put("properties", members)
         .put("required", names(row.list()))

@@ -1,6 +1,8 @@
 package pivm.engine.model.manifest.schema;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -19,7 +21,7 @@ public final class GuestSchema {
                   "secret",
                   Json.object()
                       .put("type", "string")
-                      .put("pattern", "^(env|file|systemd):.+$")
+                      .put("pattern", "^(env|file|systemd|age):.+$")
                       .put(
                           "description",
                           "Source of the secret: env:NAME, file:PATH, systemd:NAME or age:CIPHERTEXT")
@@ -62,16 +64,12 @@ public final class GuestSchema {
             .put("patternProperties", comments().build())
             .put("additionalProperties", reference("profile"))
             .build();
-    return Json.object()
-        .put("$schema", "https://json-schema.org/draft/2020-12/schema")
-        .put("title", "PIVM guest manifest")
+    return document("PIVM guest manifest")
         .put(
             "description",
             "The guests of a Proxmox VE cluster, either as a list or as an object that contains the list and its defaults")
         .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
-        .put(
-            "items",
-            Json.object().put("$ref", "#/$defs/entry").put("required", names("type")).build())
+        .put("items", requiring("entry", "type"))
         .put(
             "properties",
             Json.object()
@@ -89,13 +87,12 @@ public final class GuestSchema {
 
   private Json.Obj definitions() {
     return Json.object()
-        .put(
-            "entry",
-            Json.object().put("$ref", "#/$defs/fields").put("required", names("vmid")).build())
+        .put("entry", requiring("fields", "vmid"))
         .put("fields", entryFields())
         .put("defaults", without("vmid", "except"))
         .put("profile", without("vmid", "except", "profile"))
         .put("exception", without("vmid", "except"))
+        .put("by-type", allOf(only(GuestType.LXC), only(GuestType.QEMU), withoutType()))
         .put("secret", SECRET)
         .put("options-lxc", options(GuestType.LXC))
         .put("options-vm", options(GuestType.QEMU))
@@ -104,17 +101,55 @@ public final class GuestSchema {
 
   /** Returns all fields allowed in an entry, a profile or the defaults. */
   private Json.Obj entryFields() {
-    var schema = Json.object();
-    fields(SchemaFields.ENTRY).members().forEach(schema::put);
-    return schema
-        .put("allOf", Json.array(List.of(only(GuestType.LXC), only(GuestType.QEMU))))
-        .build();
+    return byType(fields(SchemaFields.ENTRY));
   }
 
-  private static Json.Obj without(String... names) {
-    var none = Json.object();
-    List.of(names).forEach(name -> none.put(name, false));
-    return Json.object().put("$ref", "#/$defs/fields").put("properties", none.build()).build();
+  /** Lists the remaining fields, because editors would also suggest those that are forbidden. */
+  private Json.Obj without(String... names) {
+    Json.Obj all = fields(SchemaFields.ENTRY);
+    var properties = Json.object();
+    for (String name : all.get("properties").asObject().members().keySet()) {
+      if (!List.of(names).contains(name)) {
+        properties.put(name, reference("fields/properties/" + name));
+      }
+    }
+    return byType(all.with("properties", properties.build()));
+  }
+
+  private static Json.Obj byType(Json.Obj fields) {
+    return fields.with("allOf", Json.array(List.of(reference("by-type"))));
+  }
+
+  /** Where another layer sets the guest's type, editors suggest the options of both types. */
+  private Json.Obj withoutType() {
+    var choices = new TreeMap<String, List<Json>>();
+    for (GuestType type : GuestType.values()) {
+      for (String name : options(type).get("properties").asObject().members().keySet()) {
+        choices
+            .computeIfAbsent(name, _ -> new ArrayList<>())
+            .add(reference("options-" + type.manifestName() + "/properties/" + name));
+      }
+    }
+    var options = Json.object();
+    choices.forEach((name, schemas) -> options.put(name, member("anyOf", Json.array(schemas))));
+    return member("if", member("required", names("type")))
+        .with(
+            "else", member("properties", member("options", member("properties", options.build()))));
+  }
+
+  /**
+   * VS Code lets a keyword beside {@code $ref} replace the definition's, instead of adding to it.
+   */
+  private static Json.Obj requiring(String definition, String field) {
+    return allOf(reference(definition)).with("required", names(field));
+  }
+
+  private static Json.Obj allOf(Json... schemas) {
+    return member("allOf", Json.array(List.of(schemas)));
+  }
+
+  private static Json.Obj member(String name, Json value) {
+    return Json.object().put(name, value).build();
   }
 
   private static Json names(String... names) {
@@ -179,6 +214,8 @@ public final class GuestSchema {
     for (SchemaField field : fields.all()) {
       if (field.name().endsWith("[n]")) {
         patterns.put("^" + field.name().replace("[n]", "[0-9]+$"), field(field));
+        // Editors don't suggest patterns.
+        properties.put(field.name().replace("[n]", "0"), field(field));
       } else {
         properties.put(field.name(), field(field));
       }
@@ -308,6 +345,15 @@ public final class GuestSchema {
     return required.isEmpty()
         ? object.build()
         : object.put("required", Json.array(required.stream().map(Json::of).toList())).build();
+  }
+
+  /** Starts a schema. It tells VS Code's JSON language service which syntax PIVM accepts. */
+  public static Json.Builder document(String title) {
+    return Json.object()
+        .put("$schema", "https://json-schema.org/draft/2020-12/schema")
+        .put("title", title)
+        .put("allowComments", true)
+        .put("allowTrailingCommas", true);
   }
 
   /** Allows members that are comments. */

@@ -17,9 +17,7 @@ public final class ImageSchema {
     var properties = properties(ImageFields.SETTINGS);
     properties.put("$schema", Json.object().put("type", "string").build());
     properties.put("images", entries);
-    return Json.object()
-        .put("$schema", "https://json-schema.org/draft/2020-12/schema")
-        .put("title", "PIVM image manifest")
+    return GuestSchema.document("PIVM image manifest")
         .put(
             "description",
             "ISO images, templates and disk images, either as a list or as an object that contains the list and its settings")

@@ -17,9 +17,7 @@ public final class NetworkSchema {
   }
 
   private static Json.Obj root() {
-    return Json.object()
-        .put("$schema", "https://json-schema.org/draft/2020-12/schema")
-        .put("title", "PIVM network manifest")
+    return GuestSchema.document("PIVM network manifest")
         .put(
             "description",
             "Network configuration, keyed by node name (* for all nodes); for a single node, a plain list of interfaces is also accepted")

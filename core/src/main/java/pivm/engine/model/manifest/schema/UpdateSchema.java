@@ -24,10 +24,7 @@ public final class UpdateSchema {
 
   private static String text(String title, SchemaFields fields) {
     Json.Obj read = new GuestSchema(KnownKeys.builtIn()).fields(fields);
-    var schema =
-        Json.object()
-            .put("$schema", "https://json-schema.org/draft/2020-12/schema")
-            .put("title", title);
+    var schema = GuestSchema.document(title);
     read.members()
         .forEach((name, value) -> schema.put(name, name.equals("properties") ? all(value) : value));
     return ManifestFormatter.layOut(schema.build(), 1, 0) + "\n";
