@@ -8,7 +8,7 @@ usage() {
 Usage: setup.sh [--deb FILE | --build] [OPTIONS of pivm setup]
 
 Installs or upgrades PIVM, and runs pivm setup: it creates a folder for manifests, timers, and on a
-Proxmox VE node a user, role and token for PIVM. You can run it again at any time.
+Proxmox VE node a user, role and token for PIVM. Run it as root; you can repeat it at any time.
 
   --deb FILE   the package to install (default: the newest pivm_*.deb next to this file, if no other
                user could have put it there)
@@ -52,6 +52,7 @@ here=${self%/*}
 deb=
 build=
 dry=
+offline=${PIVM_SETUP_ROOT-}
 rest=()
 while (($#)); do
   case $1 in
@@ -68,6 +69,7 @@ while (($#)); do
       ;;
     *)
       [[ $1 != --dry-run ]] || dry=yes
+      [[ ${1%%=*} != --root ]] || offline=yes
       rest+=("$1")
       ;;
   esac
@@ -75,6 +77,8 @@ while (($#)); do
 done
 
 if [[ -n $build ]]; then
+  ((EUID == 0)) || [[ -n $dry && -n $offline ]] ||
+    die "it needs root, also with --dry-run; to only build the package: packaging/make-deb.sh" 77
   [[ -x $here/packaging/make-deb.sh ]] || die "--build needs PIVM's sources, which are not beside this file" 64
   "$here/packaging/make-deb.sh"
   deb=$(ls -t "$here"/target/pivm_*.deb | head -n 1)
@@ -98,12 +102,12 @@ if [[ -n $dry ]]; then
   exit
 fi
 
-((EUID == 0)) || die "it installs a package, so it needs root; to look first: setup.sh --dry-run" 77
+((EUID == 0)) || die "it installs a package, so it needs root" 77
 if [[ -n $deb ]]; then
   deb=$(readlink -f -- "$deb")
   [[ $(dpkg-query -W -f '${Status}' pivm 2>/dev/null) == *' installed' ]] && again=--reinstall || again=
   # A folder that apt's own user can't enter is no reason for a warning.
-  DEBIAN_FRONTEND=noninteractive apt-get -o APT::Sandbox::User=root install -y $again --allow-downgrades "$deb" ||
+  DEBIAN_FRONTEND=noninteractive apt-get -o APT::Sandbox::User=root install -y ${again:+"$again"} --allow-downgrades "$deb" ||
     die "the package $deb could not be installed; nothing was set up"
 elif [[ ! -x /usr/bin/pivm ]]; then
   die "there is no package beside this file: name one with --deb, or make one with --build" 64

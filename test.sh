@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests.
+# Runs ShellCheck, the static checks and the tests.
 #
 # --quick checks the Java files that have changed since the last commit, or else in the last commit,
 # and runs the tests that are nearest to them.
@@ -23,6 +23,8 @@
 #
 # --clients has the AI clients of others talk to PIVM's server: Gemini CLI, Claude Code, the inspector
 # and the conformance tests of their protocol, which come by npm.
+#
+# --editors opens manifests in VS Code's JSON language service, which comes by npm.
 #
 # --faults and --mutants ask how good the tests are: the first puts known faults into what runs plans and
 # keeps history, the second changes the rails and the comparison of guests, each class in ten places
@@ -96,12 +98,14 @@ case ${1-} in
   --random) goals=(verify -Dquick -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dquick '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
     -Dpivm.clients=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
+  --editors) goals=(test -pl cli -am -Dquick -Dtest=EditorsTest -Dpivm.editors=true
+    -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --faults) goals=(verify -pl engine -am -Dquick -Dtest=SeededFaultsTest -Dpivm.faults=true
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --mutants) goals=(test -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
-    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --faults | --mutants [PLACES]]\n' >&2
+    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --editors | --faults | --mutants [PLACES]]\n' >&2
     exit 64
     ;;
 esac
@@ -109,6 +113,8 @@ esac
 # Programs that tests run, with the Debian packages that have them; without the second kind the tests
 # that want them are skipped.
 needed=(xz:xz-utils zstd:zstd bzip2:bzip2 git:git ssh-keygen:openssh-client ip:iproute2 kill:procps python3:python3)
+[[ -n ${1-} ]] || needed+=(shellcheck:shellcheck)
+[[ ${1-} != --editors ]] || needed+=(npm:npm)
 wished=(age:age dnf:dnf zypper:zypper pacman:pacman-package-manager createrepo_c:createrepo-c rpmbuild:rpm)
 
 # Says which of such packages are missing.
@@ -143,6 +149,8 @@ mapfile -t packages < <(missing "${wished[@]}")
 if ((${#packages[@]})) && ! install "${packages[@]}"; then
   printf 'Without them some tests will be skipped.\n'
 fi
+
+[[ -n ${1-} ]] || checks/scripts.sh
 
 # The launcher finds or installs JDK and Maven, and says what is missing.
 JAVA_HOME=$(PIVM_SHOW=maven ./pivm)

@@ -4,72 +4,29 @@
 set -eu
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
 cd -- "$root"
-
-die() {
-  printf 'make-deb.sh: %s\n' "$1" >&2
-  exit 1
-}
-case ${1-} in
-  "") ;;
-  -h | --help)
-    sed -n '2,3s/^# //p' "${BASH_SOURCE[0]}"
-    exit 0
-    ;;
-  *) die "it takes no arguments" ;;
-esac
+. packaging/contents.sh
+no_arguments "$@"
 command -v dpkg-deb >/dev/null || die "dpkg-deb is missing: this is made on Debian (package dpkg)"
 
-./pivm version >/dev/null
-jdk=$(PIVM_SHOW=jdk ./pivm)
-dist=cli/target/pivm
-version=${PIVM_DEB_VERSION:-$(sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml | head -n 1)}
+build
+version=${PIVM_DEB_VERSION:-$version}
 arch=$(dpkg --print-architecture)
-: "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || printf 1768608000)}"
-export SOURCE_DATE_EPOCH LC_ALL=C.UTF-8 TZ=UTC
-umask 022
 
 stage=target/deb/pivm
 rm -rf target/deb
-mkdir -p "$stage"/{DEBIAN,usr/bin,usr/lib/pivm/lib,usr/share/pivm,usr/share/doc/pivm}
+mkdir -p "$stage"/{DEBIAN,usr/bin}
 lib=$stage/usr/lib/pivm
 
-# The runtime: the modules that the jars use, and those that are only found at run time.
-# The mail library would add java.desktop, for attached pictures.
-mapfile -t jars < <(find "$dist/lib" -maxdepth 1 -name '*.jar' ! -name 'angus-*' ! -name 'jakarta.*' | sort)
-modules=$("$jdk/bin/jdeps" --multi-release 25 --ignore-missing-deps --print-module-deps \
-  "${jars[@]}" 2>/dev/null | tail -n 1),java.logging,java.naming,java.management,java.security.jgss,java.xml
-# Stripping native libraries as well takes objcopy, of the package binutils.
-command -v objcopy >/dev/null && bare=--strip-debug || bare=--strip-java-debug-attributes
-"$jdk/bin/jlink" --add-modules "$modules,jdk.crypto.ec,jdk.unsupported" "$bare" \
-  --no-header-files --no-man-pages --compress zip-0 --output "$lib/runtime"
-rm -f "$lib/runtime/bin/keytool" "$lib/runtime/lib/jexec"
-# Debian's JDK brings what debuggers read along, ten times as much as all the rest.
-find "$lib/runtime" -name '*.debuginfo' -delete
-mapfile -t elf < <(find "$lib/runtime" -type f \( -name '*.so' -o -path '*/bin/*' -o -name jspawnhelper \))
-if command -v strip >/dev/null; then
-  strip --strip-unneeded --remove-section=.comment --remove-section=.note "${elf[@]}"
-else
-  printf 'make-deb.sh: without strip (package binutils) the package becomes some MiB larger\n' >&2
-fi
-
-cp -r "$dist/lib/." "$lib/lib/"
-cp cli/src/launcher/{start.sh,manager.pl} "$lib/"
-install -m 755 packaging/make-cache "$lib/make-cache"
+add_program "$lib"
+add_runtime "$lib"
+add_tree "$stage/usr/share/pivm"
+add_docs "$stage/usr/share/doc/pivm"
 install -m 755 packaging/pivm "$stage/usr/bin/pivm"
-
-# The tree as `pivm setup` and `pivm init` lay it.
-for part in variables.json GEMINI.md setup.sh uninstall.sh compute storage network cluster; do
-  [[ ! -e $part ]] || cp -r "$part" "$stage/usr/share/pivm/"
-done
-rm -rf "$stage/usr/share/pivm"/*/*/update-logs
-cp README.md "$stage/usr/share/doc/pivm/"
-mkdir "$stage/usr/share/doc/pivm/docs"
-cp -r docs/*.md docs/examples docs/monitoring "$stage/usr/share/doc/pivm/docs/"
 ln -s docs/setup.md "$stage/usr/share/doc/pivm/setup.md" # named by the units
-cp NOTICE packaging/debian/copyright "$stage/usr/share/doc/pivm/"
+cp packaging/debian/copyright "$stage/usr/share/doc/pivm/"
 mkdir -p "$stage/usr/share/lintian/overrides"
 cp packaging/debian/lintian-overrides "$stage/usr/share/lintian/overrides/pivm"
-printf 'pivm (%s) unstable; urgency=medium\n\n  * See the git history for changes.\n\n -- PIVM <pivm@localhost>  %s\n' \
+printf 'pivm (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md in this folder.\n\n -- PIVM <pivm@localhost>  %s\n' \
   "$version" "$(date -u -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$stage/usr/share/doc/pivm/changelog.gz"
 
 # Completion and the manual are what the program itself says.
@@ -98,8 +55,7 @@ libraries=$(ldd "${elf[@]}" 2>/dev/null | sed -n 's/.*=> \(\/[^ ]*\) .*/\1/p' | 
   grep -v "^$root/" | while IFS= read -r file; do
   dpkg -S "$(readlink -f "$file")" 2>/dev/null || dpkg -S "$file" 2>/dev/null || true
 done | cut -d: -f1 | sort -u | grep -v '^libc6$' || true)
-glibc=$(grep -aoh 'GLIBC_2\.[0-9]*' "${elf[@]}" | sort -uV | tail -n 1)
-depends="libc6 (>= ${glibc#GLIBC_})$(printf ', %s' $libraries | sed 's/^, $//')"
+depends="libc6 (>= $glibc)${libraries:+, ${libraries//$'\n'/, }}"
 
 cat >"$stage/DEBIAN/control" <<END
 Package: pivm

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tries the package in a clean Debian 13: installs it by apt, sets PIVM up, has systemd check the
-# units, removes everything, and compares the whole file system with what it was before.
+# units, removes everything, and compares the whole file system with what it was before. Then it
+# tries the archives and the workflows of docs/ci.md there, unless --deb names a package.
 #
 #   packaging/try-clean-root.sh [--deb FILE] [--base DIR] [--keep]
 #
@@ -12,6 +13,7 @@ here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
 deb=
 base=
 keep=
+archives=
 while (($#)); do
   case $1 in
     --deb) deb=$(readlink -f -- "$2") && shift ;;
@@ -34,6 +36,8 @@ fi
 if [[ -z $deb ]]; then
   "$here/packaging/make-deb.sh"
   deb=$(ls -t "$here"/target/pivm_*.deb | head -n 1)
+  "$here/packaging/make-archives.sh"
+  archives=yes
 fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/pivm-clean-XXXXXX")
@@ -50,7 +54,7 @@ cp -- "$here/setup.sh" "$root/root/"
 
 inside "$root" apt-get update -q >"$work/apt.log" 2>&1
 inside "$root" apt-get install -y -q --no-install-recommends \
-  ca-certificates systemd git logrotate >>"$work/apt.log" 2>&1 || {
+  ca-certificates systemd git logrotate curl >>"$work/apt.log" 2>&1 || {
   tail -n 5 "$work/apt.log" >&2
   exit 1
 }
@@ -144,5 +148,16 @@ id=$(inside "$root" /etc/pivm/uninstall.sh --purge 2>&1 | sed -n 's/.*--confirm 
 check "uninstall.sh --purge --confirm" inside "$root" /etc/pivm/uninstall.sh --purge --confirm "$id"
 everything >"$work/after"
 check "nothing is left, file by file" diff "$work/before" "$work/after"
+
+if [[ -n $archives ]]; then
+  cp -- "$here/packaging/try-archives.sh" "$root/root/"
+  for kind in linux portable; do
+    cp -- "$(ls -t "$here"/target/pivm-*-"$kind"*.tar.gz | head -n 1)" "$root/root/$kind.tar.gz"
+  done
+  check "an ordinary user applies a change with the Linux archive" inside "$root" /root/try-archives.sh linux
+  check "the portable archive finds Java" inside "$root" /root/try-archives.sh portable
+  check "GitHub's workflow, as root in another user's checkout" inside "$root" /root/try-archives.sh github
+  check "GitLab's workflow, with umask 000" inside "$root" /root/try-archives.sh gitlab
+fi
 printf '%d passed, %d failed\n' "$passed" "$failed"
 ((failed == 0))

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Patches containers: the same as `pivm update containers`, which does all the work.
-set -u
 
 usage() {
   cat <<'END'
@@ -18,8 +17,13 @@ Exit codes: 0 done, 1 failed, 3 blocked by a rail, 4 needs confirmation, 5 partl
 END
 }
 
-self=$(readlink -f -- "${BASH_SOURCE[0]}")
-here=${self%/*}
+self=${BASH_SOURCE[0]}
+[[ $self == /* ]] || self=$PWD/$self
+while [[ -L $self ]]; do
+  link=$(readlink -- "$self")
+  [[ $link == /* ]] && self=$link || self=${self%/*}/$link
+done
+here=$(cd -P -- "${self%/*}" && pwd) || exit
 manifest=(--updates "$here/proxmox_lxc_autoupdate.json")
 for argument in "$@"; do
   case $argument in

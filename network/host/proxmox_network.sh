@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Brings the declared networks of the nodes about: the same as `pivm network apply`, which does all
 # the work.
-set -u
 
 usage() {
   cat <<'END'
@@ -19,8 +18,13 @@ Exit codes: 0 done, 1 failed, 3 blocked by a rail, 4 needs confirmation, 5 partl
 END
 }
 
-self=$(readlink -f -- "${BASH_SOURCE[0]}")
-here=${self%/*}
+self=${BASH_SOURCE[0]}
+[[ $self == /* ]] || self=$PWD/$self
+while [[ -L $self ]]; do
+  link=$(readlink -- "$self")
+  [[ $link == /* ]] && self=$link || self=${self%/*}/$link
+done
+here=$(cd -P -- "${self%/*}" && pwd) || exit
 manifest=(--manifest "$here/proxmox_network_state.json")
 for argument in "$@"; do
   case $argument in

@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -39,8 +40,10 @@ final class Assemble {
     Path assistant = lib.resolve("assistant");
     Files.createDirectories(pages);
     Files.createDirectories(assistant);
+    List<String> used = classPath(Path.of(args[1]));
     try (Stream<Path> jars = Files.list(target.resolve("dependencies"))) {
-      for (Path jar : jars.toList()) {
+      // The folder also holds the jars of versions that were built here before.
+      for (Path jar : jars.filter(one -> used.contains(one.getFileName().toString())).toList()) {
         // Only the process that serves pages needs a web server, and only pivm mcp the protocol of
         // assistants; each start would look at their jars.
         String name = String.valueOf(jar.getFileName());
@@ -61,10 +64,20 @@ final class Assemble {
     }
     picocli(target.resolve(args[2] + "-sources"), lib.resolve(args[2] + ".jar"));
     Files.copy(Path.of(args[1]), lib.resolve("pivm.jar"), StandardCopyOption.REPLACE_EXISTING);
+    new ProcessBuilder("sh", target.resolve("../../packaging/commit.sh").normalize().toString())
+        .redirectOutput(lib.resolve("commit").toFile())
+        .start()
+        .waitFor();
     train(dist);
     Path built = dist.resolve("built");
     Files.writeString(built, "");
     Files.setLastModifiedTime(built, FileTime.from(Instant.parse(args[3])));
+  }
+
+  private static List<String> classPath(Path jar) throws IOException {
+    try (var file = new JarFile(jar.toFile())) {
+      return List.of(file.getManifest().getMainAttributes().getValue("Class-Path").split(" "));
+    }
   }
 
   /** Compiles once; the jar is kept beside the sources for later builds. */

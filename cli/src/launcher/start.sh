@@ -1,28 +1,34 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154
 # Becomes java. Sourced by the launchers, which have set
 #   java     the program
 #   dist     the folder with lib/pivm.jar and the start-up cache
 #   home     the folder with variables.json and the manifests that are meant where no other is
 #   shipped  the folder with the tree as it is shipped
 #   cached   empty when another Java than this one has made the start-up cache
-# This is paid at every start, so nothing here forks.
+# This is paid at every start, so it hardly forks. It runs under bash 3.2 and without GNU tools.
 
 # Java reads and writes file names in the locale's character set; in plain C only ASCII would do.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
   *[Uu][Tt][Ff]8 | *[Uu][Tt][Ff]-8) ;;
-  *) export LC_ALL=C.UTF-8 ;;
+  *) [[ $OSTYPE == darwin* ]] && export LC_ALL=en_US.UTF-8 || export LC_ALL=C.UTF-8 ;;
 esac
 
 # What Java can't tell cheaply: which of its streams are terminals, and how wide.
 terminals=
 for stream in 0 1 2; do
-  [[ -t $stream ]] && terminals+=$stream
+  [[ -t $stream ]] && terminals=$terminals$stream
 done
 columns=
 if [[ $terminals == *[12]* ]]; then
   shopt -s checkwinsize
   (:)
   columns=${COLUMNS:-}
+  # An old bash only sets COLUMNS in interactive shells.
+  if [[ -z $columns ]] && ((BASH_VERSINFO[0] < 5)); then
+    columns=$(stty size 2>/dev/null </dev/tty)
+    columns=${columns#* }
+    columns=${columns#0}
+  fi
 fi
 
 # Whether the manifests that are meant declare images. Those are hashed as they come, and only the
@@ -44,8 +50,8 @@ declares_images() {
 classes=$dist/lib/pivm.jar
 cache=pivm
 case ${1-} in
-  mcp) classes+=:$dist/lib/assistant/* cache=mcp ;;
-  serve | demo) classes+=:$dist/lib/assistant/* ;;
+  mcp) classes+=":$dist/lib/assistant/*" cache=mcp ;;
+  serve | demo) classes+=":$dist/lib/assistant/*" ;;
   version | help | completion | -*) [[ ! -s $dist/quick.aot ]] || cache=quick ;;
 esac
 # The cache is of no use to a heap beyond 32 GiB, which is Java's own choice on a large node.
@@ -54,7 +60,7 @@ esac
 # Short commands start fastest with the first compiler alone, and with a small space for what is new
 # they stay in the processor's caches; what runs for long wants both compilers.
 # Reading journals takes a third less with Java's older way to call methods by their names.
-flags=(-Xlog:disable -Xlog:all=error:stderr -Xlog:aot*=off:stderr -XX:+UseSerialGC -XX:-UsePerfData -Xmx2g
+flags=(-Xlog:disable -Xlog:all=error:stderr '-Xlog:aot*=off:stderr' -XX:+UseSerialGC -XX:-UsePerfData -Xmx2g
   -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining
   "-Dpivm.home=$home" "-Dpivm.shipped=$shipped" "-Dpivm.terminals=$terminals"
   "-Dpivm.columns=$columns")
@@ -72,7 +78,7 @@ esac
 call=("$java" "${flags[@]}" -cp "$classes" pivm.cli.Main "$@")
 
 # A running process answers read-only commands, which saves the start of Java: see manager.pl. Timers
-# don't use it, because their units confine what they run.
+# don't use it, because their units confine what they run. It needs Linux's /proc.
 case "${1-status} ${2-}" in
   status\ * | plan\ * | drift\ * | nodes\ * | storages\ * | health\ * | history\ * | changes\ * | why\ * | \
     backups\ * | guest\ list | guest\ show | gitops\ status)
@@ -80,7 +86,7 @@ case "${1-status} ${2-}" in
     ((EUID == 0)) || state=${XDG_STATE_HOME:-${HOME-}/.local/state}/pivm
     manager=${PIVM_SETUP_STATE_DIR:-$state}/serve/commands
     client=${BASH_SOURCE[0]%/*}/manager.pl
-    if [[ ${PIVM_ACTOR-} != timer* && -r $client && -x /usr/bin/perl &&
+    if [[ ${PIVM_ACTOR-} != timer* && -r $client && -x /usr/bin/perl && -d /proc/self &&
       -e /dev/stdin && -e /dev/stdout && -e /dev/stderr ]]; then
       PERL_BADLANG=0 exec /usr/bin/perl "$client" "$manager" "$dist/lib/pivm.jar" "${call[@]}"
     fi

@@ -31,6 +31,7 @@ class AnotherJdkTest {
     Files.copy(launcher, folder.resolve("pivm"));
     executable(folder.resolve("pivm"));
     SafeFile.write(folder.resolve("cli/src/launcher/start.sh"), "echo \"cached: $cached\"\n");
+    Files.copy(Path.of("src/launcher/jdk.sh"), folder.resolve("cli/src/launcher/jdk.sh"));
     Files.createDirectories(folder.resolve("target"));
     built = folder.resolve("cli/target/pivm");
     SafeFile.write(built.resolve("built"), "");
@@ -69,5 +70,19 @@ class AnotherJdkTest {
       Thread.onSpinWait();
     }
     assertThat(renewed).hasContent(folder + "/cli/src/build/Assemble.java " + built);
+  }
+
+  @Test
+  void aJdkOnThePathIsFoundBehindAnOlderOne() throws Exception {
+    Path old = folder.resolve("old jdk");
+    SafeFile.write(old.resolve("release"), "JAVA_VERSION=\"21.0.1\"\n");
+    Files.createSymbolicLink(old.resolve("bin"), jdk.resolve("bin"));
+    SafeFile.write(jdk.resolve("release"), RELEASE.formatted(1));
+    Launched shell =
+        Launched.in(folder)
+            .with("JAVA_HOME", old.toString())
+            .with("PATH", old + "/bin:" + jdk + "/bin/:" + System.getenv("PATH"))
+            .with("PIVM_SHOW", "jdk");
+    assertThat(shell.run("bash", "pivm").out()).isEqualTo(jdk + "\n");
   }
 }

@@ -43,7 +43,9 @@ class LauncherIT {
     for (String name : List.of(Launched.launcher(), link.toString(), second.toString())) {
       Launched.Ended ended = run(name, "version", "--json");
       assertThat(ended.code()).as(ended.err()).isZero();
-      assertThat(JsonText.read(ended.out()).asObject().text("pivm")).isEqualTo("1.0.0");
+      assertThat(JsonText.read(ended.out()).asObject().text("pivm")).isEqualTo(newestRelease());
+      assertThat(JsonText.read(ended.out()).asObject().text("commit", ""))
+          .isEqualTo(Files.readString(Path.of("target/pivm/lib/commit")).strip());
     }
   }
 
@@ -255,5 +257,10 @@ class LauncherIT {
       TimeUnit.MILLISECONDS.sleep(50);
     }
     return server.said().replaceFirst("(?s).*?(http://\\S+).*", "$1");
+  }
+
+  private static String newestRelease() throws IOException {
+    return Files.readString(Launched.ROOT.resolve("CHANGELOG.md"))
+        .replaceFirst("(?s).*?\n## ([0-9.]+).*", "$1");
   }
 }

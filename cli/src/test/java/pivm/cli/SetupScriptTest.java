@@ -1,6 +1,7 @@
 package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.engine.secret.ThisUser;
 
 @Tag("user")
 class SetupScriptTest {
@@ -35,5 +38,13 @@ class SetupScriptTest {
     Files.setPosixFilePermissions(deb, PosixFilePermissions.fromString("rw-r--r--"));
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
     assertThat(setup(77)).contains("somebody else could have put");
+  }
+
+  @Test
+  void anOrdinaryUserIsToldBeforeTheBuildThatItNeedsRoot() throws Exception {
+    assumeFalse(ThisUser.isRoot());
+    Files.copy(Path.of("../setup.sh"), folder.resolve("setup.sh"));
+    Launched.Ended ended = Launched.in(folder).run("bash", "setup.sh", "--build", "--dry-run");
+    assertThat(ended.ends(ExitCode.NOT_PERMITTED).err()).contains("needs root");
   }
 }

@@ -11,7 +11,11 @@ import java.nio.file.Path;
  * If the program does stop, the command continues normally; any other write failure is an error.
  */
 final class PipedOutput extends FilterOutputStream {
-  private static final Path PIPE = Path.of("/proc/self/fd/1");
+  private static final Path OUTPUT = Path.of("/dev/fd/1");
+
+  // See inode(7).
+  private static final int FILE_TYPE = 0170000;
+  private static final int PIPE = 0010000;
 
   private boolean left;
 
@@ -40,7 +44,8 @@ final class PipedOutput extends FilterOutputStream {
   }
 
   private static boolean isPipe() throws IOException {
-    return Files.isSymbolicLink(PIPE)
-        && Files.readSymbolicLink(PIPE).toString().startsWith("pipe:");
+    return Files.exists(OUTPUT)
+        && Files.getAttribute(OUTPUT, "unix:mode") instanceof Integer mode
+        && (mode & FILE_TYPE) == PIPE;
   }
 }

@@ -68,12 +68,12 @@ class ResourceKindsTest {
   @Test
   void thePackageContainsTheirFolders() throws IOException {
     String parts =
-        Files.readAllLines(ROOT.resolve("packaging/make-deb.sh")).stream()
-            .filter(line -> line.startsWith("for part in "))
+        Files.readAllLines(ROOT.resolve("packaging/contents.sh")).stream()
+            .filter(line -> line.contains("for part in "))
             .findFirst()
             .orElseThrow();
     assertThat(parts.replace(";", "").split(" "))
-        .as("the list of folders in packaging/make-deb.sh")
+        .as("the list of folders in packaging/contents.sh")
         .containsAll(ResourceKinds.folders());
   }
 

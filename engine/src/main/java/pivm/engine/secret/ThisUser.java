@@ -1,5 +1,6 @@
 package pivm.engine.secret;
 
+import com.sun.security.auth.module.UnixSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ public final class ThisUser {
    * may be a different user: the link belongs to root, and so does its target if the program has
    * capabilities (proc(5)).
    */
-  static int number() {
+  public static int number() {
     return NUMBER;
   }
 
@@ -25,8 +26,8 @@ public final class ThisUser {
           .map(line -> Integer.parseUnsignedInt(line.split("\\s+")[2]))
           .findFirst()
           .orElse(-1);
-    } catch (IOException none) {
-      return -1;
+    } catch (IOException notLinux) {
+      return (int) new UnixSystem().getUid();
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import pivm.engine.secret.ThisUser;
 
 /**
  * Builds the server-side git commands for a repository in a local folder. Git refuses to serve
@@ -32,7 +33,7 @@ final class FolderServer {
     }
     Path folder = folder(address);
     String git =
-        id(Path.of("/proc/self"), "uid") == ROOT
+        ThisUser.isRoot()
             ? "setpriv --reuid=%d --regid=%d --clear-groups git"
                 .formatted(id(folder, "uid"), id(folder, "gid"))
             : "git -c safe.directory='*' -c core.hooksPath=/dev/null";
@@ -42,7 +43,7 @@ final class FolderServer {
   private static boolean isOthers(RepositoryAddress address) {
     return address.host().isEmpty()
         && Files.exists(folder(address))
-        && id(folder(address), "uid") != id(Path.of("/proc/self"), "uid");
+        && id(folder(address), "uid") != ThisUser.number();
   }
 
   /** Returns the .git folder if the address is a working tree, and otherwise the folder itself. */

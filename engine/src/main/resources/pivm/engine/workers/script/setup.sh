@@ -23,7 +23,7 @@ run() {
   packages=$(cat "$dir/packages")
   [ -z "$packages" ] || add_packages
   [ ! -f "$dir/script" ] || run_script
-  finish done ''
+  finish 'done' ''
 }
 
 # Whoever wants to know how far this is asks the guest agent, which many images of VMs lack. It comes

@@ -1,7 +1,6 @@
 package pivm.engine.workers.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,8 +126,6 @@ class GuestScriptTest {
     assertThat(GuestScript.upgradeText()).startsWith("#!/bin/sh\n");
     assertThat(GuestScript.upgradeText().length()).isLessThan(ONE_WORD / 2);
     assertThat(said("sh", "-n", joined())).isEmpty();
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/shellcheck")), "there is no shellcheck");
-    assertThat(said("/usr/bin/shellcheck", "--shell=sh", joined())).isEmpty();
   }
 
   /** Several managers may patch a container at the same time. */

@@ -141,7 +141,7 @@ pacman_package() {
     >"$root/tmp/build/db/$1-$2-1/desc"
 }
 
-pacman_publish() { (cd "$root/tmp/build/db" && tar -cf "$repo/own.db" */desc); }
+pacman_publish() { (cd "$root/tmp/build/db" && tar -cf "$repo/own.db" -- */desc); }
 
 pacman_install() { inside pacman -U --noconfirm "/srv/repo/$1-$2-1-any.pkg.tar"; }
 
