@@ -386,7 +386,8 @@ class CommandsOnAClusterTest {
     assertThat(here().run("guest", "set", "210", "memory=0").exit())
         .isEqualTo(ExitCode.BAD_MANIFEST);
     assertThat(here().run("guest", "set", "210", "memory=1024").exit()).isEqualTo(ExitCode.DONE);
-    assertThat(here().run("drift").out()).contains("lxc 210 proxy-01", "memory", "512", "1024");
+    assertThat(here().run("drift").out())
+        .contains("lxc 210 proxy-01", "memory", "512 MiB", "1 GiB");
     assertThat(here().run("guest", "set", "999", "memory=1").err()).contains("pivm import 999");
   }
 }

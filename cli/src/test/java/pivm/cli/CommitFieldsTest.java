@@ -76,7 +76,7 @@ class CommitFieldsTest extends FollowedScene {
     look(ExitCode.DONE);
 
     assertThat(value(101, "memory") + " " + value(101, "onboot")).isEqualTo("4096 1");
-    assertThat(pivm().run("history").out().lines().filter(line -> line.contains("4096")).toList())
+    assertThat(pivm().run("history").out().lines().filter(line -> line.contains("4 GiB")).toList())
         .anyMatch(line -> line.contains("commit:" + cause));
   }
 

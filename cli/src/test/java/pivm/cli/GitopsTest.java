@@ -280,7 +280,7 @@ class GitopsTest extends FollowedScene {
     Files.writeString(other.resolve("proxmox_dsc_state.json"), "[" + memory(100, 1024) + "]\n");
     InProcess elsewhere =
         new InProcess(folder.resolve("other"), pivm().environment(), Terminal.none(), "");
-    assertThat(elsewhere.run("plan").out()).contains("1024");
+    assertThat(elsewhere.run("plan").out()).contains("1 GiB");
     InProcess.Result refused = elsewhere.run("apply", "--yes");
     assertThat(refused.exit()).isEqualTo(ExitCode.BLOCKED);
     assertThat(refused.err()).contains("this cluster follows git", "pivm gitops suspend");

@@ -235,6 +235,7 @@ class PlanCommentsTest {
     look();
     assertThat(comment(1))
         .contains("pivm plan " + other + "`")
+        .doesNotContain("4 GiB")
         .doesNotContainPattern(Numbers.alone(4096));
   }
 

@@ -72,7 +72,7 @@ class UpdateContainersTest {
     assertThat(onNode().run("update", "containers", "--last").out())
         .contains("lxc 104", "2 packages changed");
     assertThat(onNode().run("history").out()).contains("ct100");
-    assertThat(onNode().run("status").out()).contains("\n  Patching    2 results, the latest ");
+    assertThat(onNode().run("status").out()).contains("\n  Patching      2 results, the latest ");
   }
 
   @Test

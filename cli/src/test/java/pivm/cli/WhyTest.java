@@ -95,7 +95,7 @@ class WhyTest extends FollowedScene {
         .startsWith(
             "vm101: memory 4 GiB after the next restart, 2 GiB until then\n  Changed manually ")
         .contains(" by mara@pve!gui\n", "Not declared in a manifest");
-    assertThat(run(ExitCode.DONE, "why", "vm101").out()).contains("memory 4096", "mara@pve");
+    assertThat(run(ExitCode.DONE, "why", "vm101").out()).contains("memory 4 GiB", "mara@pve");
     assertThat(run(ExitCode.WRONG_USAGE, "why", "vm101", "memroy").err())
         .contains("has no field memroy", "memory?");
     assertThat(run(ExitCode.DONE, "why", "vm101", "options.onboot").out())

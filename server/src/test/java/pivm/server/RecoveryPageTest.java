@@ -1,9 +1,9 @@
 package pivm.server;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,7 @@ class RecoveryPageTest {
       assertThat(root.get("/plan").body())
           .contains("Without a backup, ct100")
           .doesNotContain("do=try");
-      assertThat(root.get("/plan?do=try&of=").body()).contains("tried: no backup of it was found");
+      assertThat(root.get("/plan?do=try&of=").body()).contains("ct100: no backup of it was found");
       backUp(site, root);
       assertThat(root.get("/plan").body()).contains("Try on copies");
       root.post("/apply", root.answers("/plan?do=try&of=") + "&answer=rest");

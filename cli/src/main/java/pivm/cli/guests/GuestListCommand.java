@@ -136,8 +136,7 @@ public final class GuestListCommand implements Command {
       call.output().table(table.build());
     } else {
       // Scripts look for the states by their released words.
-      DeclaredIn source =
-          call.output().terminal() ? FollowedCluster.declaredIn(call) : DeclaredIn.GIT;
+      DeclaredIn source = call.output().terminal() ? followed.declaredIn(call) : DeclaredIn.GIT;
       show(call.output(), source, guests, addresses, states);
     }
     return ExitCode.DONE;

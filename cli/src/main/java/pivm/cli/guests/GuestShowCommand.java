@@ -127,9 +127,9 @@ public final class GuestShowCommand implements Command {
     return new PlanningNeeds(one, new TreeSet<>(), volumes, new TreeSet<>());
   }
 
-  private static String state(
+  private String state(
       CommandCall call, @Nullable PlanningResult planned, int vmid, boolean declared) {
-    DeclaredIn source = FollowedCluster.declaredIn(call);
+    DeclaredIn source = followed.declaredIn(call);
     if (!declared) {
       return source.text(GuestState.FOREIGN, 1);
     }

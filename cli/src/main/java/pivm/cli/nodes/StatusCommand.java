@@ -144,7 +144,7 @@ public final class StatusCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static void show(
+  private void show(
       CommandCall call,
       Store store,
       PlanningResult planned,
@@ -160,7 +160,7 @@ public final class StatusCommand implements Command {
     PlanReport report = PlanPrinter.report(planned);
     ClusterHealth health = health(call, seen);
     List<ClusterHealth.Risk> risks = health.risks();
-    var rows = new StatusRows(output.screen(), planned, commit, FollowedCluster.declaredIn(call));
+    var rows = new StatusRows(output.screen(), planned, commit, followed.declaredIn(call));
     rows.offline(seen);
     rows.states(planned.desired().guests().size());
     SameReasons.ofLines(

@@ -17,6 +17,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -64,15 +65,15 @@ public final class DriftCommand implements Command {
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
     SyncedValues synced;
-    DeclaredIn source = FollowedCluster.declaredIn(call);
+    DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
-      planned = manager.plan(SelectedResources.toPlan(call, manager)).planned();
+      PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager));
+      planned = prepared.planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
       if (manager.context().actor() instanceof Actor.Human) {
-        SyncedValues.record(
-            manager.context().store(), planned.plan(), planned.desired(), planned.inventory());
+        prepared.recordSynced(manager.context().store());
       }
       synced = SyncedValues.of(manager.context().store());
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
@@ -176,6 +177,7 @@ public final class DriftCommand implements Command {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
           answers(
               call,
+              watched,
               field.path().equals("node")
                   ? "pivm guest migrate " + change.vmid() + " " + field.to()
                   : (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
@@ -203,8 +205,9 @@ public final class DriftCommand implements Command {
     return String.join(",", all);
   }
 
-  private static void answers(CommandCall call, String reset, String update, String ignore) {
-    boolean git = FollowedCluster.declaredIn(call) == DeclaredIn.GIT;
+  private static void answers(
+      CommandCall call, boolean git, String reset, String update, String ignore) {
+
     call.printProgress(
         (git ? "\nReset to git   " : "\nRevert it      ")
             + reset

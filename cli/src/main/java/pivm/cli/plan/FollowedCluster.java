@@ -6,7 +6,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
@@ -92,9 +91,7 @@ public interface FollowedCluster {
   }
 
   /** Tells whether this call compares the cluster with a commit or with working files. */
-  static DeclaredIn declaredIn(CommandCall call) {
-    return usesRepository(call) && call.settings().text(GitKeys.URL) != null
-        ? DeclaredIn.GIT
-        : DeclaredIn.FOLDER;
+  default DeclaredIn declaredIn(CommandCall call) {
+    return proposals(call) != null ? DeclaredIn.GIT : DeclaredIn.FOLDER;
   }
 }

@@ -115,14 +115,15 @@ public final class SameReasons {
                     ? ""
                     : " (the same for "
                         + NameList.some(
-                            same.stream()
-                                .skip(1)
-                                .map(one ->
-                                    one.subject().isEmpty()
-                                        ? one.place().toString()
-                                        : one.subject())
-                                .toList(),
-                            MOST_NAMES)
+                                same.stream()
+                                    .skip(1)
+                                    .map(one ->
+                                        one.subject().isEmpty()
+                                            ? one.place().toString()
+                                            : one.subject())
+                                    .toList(),
+                                MOST_NAMES)
+                            .replace(LineWrapper.TIE, ' ')
                         + ")"))
         .toList();
   }

@@ -111,7 +111,8 @@ public final class ValueText {
     return switch (field.path()) {
       case "memory" -> field.counted(to);
       case "cores" -> to + (to.equals("1") ? " core" : " cores");
-      default -> to.length() > LONGEST ? field.path() : field.path() + " " + field.counted(to);
+      default ->
+          to.length() > LONGEST ? field.path() + " …" : field.path() + " " + field.counted(to);
     };
   }
 

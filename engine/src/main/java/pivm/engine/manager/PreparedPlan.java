@@ -9,10 +9,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.ObjectOperation;
@@ -22,8 +24,10 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.TextTable;
+import pivm.engine.run.history.SyncedValues;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.store.Store;
 
 /**
  * A reviewed plan with its request.
@@ -151,5 +155,18 @@ public record PreparedPlan(
   PreparedPlan with(PlanningResult reviewed) {
     return new PreparedPlan(
         request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal);
+  }
+
+  /** Remembers the values that match the manifests, if this plan compared any guests with them. */
+  public void recordSynced(Store store) {
+    if (request instanceof Request.Reconcile compared
+        && compared.resources().contains(ResourceKinds.GUESTS)) {
+      DesiredState all = planned.desired();
+      SyncedValues.record(
+          store,
+          planned.plan(),
+          compared.guests().isEmpty() ? all : all.only(compared.guests()),
+          planned.inventory());
+    }
   }
 }

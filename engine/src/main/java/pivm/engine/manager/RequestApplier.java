@@ -101,7 +101,7 @@ record RequestApplier(
     var edits = new ManifestEdits(workspace, parts.context().store());
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
-        remember(approved.planned(), approved.planned());
+        remember(approved, approved.planned());
       }
       edits.follow(approved, null);
       gate.end(approved, null);
@@ -358,12 +358,13 @@ record RequestApplier(
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();
-    remember(applied.planned(), now);
+    remember(applied, now);
     return now;
   }
 
-  private void remember(PlanningResult applied, PlanningResult now) {
-    PlanApplier.remember(parts.context().store(), applied, now);
+  private void remember(PreparedPlan applied, PlanningResult now) {
+    PlanApplier.remember(parts.context().store(), applied.planned(), now);
+    applied.with(now).recordSynced(parts.context().store());
   }
 
   private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers)

@@ -17,7 +17,6 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunJournal;
-import pivm.engine.run.history.SyncedValues;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.lock.LockedProxmox;
 import pivm.engine.run.progress.RunEvent;
@@ -179,7 +178,6 @@ public final class PlanApplier implements AutoCloseable {
     new DeclaredStore(store)
         .change(before ->
             AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
-    SyncedValues.record(store, now.plan(), now.desired(), now.inventory());
   }
 
   @Override

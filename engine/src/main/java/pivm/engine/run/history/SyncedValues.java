@@ -60,10 +60,12 @@ public final class SyncedValues {
     }
   }
 
-  /** Records the values in which a plan found no difference. */
+  /**
+   * Records the values in which a plan found no difference, provided that it covers all these
+   * entries.
+   */
   public static void record(Store store, Plan plan, DesiredState desired, Inventory seen) {
-    if (!plan.coverage().compares()
-        || plan.coverage().byKind().getOrDefault(ObjectKind.GUESTS, 0) != desired.guests().size()) {
+    if (plan.coverage().byKind().getOrDefault(ObjectKind.GUESTS, 0) != desired.guests().size()) {
       return;
     }
     Set<Integer> uncompared = new HashSet<>();

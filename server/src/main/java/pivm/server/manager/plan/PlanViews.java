@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.manager.PreparedPlan;
@@ -14,6 +15,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
@@ -106,10 +108,10 @@ public record PlanViews(
   }
 
   private List<String> leftOut() {
-    return seen.prepared().leftOut().entrySet().stream()
-        .filter(one -> userPlan.filter().sees(one.getKey()))
-        .map(one -> name(one.getKey()) + ": " + userPlan.filter().text(one.getValue()))
-        .toList();
+    var reasons = new TreeMap<>(seen.prepared().leftOut());
+    reasons.keySet().removeIf(vmid -> !userPlan.filter().sees(vmid));
+    reasons.replaceAll((_, reason) -> userPlan.filter().text(reason));
+    return SameReasons.of(reasons, this::name, "are left out");
   }
 
   private String name(int vmid) {

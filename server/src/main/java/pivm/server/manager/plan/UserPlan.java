@@ -26,7 +26,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.backup.BackupFirst;
-import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.engine.report.plan.PlanReport;
@@ -170,39 +169,8 @@ public final class UserPlan {
         add(all, Kind.ASKS, Category.APPROVAL, new Row(line, question, null, List.of()));
       }
     }
-    for (PlanGroup.Line line : untried()) {
-      add(all, Kind.OTHER, Category.UNCHECKED, new Row(line, null, null, List.of()));
-    }
     all.forEach((kind, categories) ->
         categories.forEach((category, rows) -> parts.add(new Part(category, kind, rows))));
-  }
-
-  /** Returns a line for each reason why changes can't be tried on a copy. */
-  private List<PlanGroup.Line> untried() {
-    if (!(view.prepared().request() instanceof Request.TryOut)) {
-      return List.of();
-    }
-    var left = new TreeMap<>(view.prepared().leftOut());
-    left.keySet().removeIf(vmid -> !filter.sees(vmid));
-    left.replaceAll((_, reason) -> filter.text(reason));
-    return SameReasons.of(
-            left,
-            vmid -> planned.inventory().subject(vmid, null).name() + " isn't tried",
-            "aren't tried")
-        .stream()
-        .map(text ->
-            new PlanGroup.Line(
-                PlanSign.UNKNOWN,
-                null,
-                null,
-                "No copy",
-                "",
-                text,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of()))
-        .toList();
   }
 
   private static void add(
