@@ -155,7 +155,7 @@ class FirstStartTest {
     root.keySet().removeAll(List.of("PIVM_PROXMOX_VIA", "PATH", "PIVM_PROXMOX_PMXCFS"));
     root.putAll(InProcess.over(simulation));
     InProcess.Result plan = pivm("plan", "guests");
-    assertThat(plan.out()).contains("It needs a root shell on pve-1");
+    assertThat(plan.out()).contains("210 needs a root shell on pve-1");
     assertThat(pivm("apply", "guests", "--yes").exit()).isEqualTo(ExitCode.NOT_PERMITTED);
     assertThat(exists()).isFalse();
   }
