@@ -139,6 +139,10 @@ final class Assemble {
                 "-XX:-UsePerfData",
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx2g",
+                // As in start.sh: profiles are never replayed, and methods are called natively.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTRecordTraining",
+                "-Djdk.reflect.useNativeAccessorOnly=true",
                 "-XX:AOTCacheOutput=" + dist.resolve(cache),
                 "-cp",
                 classes,
