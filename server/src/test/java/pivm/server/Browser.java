@@ -37,7 +37,7 @@ final class Browser implements AutoCloseable {
   private final HttpClient client = HttpClient.newHttpClient();
   private final Map<Integer, CompletableFuture<Json.Obj>> asked = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
-  private final WebSocket socket;
+  private WebSocket socket;
   private final String host;
 
   /**
@@ -50,6 +50,8 @@ final class Browser implements AutoCloseable {
                 "--headless=new",
                 "--no-sandbox",
                 "--disable-gpu",
+                "--disable-background-networking",
+                "--disable-component-update",
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + Files.createDirectories(folder),
                 "about:blank")
@@ -131,12 +133,34 @@ final class Browser implements AutoCloseable {
     return said.get("result").asObject();
   }
 
-  /** Opens another tab, with JavaScript. */
-  void open(String address) throws Exception {
+  /** Opens another tab, with JavaScript, and returns it for {@link #use}. */
+  URI open(String address) throws Exception {
     URI tab = URI.create("http://" + host + "/json/new?" + address);
-    client.send(
-        HttpRequest.newBuilder(tab).PUT(HttpRequest.BodyPublishers.noBody()).build(),
-        HttpResponse.BodyHandlers.discarding());
+    String opened =
+        client
+            .send(
+                HttpRequest.newBuilder(tab).PUT(HttpRequest.BodyPublishers.noBody()).build(),
+                HttpResponse.BodyHandlers.ofString())
+            .body();
+    return URI.create(JsonText.read(opened).asObject().text("webSocketDebuggerUrl", ""));
+  }
+
+  /** Brings a tab to the front, where it gets the keys. */
+  void use(URI tab) throws Exception {
+    socket.abort();
+    socket = connect(tab);
+    ask("Page.bringToFront", Json.object());
+  }
+
+  /** Fills in the login page of the current tab. */
+  void logIn(Site site) throws Exception {
+    site.await(() -> page().contains("Log in to"));
+    tabTo("name=\"user\"");
+    type("root@pam");
+    tabTo("name=\"password\"");
+    type("simulated");
+    enter();
+    site.await(() -> page().contains("Log out"));
   }
 
   /** Those of all tabs; one that has not loaded yet has its address instead. */

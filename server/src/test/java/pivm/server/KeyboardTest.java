@@ -23,13 +23,7 @@ class KeyboardTest {
     try (var site = new Site(folder, entries);
         var browser = new Browser(folder.resolve("browser"))) {
       browser.go(site.address() + "/");
-      site.await(() -> browser.page().contains("Log in to"));
-      browser.tabTo("name=\"user\"");
-      browser.type("root@pam");
-      browser.tabTo("name=\"password\"");
-      browser.type("simulated");
-      browser.enter();
-
+      browser.logIn(site);
       site.await(() -> browser.page().contains("1 change needs your approval"));
       browser.tabTo("href=\"/plan\"");
       browser.enter();

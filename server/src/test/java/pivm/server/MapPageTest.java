@@ -115,6 +115,9 @@ class MapPageTest {
           .containsOnlyOnce("Last run")
           .containsPattern("class=\"lane\"[^>]*>ct104</text>")
           .contains("<title>ct104 taking a snapshot");
+      assertThat(root.get("/guests/100").body())
+          .contains("<span>left out</span>")
+          .doesNotContain("partly done");
       site.later(Duration.ofMinutes(11));
       assertThat(root.get("/").body())
           .contains("1 left for approval")

@@ -72,7 +72,8 @@ class OutagePageTest {
     assertThat(root.get("/").body())
         .contains("may still be running", "2 guests differ from git: ct100, ct102.");
     assertThat(title(root.get("/guests/100"))).startsWith("ct100: unknown since ");
-    assertThat(root.get("/plan").body()).contains(" has been unreachable since ");
+    assertThat(title(root.get("/plan"))).contains(" has been unreachable since ");
+    assertThat(root.get("/nodes/pve-1").body()).contains(" has been unreachable since ");
     HttpResponse<String> networks = root.get("/networks");
     assertThat(networks.statusCode()).isEqualTo(503);
     assertThat(title(networks)).contains("has been unreachable since ");

@@ -72,8 +72,9 @@ class PagesTest {
   void thePlanSaysWhatEachRailHasChecked() throws Exception {
     assertThat(site.root().get("/plan").body())
         .contains("<h2>Safety rails</h2>")
-        .contains("<strong>destructive</strong> <span class=\"hide\">asks: </span>ct102 needs")
-        .contains("<strong>quorum</strong> <span class=\"hide\">passed: </span>")
+        .contains("<strong>downtime or loss</strong> <span class=\"hide\">asks: </span>ct102 needs")
+        .containsPattern(
+            "ct102 needs.*<details><summary>\\d+ rails passed</summary>.*<strong>quorum</strong> <span class=\"hide\">passed: </span>")
         .contains("you can give all required approvals");
   }
 

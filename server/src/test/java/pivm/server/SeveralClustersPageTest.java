@@ -298,4 +298,31 @@ class SeveralClustersPageTest {
         .doesNotContain("hamburg/outages");
     assertThat(get("/clusters?only=at-risk")).doesNotContain("/clusters/hamburg/");
   }
+
+  private void awaitText(String path, String text) throws Exception {
+    Site.until(() -> get(path).contains(text));
+  }
+
+  @Test
+  void anOutageIsToldToThoseWhoAreNotLoggedInThere() throws Exception {
+    hamburg().close();
+    keep("other", "other");
+    login("berlin", "root@pam", "simulated");
+    awaitText("/clusters", "<h1>hamburg has been unreachable since ");
+    assertThat(get("/clusters/hamburg/"))
+        .contains("Log in to hamburg", "hamburg has been unreachable since ");
+  }
+
+  @Test
+  void aLoginOutlastsASecondClusterAndDoesNotOpenIt() throws Exception {
+    Simulation second = hamburg();
+    clusters.remove("hamburg");
+    keep("corp", "corp");
+    clusters.put("hamburg", second);
+    assertThat(post("/login", "user=root%40pam&password=simulated")).contains("Log out");
+    keep("corp", "corp");
+    awaitText("/clusters", "/clusters/hamburg/");
+    assertThat(get("/clusters/hamburg/guests")).contains("Log in to hamburg");
+    assertThat(get("/clusters/berlin/guests")).contains("vm101");
+  }
 }

@@ -1,6 +1,5 @@
 package pivm.server;
 
-import pivm.simulator.state.Access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -60,6 +59,7 @@ import pivm.server.socket.ServiceSocket;
 import pivm.server.socket.SocketCaller;
 import pivm.server.web.PageServer;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.Access;
 
 /** A simulated cluster with its page, both halves of it, and people before it. */
 final class Site implements AutoCloseable {
@@ -74,6 +74,7 @@ final class Site implements AutoCloseable {
   private ClusterApi desk;
   private ServiceSocket socket;
   private PageServer pages;
+  private int port;
 
   Site(Path folder, String entries) throws Exception {
     this(folder, entries, Simulation.Options.standard().withSpeed(100), false);
@@ -123,13 +124,13 @@ final class Site implements AutoCloseable {
     begin();
   }
 
-  private void begin() throws Exception {
+  void begin() throws Exception {
     desk = new ClusterApi(managers, nodes, "test", clock());
     Path path = folder.resolve("s");
     socket = ServiceSocket.serve(path, "rw-------", ClusterService.class, desk);
     pages =
         PageServer.start(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
             null,
             Set.of("pages.example.org"),
             SocketCaller.of(path, ClusterService.class));
@@ -143,6 +144,30 @@ final class Site implements AutoCloseable {
   void restart() throws Exception {
     end();
     begin();
+  }
+
+  /** Both processes end; {@link #begin} starts them at the same address. */
+  void stop() {
+    port = pages.port();
+    end();
+  }
+
+  /** As if the agent had found errors in the newest commit. */
+  void refuseCommit(String sentence, String... errors) throws InterruptedException {
+    Json.Obj status =
+        Json.object()
+            .put("state", "REFUSED")
+            .put("sentence", sentence)
+            .put("details", Json.array(Arrays.stream(errors).<Json>map(Json::of).toList()))
+            .build();
+    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+      manager
+          .context()
+          .store()
+          .change(
+              "gitops", _ -> Json.object().put("applied", "5c398cc").put("status", status).build());
+      manager.follow(new GitSource("work", "main", "human:anna", Instant.EPOCH, null));
+    }
   }
 
   private void end() {
@@ -384,6 +409,10 @@ final class Site implements AutoCloseable {
   }
 
   void await(Soon soon) throws Exception {
+    until(soon);
+  }
+
+  static void until(Soon soon) throws Exception {
     Instant end = Instant.now().plus(Duration.ofSeconds(60));
     while (!soon.holds()) {
       assertThat(Instant.now()).as("it never came").isBefore(end);

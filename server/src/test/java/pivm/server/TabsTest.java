@@ -19,13 +19,7 @@ class TabsTest {
     try (var site = new Site(folder, "");
         var browser = new Browser(folder.resolve("browser"))) {
       browser.go(site.address() + "/");
-      site.await(() -> browser.page().contains("Log in to"));
-      browser.tabTo("name=\"user\"");
-      browser.type("root@pam");
-      browser.tabTo("name=\"password\"");
-      browser.type("simulated");
-      browser.enter();
-      site.await(() -> browser.page().contains("Log out"));
+      browser.logIn(site);
       for (int i = 0; i < TABS; i++) {
         browser.open(site.address() + "/guests");
       }

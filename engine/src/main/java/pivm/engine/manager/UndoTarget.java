@@ -105,7 +105,7 @@ public final class UndoTarget {
   }
 
   /** Returns the request of an undo; null if the run wasn't an undo, or its plan has expired. */
-  private Request.@Nullable Undo undone(Run run) {
+  public Request.@Nullable Undo undone(Run run) {
     JournalRecord.RunStarted start = run.started();
     PlanRecord plan = start == null ? null : plans.find(start.plan());
     return plan != null && plan.asked().request() instanceof Request.Undo undo ? undo : null;

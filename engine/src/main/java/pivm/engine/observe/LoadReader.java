@@ -173,7 +173,7 @@ public final class LoadReader {
     return new NodeLoad(name, rows == null ? null : series(rows), List.of(), unread);
   }
 
-  private @Nullable List<Json.Obj> rows(
+  @Nullable List<Json.Obj> rows(
       String path, String timeframe, String subject, List<UnreadPart> unread) {
     return ClusterAnswers.tolerate(
         proxmox,

@@ -1,7 +1,9 @@
 package pivm.server.manager;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -67,6 +69,7 @@ import pivm.server.socket.ErrorFilter;
  */
 public final class ClusterApi implements ClusterService, ErrorFilter, AutoCloseable {
   private final String version;
+  private final String loginPlace;
   private final ChangeCounter changes = new ChangeCounter();
   private final OtherClusters neighbours;
   private final UserLookup visitors;
@@ -106,6 +109,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
       TimeSource time,
       OtherClusters neighbours) {
     this.version = version;
+    this.loginPlace = nodes.stream().map(Endpoint::address).toList().toString();
     this.neighbours = neighbours;
     this.tracker = new RunTracker(changes, time);
     this.cache = new ClusterCache(managers, time, changes);
@@ -198,6 +202,16 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   @Override
+  public String loginPlace() {
+    return loginPlace;
+  }
+
+  @Override
+  public @Nullable Instant awaySince() {
+    return cache.awaySince();
+  }
+
+  @Override
   public boolean ready() {
     return new MonitoringAnswers(cache, visitors, neighbours.name()).ready();
   }
@@ -236,10 +250,16 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public PageHeader banner(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
+    ClusterCache.View view = cache.view();
+    int questions = PlanApi.changes(PlanApi.answerable(view, rights));
+    Overview.Assistants plans = Assistants.of(view.store(), rights);
+    PageHeader.Unconfirmed network = urgent(rights);
     return new PageHeader(
         name(),
-        PlanApi.changes(PlanApi.answerable(cache.view(), rights)),
-        urgent(rights),
+        questions,
+        questions + (plans == null ? 0 : plans.asked().size()) + (network == null ? 0 : 1),
+        new UrgentConcerns(view, rights).title(),
+        network,
         cache.asOf(),
         !neighbours.name().isEmpty());
   }
@@ -255,7 +275,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public ClusterSummary summary(LoggedInUser visitor) {
-    return new ClusterStatusApi(cache).summary(visitors.rights(visitor));
+    return new ClusterStatusApi(cache, index).summary(visitors.rights(visitor));
   }
 
   @Override
@@ -290,9 +310,15 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     GuestOverview overview = index.guests();
     RunIndex runIndex = index.runs();
     RunLine last = runIndex.last(rights);
+    var risks = GuestRisks.of(overview.view(), index, rights, BackgroundReadings.FIRST);
     var facts =
         new Overview.Facts(
-            new ClusterRisks(cache, overview, rights).all(),
+            Stream.concat(
+                    new ClusterRisks(cache, overview, rights).all().stream(),
+                    risks.facts().stream())
+                .toList(),
+            risks.marks(),
+            risks.unchecked(),
             OutageApi.may(rights),
             OutageApi.facts(overview.view(), rights, last, index.side()),
             ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)

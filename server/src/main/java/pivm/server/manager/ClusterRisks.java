@@ -35,6 +35,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
                 "/nodes/" + node.name()));
       }
     }
+    int first = 0;
     for (ClusterHealth.Risk risk :
         ClusterHealth.of(
                 view.planned().inventory(),
@@ -45,7 +46,12 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
       String path = path(risk);
       if (path != null
           && !(risk.cause() == ClusterHealth.Cause.MEMORY_PROMISED && full.contains(risk.node()))) {
-        risks.add(new Fact(risk.subject(), risk.message() + ".", path));
+        // Guests stop working when their space runs out, so that comes first.
+        boolean space =
+            risk.cause() == ClusterHealth.Cause.STORAGE_FULL
+                || risk.cause() == ClusterHealth.Cause.DISK_FULL;
+        risks.add(
+            space ? first++ : risks.size(), new Fact(risk.subject(), risk.message() + ".", path));
       }
     }
     return risks;
@@ -64,7 +70,12 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
               .findFirst()
               .orElse(null);
       case TASK_STUCK -> new Visibility(rights).seesEverything() ? "/nodes/" + risk.node() : null;
-      case STORAGE_FULL -> rights.hasBelow("/storage", "Datastore.Audit") ? "/" : null;
+      case STORAGE_FULL ->
+          overview.view().planned().inventory().storages().values().stream()
+              .filter(one -> ClusterHealth.concerns(risk, one) && rights.listsStorage(one.id()))
+              .map(one -> "/storages/" + one.id())
+              .findFirst()
+              .orElse(null);
       case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, REBOOT_PENDING ->
           rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
     };

@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.OutageText;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.WaitingChanges;
@@ -23,7 +25,7 @@ import pivm.server.service.GuestLine;
 import pivm.server.service.PastMoment;
 
 /** Summarizes a cluster's last observation for the list of all clusters. */
-record ClusterStatusApi(ClusterCache cache) {
+record ClusterStatusApi(ClusterCache cache, ClusterIndex index) {
   private static final int MOST_RISKS = 3;
 
   /** A risk, with the page that explains it. */
@@ -33,7 +35,7 @@ record ClusterStatusApi(ClusterCache cache) {
     ClusterCache.View view = cache.last();
     if (view == null) {
       return cache.isAway()
-          ? ClusterSummary.unseen(Group.UNREACHABLE, "Unreachable")
+          ? ClusterSummary.unreachable(cache.awaySince())
           : ClusterSummary.unseen(Group.NOT_KNOWN, "It is being read");
     }
     PastMoment past = cache.asOf();
@@ -49,12 +51,13 @@ record ClusterStatusApi(ClusterCache cache) {
       List<Danger> dangers = new ArrayList<>();
       new ClusterRisks(cache, guests, rights)
           .all()
-          .forEach(
-              one -> dangers.add(new Danger(one.subject() + ": " + one.sentence(), one.path())));
+          .forEach(one -> dangers.add(new Danger(one.text(), one.path())));
       String outage = forecast == null ? null : OutageText.risk(forecast);
       if (outage != null) {
         dangers.add(new Danger(outage, "/outages"));
       }
+      var risks = GuestRisks.of(view, index, rights, Duration.ZERO);
+      risks.facts().forEach(one -> dangers.add(new Danger(one.text(), one.path())));
       if (!dangers.isEmpty() && group.compareTo(Group.AT_RISK) > 0) {
         Danger first = dangers.removeFirst();
         rest = group == Group.WELL ? "" : headline.text();
@@ -64,6 +67,9 @@ record ClusterStatusApi(ClusterCache cache) {
       } else if (forecast == null && group == Group.WELL) {
         group = Group.NOT_KNOWN;
         rest = "No outage prediction is available for this cluster yet.";
+      } else if (!risks.unchecked().isEmpty() && group == Group.WELL) {
+        group = Group.NOT_KNOWN;
+        rest = String.join(" ", risks.unchecked());
       }
       rest = (rest + " " + some(dangers)).strip();
     } else if (group == Group.WELL) {

@@ -216,6 +216,7 @@ final class LoadCharts {
         title,
         used == null ? "?" : SpelledNumbers.roughly(used.longValue()),
         "of " + SpelledNumbers.roughly(total),
+        SpelledNumbers.roughly(total),
         null,
         (double) Math.max(1, total),
         point -> value(point, figure));
@@ -233,6 +234,7 @@ final class LoadCharts {
         title,
         now == null ? "?" : Math.round(now * 100) + " %",
         note + usually(point -> value(point, figure), share -> Math.round(share * 100) + " %"),
+        "100 %",
         since,
         1,
         point -> value(point, figure));
@@ -270,6 +272,7 @@ final class LoadCharts {
         title,
         now,
         note + usually(sum, bytes -> SpelledNumbers.roughly((long) bytes) + "/s"),
+        SpelledNumbers.roughly((long) Math.max(1, most)) + "/s",
         null,
         Math.max(1, most),
         sum);
@@ -284,6 +287,7 @@ final class LoadCharts {
       String title,
       String now,
       String note,
+      String top,
       @Nullable Instant since,
       double full,
       ToDoubleFunction<Point> value) {
@@ -291,6 +295,8 @@ final class LoadCharts {
         title,
         now,
         note,
+        top,
+        Instant.ofEpochSecond(end),
         span(series, HOUR, MINUTE, since, full, value),
         span(series, DAY, QUARTER, since, full, value),
         span(week, WEEK, HOUR, since, full, value));

@@ -65,11 +65,15 @@ record OverviewBuilder(
    */
   private static final int MOST_NODES = 12;
 
-  private static final int MOST_GUESTS = 1500;
+  static final int MOST_GUESTS = 1500;
 
   private static final int MOST_TAGS = 12;
 
   private static final int MOST_DRIFTS = 10;
+
+  /** The concerns that are less urgent than a risk. */
+  private static final Set<ClusterConcern> CALM =
+      EnumSet.of(ClusterConcern.PENDING, ClusterConcern.SCHEDULED, ClusterConcern.WELL);
 
   /**
    * The states of the git agent that need no message, because the title, the commit and the list of
@@ -105,11 +109,15 @@ record OverviewBuilder(
         git == null || view.commit().isEmpty() || !SHOWN.contains(git.state())
             ? null
             : commits.line(view.commit(), filter);
-    boolean faultyCommit = headline.worst() == ClusterConcern.FAULTY_COMMIT;
+    boolean faultyCommit = git != null && git.state() == SyncStatus.State.REFUSED;
+    boolean riskFirst =
+        !facts.dangers().isEmpty()
+            && CALM.contains(headline.worst())
+            && (git == null || !view.commit().isEmpty());
     boolean many = here.size() > MOST_GUESTS || seen.nodes().size() > MOST_NODES;
     return new Overview(
-        headline.title(),
-        (quorum(headline, seen) + headline.rest()).strip(),
+        riskFirst ? facts.dangers().getFirst().text() : headline.title(),
+        riskFirst ? headline.text() : (quorum(headline, seen) + headline.rest()).strip(),
         git != null && faultyCommit && visibility().seesEverything() ? git.details() : List.of(),
         git == null
             ? null
@@ -136,7 +144,7 @@ record OverviewBuilder(
         window(view),
         rights.has("/nodes", GuestApi.ALL),
         held(view),
-        first(view, here.size(), proposals.size()),
+        faultyCommit ? null : first(view, here.size(), proposals.size()),
         Assistants.of(view.store(), rights));
   }
 
@@ -167,7 +175,7 @@ record OverviewBuilder(
   private ClusterHeadline headline(Supplier<WaitingChanges> waiting) {
     ClusterCache.View view = guestOverview.view();
     List<GuestLine> guests = guestOverview.listed(rights);
-    var headline = new ClusterHeadline();
+    ClusterHeadline headline = new UrgentConcerns(view, rights).headline(guestOverview.outages());
     if (asOf != null && asOf.away() != null) {
       headline.add(
           ClusterConcern.UNREACHABLE,
@@ -178,18 +186,6 @@ record OverviewBuilder(
               + " has been unreachable since "
               + view.dates().since(asOf.away())
               + ".");
-    }
-    headline.add(
-        view.planned().inventory(),
-        guestOverview.outages(),
-        view.dates(),
-        vmid -> new Visibility(rights).seesGuest(vmid));
-    SyncStatus git = AgentState.of(view.store()).status();
-    boolean follows = GitSource.of(view.store()) != null;
-    if (follows && git.state() == SyncStatus.State.REFUSED) {
-      headline.add(
-          ClusterConcern.FAULTY_COMMIT,
-          visibility().seesEverything() ? git.plain() : "The newest commit was not applied.");
     }
     int asked = PlanApi.changes(PlanApi.questions(view, rights));
     if (asked > 0) {
@@ -229,8 +225,8 @@ record OverviewBuilder(
               + next.opens()
               + ".");
     }
-    if (view.commit().isEmpty() && follows) {
-      headline.add(ClusterConcern.SCHEDULED, "No commit has been applied yet.");
+    if (GitSource.of(view.store()) != null) {
+      addUncompared(headline, view);
     }
     return headline.isEmpty()
         ? headline.add(
@@ -239,6 +235,24 @@ record OverviewBuilder(
                 ? statusText(guests)
                 : view.report().status())
         : headline;
+  }
+
+  /** Keeps the page from saying "in sync" about a commit that it hasn't compared. */
+  private void addUncompared(ClusterHeadline headline, ClusterCache.View view) {
+    AgentState agent = AgentState.of(view.store());
+    String applied = agent.applied();
+    if (applied == null) {
+      headline.add(ClusterConcern.SCHEDULED, "No commit has been applied yet.");
+    } else if (!applied.equals(view.commit())) {
+      headline.add(
+          ClusterConcern.UNCHECKED, "The newest commit is being compared with the cluster.");
+    } else if (headline.isEmpty() && agent.status().state() == SyncStatus.State.UNREACHABLE) {
+      headline.add(
+          ClusterConcern.UNCHECKED,
+          visibility().seesEverything()
+              ? agent.status().plain()
+              : "PIVM can’t check for new commits.");
+    }
   }
 
   private static String quorum(ClusterHeadline headline, Inventory seen) {

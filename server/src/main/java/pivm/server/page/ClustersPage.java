@@ -101,7 +101,10 @@ public final class ClustersPage {
                     : names.size() == count
                         ? "All " + count + " clusters are healthy."
                         : subject + is + "well.";
-            case LOGGED_OUT -> sentences.isEmpty() ? count + " clusters" : "";
+            case LOGGED_OUT ->
+                sentences.isEmpty()
+                    ? count + " clusters"
+                    : "You aren’t logged in to " + subject + ".";
           };
       if (!sentence.isEmpty() && sentences.size() < 2) {
         sentences.add(sentence);

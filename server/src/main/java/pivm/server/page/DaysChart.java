@@ -6,15 +6,17 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.server.service.HistoryView;
 import pivm.server.service.HistoryView.Manual;
 import pivm.server.service.HistoryView.Span;
 import pivm.server.service.RunLine;
 
 /**
- * A chart of the changes made in the last ten days. Each day is drawn as a line from midnight to
- * midnight.
+ * A chart of the changes made in the last ten days. Each day with a change is drawn as a line from
+ * midnight to midnight.
  */
 final class DaysChart {
   private static final int DAYS = 10;
@@ -33,21 +35,29 @@ final class DaysChart {
           """);
 
   private final ZoneId zone;
-  private final LocalDate today;
+  private final List<LocalDate> days;
 
-  private DaysChart(ZoneId zone, LocalDate today) {
+  private DaysChart(ZoneId zone, List<LocalDate> days) {
     this.zone = zone;
-    this.today = today;
+    this.days = days;
   }
 
   static Html of(HistoryView seen, Instant now, ZoneId zone) {
-    return new DaysChart(zone, now.atZone(zone).toLocalDate()).drawn(seen);
+    LocalDate before = LocalDate.ofInstant(now, zone).minusDays(DAYS);
+    List<LocalDate> days =
+        Stream.concat(seen.runs().stream().map(RunLine::at), seen.manual().stream().map(Manual::at))
+            .map(at -> LocalDate.ofInstant(at, zone))
+            .filter(before::isBefore)
+            .distinct()
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    return days.isEmpty() ? Html.NONE : new DaysChart(zone, days).drawn(seen);
   }
 
   private Html drawn(HistoryView seen) {
     List<Html> marks = new ArrayList<>();
     seen.windows().forEach(span -> marks.addAll(window(span)));
-    for (int day = 0; day < DAYS; day++) {
+    for (int day = 0; day < days.size(); day++) {
       int top = TOP + day * LANE;
       marks.add(
           Html.of(
@@ -56,7 +66,7 @@ final class DaysChart {
               LEFT,
               top + LANE,
               top + 15,
-              MomentText.weekday(today.minusDays(day))));
+              MomentText.weekday(days.get(day))));
     }
     for (int hour = 0; hour <= 24; hour += 3) {
       marks.add(
@@ -72,15 +82,14 @@ final class DaysChart {
     return Html.of(
         "<section class=\"slide\" tabindex=\"0\" aria-label=\"The last ten days\"><svg"
             + " class=\"time\" viewBox=\"0 -4 1520 {}\">{}</svg></section>{}",
-        TOP + DAYS * LANE + 6,
+        TOP + days.size() * LANE + 6,
         Html.all(marks),
         LEGEND);
   }
 
   /** Returns the chart row for a day; negative if the day isn't shown. */
   private int lane(Instant at) {
-    long days = today.toEpochDay() - at.atZone(zone).toLocalDate().toEpochDay();
-    return days >= 0 && days < DAYS ? (int) days : -1;
+    return days.indexOf(LocalDate.ofInstant(at, zone));
   }
 
   private double x(Instant at) {

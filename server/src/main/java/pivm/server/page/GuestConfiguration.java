@@ -1,7 +1,12 @@
 package pivm.server.page;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
@@ -10,6 +15,9 @@ import pivm.server.service.ReasonsView;
 
 /** The table of a guest's configuration, with the reason for each value. */
 final class GuestConfiguration {
+  private static final int FEWEST_FOLDED = 3;
+  private static final Set<String> NEVER_FOLDED = Set.of("memory", "cores");
+
   private final GuestView seen;
   private final GuestLine guest;
   private final GuestForms forms;
@@ -31,7 +39,7 @@ final class GuestConfiguration {
         <section><h2>Configuration, and why</h2><table class="fields why"><thead><tr><th scope="col">Field</th><th scope="col">{}</th><th scope="col">Why</th><th scope="col">Since</th></tr></thead><tbody>{}</tbody></table>{}{}</section>
         """,
         guest.unseen() == null ? "Value" : "Last known value",
-        Html.all(seen.fields().stream().map(this::row).toList()),
+        rows(),
         gaps(seen.reasons()),
         !declared
             ? Html.of(
@@ -59,6 +67,43 @@ final class GuestConfiguration {
             Html.of(
                 "<p class=\"small soft after\">Not known: {}</p>",
                 String.join("; ", reasons.unknown())));
+  }
+
+  /** Fields that the same commit and run have set share one row, below the others. */
+  private Html rows() {
+    Map<List<?>, List<Field>> byReason = new LinkedHashMap<>();
+    for (Field field : seen.fields()) {
+      ReasonsView.FieldReason why = seen.reasons().of(field.name());
+      if (why != null
+          && why.commit() != null
+          && why.manual() == null
+          && !field.differs()
+          && !NEVER_FOLDED.contains(field.name())) {
+        byReason
+            .computeIfAbsent(Arrays.asList(why.commit(), why.run()), _ -> new ArrayList<>())
+            .add(field);
+      }
+    }
+    byReason.values().removeIf(fields -> fields.size() < FEWEST_FOLDED);
+    List<Field> single = new ArrayList<>(seen.fields());
+    byReason.values().forEach(single::removeAll);
+    return Html.all(
+        Stream.concat(single.stream().map(this::row), byReason.values().stream().map(this::folded))
+            .toList());
+  }
+
+  private Html folded(List<Field> fields) {
+    var why = new ReasonCell(seen, fields.getFirst(), seen.reasons().of(fields.getFirst().name()));
+    return Html.of(
+        "<tr><th scope=\"row\">{} fields</th><td><details><summary>{}</summary><dl>{}</dl></details></td><td>{}</td><td class=\"soft\">{}</td></tr>",
+        fields.size(),
+        String.join(", ", fields.stream().map(Field::name).toList()),
+        Html.all(
+            fields.stream()
+                .map(one -> Html.of("<dt>{}</dt><dd>{}</dd>", one.name(), folding(one.actual())))
+                .toList()),
+        why.text(),
+        why.since());
   }
 
   private Html row(Field field) {

@@ -18,34 +18,42 @@ import pivm.server.service.RunLine.Result;
 public final class HistoryPage {
   private static final int MOST = 250;
 
-  /** An entry of the list. */
-  private record Line(Instant at, Html text) {}
+  /**
+   * An entry of the list.
+   *
+   * @param content equal for entries that only differ in their time
+   */
+  private record Line(Instant at, List<?> content, Html text) {}
 
   public static Html of(HistoryView seen) {
     List<Line> lines = new ArrayList<>();
-    seen.runs().forEach(run -> lines.add(new Line(run.at(), run(run))));
-    seen.manual().forEach(one -> lines.add(new Line(one.at(), manual(one))));
+    seen.runs()
+        .forEach(run ->
+            lines.add(new Line(run.at(), List.of(run.what(), run.by(), run.result()), run(run))));
+    seen.manual()
+        .forEach(one ->
+            lines.add(
+                new Line(one.at(), List.of(one.what(), one.by(), one.failed()), manual(one))));
     lines.sort(Comparator.comparing(Line::at).reversed());
-    Map<String, List<Html>> days = new LinkedHashMap<>();
+    Map<String, List<Line>> days = new LinkedHashMap<>();
     lines.stream()
         .limit(MOST)
         .forEach(line ->
-            days.computeIfAbsent(MomentText.day(line.at()), _ -> new ArrayList<>())
-                .add(line.text()));
+            days.computeIfAbsent(MomentText.day(line.at()), _ -> new ArrayList<>()).add(line));
     List<Html> sections = new ArrayList<>();
     days.forEach((day, texts) ->
         sections.add(
             Html.of(
                 "<section><h2>{}</h2><ul class=\"list tight\">{}</ul></section>",
                 day,
-                Html.all(texts))));
+                folded(texts))));
     return Html.of(
         """
         <header class="lead side"><div><h1>{}</h1><p>{}</p></div>{}</header>
         {}<div class="stack later">{}</div>{}
         """,
-        title(seen),
-        failures(seen),
+        failures(seen).isEmpty() ? title(seen) : failures(seen),
+        failures(seen).isEmpty() ? "" : title(seen),
         form(seen),
         DaysChart.of(seen, Instant.now(), ZoneId.systemDefault()),
         sections.isEmpty()
@@ -54,6 +62,30 @@ public final class HistoryPage {
                 searched(seen.search()) ? "Nothing fits." : "Nothing has been changed yet.")
             : Html.all(sections),
         notes(seen, lines.size()));
+  }
+
+  /** Folds the entries that repeat the one above them. */
+  private static Html folded(List<Line> lines) {
+    List<Html> rows = new ArrayList<>();
+    int next = 0;
+    while (next < lines.size()) {
+      Line first = lines.get(next);
+      List<Html> same =
+          lines.subList(next + 1, lines.size()).stream()
+              .takeWhile(one -> one.content().equals(first.content()))
+              .map(Line::text)
+              .toList();
+      rows.add(first.text());
+      rows.add(
+          same.size() < 2
+              ? Html.all(same)
+              : Html.of(
+                  "<li><details><summary>The same {} more times</summary><ul class=\"list tight\">{}</ul></details></li>",
+                  same.size(),
+                  Html.all(same)));
+      next += 1 + same.size();
+    }
+    return Html.all(rows);
   }
 
   private static boolean searched(HistorySearch search) {
@@ -66,7 +98,7 @@ public final class HistoryPage {
   }
 
   private static String failures(HistoryView seen) {
-    long failed = seen.runs().stream().filter(HistoryPage::failed).count();
+    long failed = seen.runs().stream().filter(run -> run.result() == Result.FAILED).count();
     return seen.runs().isEmpty() || failed == 0
         ? ""
         : CountedNouns.of(failed, "run") + " had failures.";
@@ -101,7 +133,7 @@ public final class HistoryPage {
 
   private static Html run(RunLine run) {
     boolean failed = failed(run);
-    boolean left = run.result() == Result.PARTLY;
+    boolean left = run.result() != Result.DONE;
     return Html.of(
         "<li class=\"event\"><span class=\"soft\">{}</span>{}<div><a"
             + " href=\"/run/{}\">{}</a></div><span>{}</span><span class=\"soft\">{}</span></li>",

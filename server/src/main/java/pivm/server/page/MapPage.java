@@ -23,7 +23,7 @@ import pivm.server.service.StateCount;
 
 /** The start page of a cluster: the map, pending tasks, and differences from git. */
 public final class MapPage {
-  private static final int MOST_RISKS = 5;
+  private static final int MOST_LINES = 3;
 
   /** With this many nodes or fewer, there is free space next to the map. */
   private static final int FEW_NODES = 3;
@@ -38,17 +38,16 @@ public final class MapPage {
     if (seen.first() != null) {
       return WelcomePage.of(seen, seen.first(), frame);
     }
-    Html map = NodeMap.of(seen.nodes(), seen.guests());
+    Html map = NodeMap.of(seen);
     List<Html> facts =
         List.of(
-            risks(seen.facts().dangers()),
             RecentRun.summary(seen),
             seen.window().isEmpty()
                 ? Html.NONE
                 : Html.of(
                     "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
             Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
-            facts("Also managed", seen.facts().managed(), Html.NONE),
+            facts("Also managed", seen.facts().managed()),
             seen.git() == null ? Html.NONE : hold(seen, frame),
             later(seen),
             seen.assistants() == null || seen.assistants().may().isEmpty()
@@ -64,19 +63,29 @@ public final class MapPage {
         """,
         seen.answer(),
         away(frame.banner().asOf()),
-        Html.when(
-            !seen.details().isEmpty(),
-            Html.of("<pre class=\"fold loss\">{}</pre>", String.join("\n", seen.details()))),
+        errors(seen),
         source(seen),
         offline(seen),
         GuestBalance.of(seen.states(), "", null),
         body(seen, map, Html.all(facts), frame));
   }
 
+  /** Lists the errors of a refused commit. */
+  static Html errors(Overview seen) {
+    return Html.when(
+        !seen.details().isEmpty(),
+        Html.of("<pre class=\"fold loss\">{}</pre>", String.join("\n", seen.details())));
+  }
+
   private static Html body(Overview seen, Html map, Html facts, PageFrame frame) {
     Html run = RecentRun.timeline(seen);
     Html tags = tags(seen.tags());
-    Html waits = waits(seen);
+    Html risks = RiskList.of(seen.facts());
+    Html waits =
+        Html.all(
+            seen.waits().isEmpty() && asked(seen).isEmpty()
+                ? List.of(risks, waits(seen))
+                : List.of(waits(seen), risks));
     Html drifts = drifts(seen, frame);
     if (seen.nodes().size() == 1) {
       return Html.of(
@@ -144,7 +153,7 @@ public final class MapPage {
   }
 
   /** Explains how an outage affects the data shown on the page. */
-  private static Html away(@Nullable PastMoment past) {
+  static Html away(@Nullable PastMoment past) {
     return past == null || past.away() == null
         ? Html.NONE
         : Html.of(
@@ -288,23 +297,14 @@ public final class MapPage {
     return fields.size() == 1 ? "to " + fields.getFirst().git() + ", " + word : word;
   }
 
-  private static Html risks(List<Fact> risks) {
-    int more = risks.size() - MOST_RISKS;
-    return facts(
-        "At risk",
-        risks.stream().limit(MOST_RISKS).toList(),
-        Html.when(
-            more > 0, Html.of("<p class=\"soft\">{} more: <code>pivm health</code></p>", more)));
-  }
-
   private static Html outages(List<Fact> outages) {
     return outages.isEmpty()
         ? new Html(
             "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node or the power fails?</a></p></section>")
-        : facts("Outages", outages, Html.NONE);
+        : facts("Outages", outages);
   }
 
-  private static Html facts(String title, List<Fact> facts, Html rest) {
+  private static Html facts(String title, List<Fact> facts) {
     List<Html> lines =
         facts.stream()
             .map(one ->
@@ -317,8 +317,7 @@ public final class MapPage {
                         one.sentence()))
             .toList();
     return Html.when(
-        !facts.isEmpty(),
-        Html.of("<section><h2>{}</h2>{}{}</section>", title, Html.all(lines), rest));
+        !facts.isEmpty(), Html.of("<section><h2>{}</h2>{}</section>", title, Html.all(lines)));
   }
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */
@@ -378,7 +377,10 @@ public final class MapPage {
         : Html.of(
             "<section><h2>{}</h2>{}</section>",
             title,
-            Html.all(all.stream().map(one -> Html.of("<p>{}</p>", one)).toList()));
+            FoldedList.of(
+                "",
+                all.stream().distinct().map(one -> Html.of("<li>{}</li>", one)).toList(),
+                MOST_LINES));
   }
 
   private MapPage() {}

@@ -1,6 +1,6 @@
 package pivm.server.page;
 
-import java.util.Locale;
+import pivm.engine.rails.SpelledNumbers;
 
 /** Amounts of memory. */
 final class MemoryText {
@@ -12,11 +12,7 @@ final class MemoryText {
 
   /** {@code 512 MiB}, {@code 4 GiB}, {@code 1.5 GiB}. */
   static String of(long bytes) {
-    double gib = gib(bytes);
-    if (gib < 1) {
-      return Math.round(gib * 1024) + " MiB";
-    }
-    return String.format(Locale.ROOT, "%.1f GiB", gib).replace(".0 ", " ");
+    return SpelledNumbers.size(bytes);
   }
 
   private MemoryText() {}

@@ -2,6 +2,7 @@ package pivm.server.page;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 import pivm.engine.report.GuestState;
 import pivm.server.page.GuestPacking.Place;
 import pivm.server.service.GuestLine;
+import pivm.server.service.Overview;
+import pivm.server.service.Overview.GuestMark;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PlanView.Room;
 
@@ -42,8 +45,17 @@ final class NodeMap {
    * @param fill returns the style class of a guest
    * @param pins numbers that connect guests with the text next to the map, by VMID
    * @param rooms the effect of a plan on the free memory of nodes
+   * @param signs the worst risk of each guest, by VMID
    */
-  record Paint(Function<GuestLine, String> fill, Map<Integer, Pin> pins, List<Room> rooms) {}
+  record Paint(
+      Function<GuestLine, String> fill,
+      Map<Integer, Pin> pins,
+      List<Room> rooms,
+      Map<Integer, GuestMark.Kind> signs) {
+    Paint(Function<GuestLine, String> fill, Map<Integer, Pin> pins, List<Room> rooms) {
+      this(fill, pins, rooms, Map.of());
+    }
+  }
 
   /**
    * A number on the map.
@@ -55,12 +67,17 @@ final class NodeMap {
   private static final Paint STATES = new Paint(NodeMap::fill, Map.of(), List.of());
 
   /** Draws each guest in the colour of its state. */
-  static Html of(List<NodeView> nodes, List<GuestLine> guests) {
+  static Html of(Overview seen) {
+    Map<Integer, GuestMark.Kind> signs = new HashMap<>();
+    seen.facts().marks().forEach(one -> signs.putIfAbsent(one.vmid(), one.kind()));
     return of(
-        nodes,
-        guests,
-        STATES,
-        Html.of(LEGEND, nodes.stream().mapToInt(NodeView::reserve).max().orElse(0)));
+        seen.nodes(),
+        seen.guests(),
+        new Paint(NodeMap::fill, Map.of(), List.of(), signs),
+        Html.of(
+            LEGEND,
+            seen.nodes().stream().mapToInt(NodeView::reserve).max().orElse(0),
+            RiskList.legend(signs.values())));
   }
 
   static Html of(List<NodeView> nodes, List<GuestLine> guests, Paint paint, Html legend) {
@@ -137,7 +154,7 @@ final class NodeMap {
       <p class="legend"><span><svg viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><rect class="g" width="30" height="12" rx="1"/></svg>VM</span>
       <span><svg viewBox="0 0 18 12" width="18" height="12" aria-hidden="true"><rect class="g" width="16" height="12" rx="5"/></svg>container; its area represents its memory</span>
       <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="off" x="1" y="1.5" width="9" height="9" rx="1"/><rect class="off" x="14" y="1.5" width="9" height="9" rx="4.5"/></svg>stopped</span>
-      <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>{} % must stay free</span></p>
+      <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>{} % must stay free</span>{}</p>
       """;
 
   /** Draws a guest's node, with the node's other guests in the background. */
@@ -185,13 +202,17 @@ final class NodeMap {
       double high = place.rows() * HEIGHT - GAP;
       double y = floor - (place.row() + place.rows()) * HEIGHT;
       GuestLine guest = running.get(i);
-      marks.add(mark(guest, paint.fill().apply(guest), x, y, wide, high));
+      marks.add(mark(guest, paint, x, y, wide, high));
       pins.add(paint.pins().get(guest.vmid()), x, y, wide, high);
     }
     double at = 1;
     for (GuestLine guest : guests) {
       if (!guest.running() && !guest.planned() && at < WIDTH) {
         marks.add(stopped(guest, paint.fill().apply(guest), at, floor + 7));
+        GuestMark.Kind sign = paint.signs().get(guest.vmid());
+        if (sign != null) {
+          marks.add(RiskList.sign(sign, at + 4.5, floor + 11.5));
+        }
         at += 13;
       }
     }
@@ -228,15 +249,17 @@ final class NodeMap {
   }
 
   private static Html mark(
-      GuestLine guest, String fill, double x, double y, double wide, double high) {
+      GuestLine guest, Paint paint, double x, double y, double wide, double high) {
+    String fill = paint.fill().apply(guest);
+    GuestMark.Kind sign = paint.signs().get(guest.vmid());
     boolean container = guest.type().equals("lxc");
     double round = container ? Math.min(5, wide / 2) : 1;
-    boolean fits = guest.name().length() * LETTER + 9 <= wide;
+    boolean fits = guest.name().length() * LETTER + (sign == null ? 9 : 17) <= wide;
     return Html.of(
         "<a href=\"{}\" tabindex=\"-1\"><title>{}</title><rect class=\"{}\" x=\"{}\""
-            + " y=\"{}\" width=\"{}\" height=\"{}\" rx=\"{}\"/>{}{}</a>",
+            + " y=\"{}\" width=\"{}\" height=\"{}\" rx=\"{}\"/>{}{}{}</a>",
         guest.path(),
-        title(guest),
+        title(guest) + (sign == null ? "" : "; " + RiskList.word(sign)),
         fill,
         f(x),
         f(y),
@@ -252,7 +275,8 @@ final class NodeMap {
                 f(x + 5),
                 f(y + 10.7),
                 guest.name())
-            : Html.NONE);
+            : Html.NONE,
+        sign == null ? Html.NONE : RiskList.sign(sign, x + wide - Math.min(7, wide / 2), y + 7));
   }
 
   private static Html strip(boolean container, double x, double bottom, double wide) {

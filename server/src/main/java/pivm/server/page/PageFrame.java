@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
 import pivm.server.service.PageHeader.Unconfirmed;
-import pivm.server.service.PastMoment;
 
 /**
  * The frame of each page.
@@ -41,6 +40,7 @@ public record PageFrame(
             </head>
             <body>
             <a class="skip" href="#content">Skip to content</a>
+            <div id="connection" role="alert"></div>
             {}<div data-live="always">{}{}</div>
             <header class="bar"><a class="brand" href="/">{}{}</a>{}{}</header>
             <main id="content"{}>
@@ -49,10 +49,10 @@ public record PageFrame(
             </body>
             </html>
             """,
-            title,
+            banner.waiting() == 0 ? title : "(" + banner.waiting() + ") " + title,
             Icons.SPRITE,
             urgent(path),
-            asOf(path),
+            ClusterNotice.above(body, banner),
             Icons.LOGO,
             banner.cluster(),
             Html.when(
@@ -81,25 +81,9 @@ public record PageFrame(
             open.node());
   }
 
-  /**
-   * Shows a notice if the data is out of date. The map page omits the notice for an unreachable
-   * cluster, because its headline already reports the outage.
-   */
-  private Html asOf(String path) {
-    PastMoment past = banner.asOf();
-    if (past == null || (past.away() != null && path.equals("/"))) {
-      return Html.NONE;
-    }
-    return past.away() == null
-        ? Html.of(
-            "<p class=\"as-of\" role=\"status\">As of {}. Refreshing.</p>",
-            MomentText.past(past.seen()))
-        : Html.of(
-            "<p class=\"as-of\" role=\"status\"><strong>{} has been unreachable since"
-                + " {}.</strong> This is its state as of {}. PIVM makes no changes until the cluster is reachable again.</p>",
-            banner.cluster(),
-            MomentText.since(past.away()),
-            MomentText.past(past.seen()));
+  /** Marks a page as the answer to a form, which the browser can't fetch again to update it. */
+  public static String asAnswer(String page) {
+    return page.replaceFirst("<body>", "<body data-answer>");
   }
 
   private Html navigation(String path, LoggedInUser user) {

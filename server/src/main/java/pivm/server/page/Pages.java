@@ -1,5 +1,6 @@
 package pivm.server.page;
 
+import java.time.Instant;
 import java.util.List;
 import pivm.server.service.LoginOptions;
 import pivm.server.service.LoginOptions.Realm;
@@ -7,6 +8,7 @@ import pivm.server.service.RunLine;
 
 /** Builds the smaller pages, such as the login page and error pages. */
 public final class Pages {
+  private static final int MOST_RUNS = 5;
   private static final Html ROOF =
       new Html(
           "<svg viewBox=\"0 0 400 44\" aria-hidden=\"true\"><rect class=\"keep\" width=\"400\""
@@ -29,7 +31,7 @@ public final class Pages {
             .toList();
     return rows.isEmpty()
         ? new Html("<p class=\"soft\">Nothing</p>")
-        : Html.of("<ul class=\"list\">{}</ul>", Html.all(rows));
+        : FoldedList.of("list", rows, MOST_RUNS);
   }
 
   /**
@@ -87,6 +89,11 @@ public final class Pages {
         realm.title().equals(realm.name())
             ? realm.name()
             : realm.title() + " (" + realm.name() + ")");
+  }
+
+  /** The sentence about an outage of a whole cluster. */
+  public static String unreachable(String cluster, Instant since) {
+    return cluster + " has been unreachable since " + MomentText.since(since) + ".";
   }
 
   /** An error page. */

@@ -13,7 +13,8 @@ import pivm.server.service.PlanView.Row;
 
 /**
  * The form for answering a plan's questions. Each question is shown next to the change that it
- * refers to. Nothing is preselected, because an approval must be a deliberate action.
+ * refers to. An approval must be deliberate, so an answer is only preselected if there is one
+ * question and no data is lost.
  */
 final class PlanForm {
   private static final Html CHECKED = new Html(" checked");
@@ -102,13 +103,19 @@ final class PlanForm {
     if (!question.why().isEmpty()) {
       return Html.of("<p class=\"loss\">{}</p>", question.why());
     }
+    boolean only = plan.questions().size() == 1;
     Html answer =
         question.restart()
-            ? restart(question, filled)
+            ? restart(
+                question,
+                only,
+                only && filled.isEmpty()
+                    ? usualRestart(plan, question)
+                    : filled.text("restart-" + question.id()))
             : !question.typed().isEmpty()
                 ? typed(question, filled)
-                : plan.request().isAll() || plan.questions().size() > 1
-                    ? tick(question, filled)
+                : plan.request().isAll() || !only
+                    ? tick(question, only && filled.isEmpty(), filled)
                     // If there is only one question, clicking the button counts as approval.
                     : Html.of(
                         "<input type=\"hidden\" name=\"approve\" value=\"{}\">", question.id());
@@ -124,12 +131,12 @@ final class PlanForm {
                 question.text())));
   }
 
-  private static Html tick(Question question, FormValues filled) {
+  private static Html tick(Question question, boolean preset, FormValues filled) {
     return Html.of(
         "<div class=\"choice\"><label><input type=\"checkbox\" class=\"takes\" name=\"approve\""
             + " value=\"{}\"{}><span>Approve<small>{}</small></span></label></div>{}",
         question.id(),
-        Html.when(filled.has("approve", question.id()), CHECKED),
+        Html.when(preset || filled.has("approve", question.id()), CHECKED),
         question.text(),
         backup(question, filled));
   }
@@ -201,10 +208,15 @@ final class PlanForm {
         : Html.of("<p class=\"small soft\">It can’t be backed up first: {}.</p>", offer.refusal());
   }
 
+  /** Empty if the form has buttons for both times, one of which a preset would contradict. */
+  private static String usualRestart(PlanView plan, Question question) {
+    return !plan.opens().isEmpty() ? "" : question.window().isEmpty() ? "now" : "window";
+  }
+
   /** All other changes can be applied without the restart. */
-  private static Html restart(Question question, FormValues filled) {
+  private static Html restart(Question question, boolean only, String selected) {
     String name = "restart-" + question.id();
-    String selected = filled.text(name);
+
     return Html.of(
         "<fieldset class=\"choice\"><legend class=\"hide\">{}</legend>{}{}{}{}</fieldset>",
         question.text(),
@@ -225,20 +237,22 @@ final class PlanForm {
             selected,
             "At its next restart",
             "the guest keeps its current values until then"),
-        choice(
-            name,
-            "leave",
-            "leave",
-            selected.isEmpty() ? "leave" : selected,
-            "Leave out",
-            "it isn’t changed"));
+        only
+            ? Html.NONE
+            : choice(
+                name,
+                "leave",
+                "leave",
+                selected.isEmpty() ? "leave" : selected,
+                "Leave out",
+                "it isn’t changed"));
   }
 
   private static Html choice(
       String name, String value, String tally, String selected, String text, String note) {
     return Html.of(
         "<label><input type=\"radio\" name=\"{}\" value=\"{}\""
-            + " class=\"{}\"{}><span>{}<small>{}</small></span></label>",
+            + " class=\"{}\"{} required><span>{}<small>{}</small></span></label>",
         name,
         value,
         tally,

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.review.RailCheck;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.BlockCause;
 import pivm.engine.report.plan.ConsequenceLine;
@@ -17,6 +16,7 @@ import pivm.server.page.NodeMap.Paint;
 import pivm.server.page.NodeMap.Pin;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
+import pivm.server.service.PageHeader;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.GivenAnswer;
 import pivm.server.service.PlanView.Kind;
@@ -51,25 +51,48 @@ public final class PlanPage {
         !plan.request().isAll() && !plan.id().isEmpty() && plan.questions().isEmpty();
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>{}</p></header>
+        <header class="lead">{}</header>
         {}{}{}{}{}{}{}{}
         """,
-        plan.title(),
-        plan.id().isEmpty()
-            ? plan.emptyReason()
-            : plan.commit() == null
-                ? ""
-                : Html.of("Newest commit: {}", CommitText.of(plan.commit())),
+        lead(plan, seen, frame.banner()),
         filled.refusal().isEmpty()
             ? Html.NONE
-            : Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", filled.refusal()),
+            : Html.of(
+                "<p class=\"refusal\" role=\"alert\">{}</p><a id=\"own-address\" href=\"{}\" hidden></a>",
+                filled.refusal(),
+                plan.request().isAll() ? "/plan" : plan.request().address()),
         seen == null ? Html.NONE : map(plan, seen),
         consequences(plan.consequences()),
         Html.all(parts),
         Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
         buttonOnly ? PlanForm.applyButton(plan, frame) : ActionControls.trial(plan.trial()),
         seen == null || plan.commit() == null ? Html.NONE : manual(seen),
-        rails(plan.rails()));
+        RailList.of(plan.rails()));
+  }
+
+  /** An outage or a refused commit comes before what the last good reading says. */
+  private static Html lead(PlanView plan, @Nullable Overview seen, PageHeader banner) {
+    Html commit =
+        plan.commit() == null
+            ? Html.NONE
+            : Html.of(
+                "{}: {}",
+                seen != null && seen.commit() != null
+                    ? "Newest commit"
+                    : "The cluster follows commit",
+                CommitText.of(plan.commit()));
+    String worst = ClusterNotice.worst(banner);
+    if (seen == null || worst.isEmpty()) {
+      return Html.of(
+          "<h1>{}</h1><p>{}</p>", plan.title(), plan.id().isEmpty() ? plan.emptyReason() : commit);
+    }
+    return Html.of(
+        "<h1>{}</h1>{}{}<p>{}{}</p>",
+        worst,
+        MapPage.away(banner.asOf()),
+        MapPage.errors(seen),
+        plan.questions().isEmpty() ? "" : plan.title() + ". ",
+        commit);
   }
 
   private static Html part(PlanView plan, Part part, AtomicInteger numbers, PageFrame frame) {
@@ -296,31 +319,6 @@ public final class PlanPage {
         one.by().isEmpty() ? "user not recorded" : one.by(),
         one.guest().vmid(),
         one.guest().name());
-  }
-
-  private static Html rails(List<RailCheck> rails) {
-    return rails.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<section class=\"rails across\"><h2>Safety rails</h2><ul>{}</ul></section>",
-            Html.all(rails.stream().map(PlanPage::rail).toList()));
-  }
-
-  private static Html rail(RailCheck check) {
-    Html sign =
-        switch (check.state()) {
-          case FORBIDS -> Icons.icon("no", "loss");
-          case ASKS -> Icons.icon("wait", "stir");
-          case WAITS -> Icons.icon("wait");
-          case OPEN -> Icons.icon("ne", "stir");
-          case PASSED -> Icons.icon("ok", "calm");
-        };
-    return Html.of(
-        "<li>{}<p><strong>{}</strong> <span class=\"hide\">{}: </span>{}</p></li>",
-        sign,
-        check.rail().word(),
-        check.state().word(),
-        check.text());
   }
 
   /**

@@ -1,6 +1,7 @@
 package pivm.server.page;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import pivm.server.service.RunView.StepView;
 /** The page of a current or past run: a timeline of its steps, and the progress of each guest. */
 public final class RunPage {
   private static final int MOST_GUESTS = 40;
+  private static final int SHOWN_GUESTS = 10;
+  private static final int LONGEST_TITLE = 70;
 
   public static Html of(RunView run, PageFrame frame) {
     if (run.id().isEmpty() && run.steps().isEmpty() && !run.running()) {
@@ -31,12 +34,12 @@ public final class RunPage {
     }
     return Html.of(
         """
-        <header class="lead side"><div><h1>{}</h1><p>{}{}</p></div>{}</header>
+        <header class="lead side"><div>{}<p>{}{}</p></div>{}</header>
         {}{}
         <div class="halves uneven"><section><h2>{}</h2>{}</section>
         <section>{}{}{}</section></div>
         """,
-        run.title(),
+        title(run),
         start(run.start()),
         run.running() ? "The run continues if you close this page." : "",
         actions(run),
@@ -56,6 +59,21 @@ public final class RunPage {
         Html.when(
             !run.id().isEmpty(),
             Html.of("<p class=\"small soft after\">Run <code>{}</code></p>", run.id())));
+  }
+
+  /** Says what the run is for and how it ended. A list of changes is too long for a title. */
+  private static Html title(RunView run) {
+    RunView.Start start = run.start();
+    if (start == null
+        || (start.purpose().isEmpty()
+            && (run.running() || run.title().length() <= LONGEST_TITLE))) {
+      return Html.of("<h1>{}</h1>", run.title());
+    }
+    return Html.of(
+        "<h1>{}: {}</h1><p><strong>{}</strong></p>",
+        start.purpose().isEmpty() ? "Run of " + MomentText.past(start.at()) : start.purpose(),
+        run.running() ? "in progress" : start.result().text(),
+        run.title());
   }
 
   private static Html start(RunView.@Nullable Start start) {
@@ -130,8 +148,8 @@ public final class RunPage {
   }
 
   /**
-   * Returns one line for each skipped guest. The line gives the root cause where possible, rather
-   * than saying that one step depended on another.
+   * Returns one line for the guests that were skipped for each reason. The line gives the root
+   * cause where possible, rather than saying that one step depended on another.
    */
   private static List<Html> left(List<StepView> steps) {
     Map<String, StepView> reasons = new LinkedHashMap<>();
@@ -143,16 +161,22 @@ public final class RunPage {
             (first, next) -> first.omission() == StepOmission.DEPENDENT ? next : first);
       }
     }
-    List<Html> left = new ArrayList<>();
+    Map<Html, List<String>> names = new LinkedHashMap<>();
     reasons.forEach((name, step) ->
-        left.add(
-            Html.of(
-                "<div class=\"task\"><p><strong>{}</strong> <span class=\"stir\">left"
-                    + " out</span></p><p>{}</p></div>",
-                name,
+        names
+            .computeIfAbsent(
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
-                    : step.detail())));
+                    : Html.of("{}", step.detail()),
+                _ -> new ArrayList<>())
+            .add(name));
+    List<Html> left = new ArrayList<>();
+    names.forEach((reason, all) ->
+        left.add(
+            Html.of(
+                "<div class=\"task\"><p><strong>{}</strong> <span class=\"stir\">left out</span></p><p>{}</p></div>",
+                String.join(", ", all),
+                reason)));
     return left;
   }
 
@@ -166,18 +190,25 @@ public final class RunPage {
     if (guests.isEmpty()) {
       return Html.NONE;
     }
-    List<Html> lines = new ArrayList<>();
-    guests.forEach((name, own) -> {
-      if (lines.size() < MOST_GUESTS) {
-        lines.add(guest(name, own));
-      }
-    });
+    List<Html> lines =
+        guests.values().stream()
+            .sorted(Comparator.comparingInt(RunPage::rank))
+            .limit(MOST_GUESTS)
+            .map(own -> guest(own.getFirst().name(), own))
+            .toList();
     return Html.of(
-        "<h2>Changes</h2><ul class=\"list tight\">{}</ul>{}",
-        Html.all(lines),
+        "<h2>Changes</h2>{}{}",
+        FoldedList.of("list tight", lines, SHOWN_GUESTS),
         guests.size() > MOST_GUESTS
             ? Html.of("<p class=\"soft\">and {} more</p>", guests.size() - MOST_GUESTS)
             : Html.NONE);
+  }
+
+  /** Failures come first, and what is done comes last. */
+  private static int rank(List<StepView> steps) {
+    return steps.stream().anyMatch(StepView::isFailed)
+        ? 0
+        : steps.stream().anyMatch(step -> step.status() == null || step.isLeftOut()) ? 1 : 2;
   }
 
   private static Html guest(String name, List<StepView> steps) {

@@ -17,7 +17,7 @@ final class WelcomePage {
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
         {}{}{}{}
-        <ol class="steps"><li>{}</li><li>{}</li><li>{}</li></ol>
+        <ol class="steps"><li>{}</li><li>{}</li><li>{}</li></ol><div class="later">{}</div>
         """,
         title(progress.guests()),
         progress.guests() == 0
@@ -29,10 +29,11 @@ final class WelcomePage {
             : Html.of("<section><ul class=\"list\">{}</ul></section>", Html.all(asked)),
         MapPage.later(seen),
         GuestBalance.of(seen.states(), "", null),
-        NodeMap.of(seen.nodes(), seen.guests()),
+        NodeMap.of(seen),
         connect(progress),
         progress.guests() == 0 ? declare() : adopt(progress, frame),
-        merge(progress));
+        merge(progress),
+        RiskList.of(seen.facts()));
   }
 
   private static String title(int guests) {

@@ -1,6 +1,8 @@
 package pivm.server.service;
 
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
@@ -13,6 +15,18 @@ public interface ClusterService {
 
   /** The content of the login page. */
   LoginOptions loginOptions();
+
+  /**
+   * Returns the addresses that handle logins. Unlike the cluster's name, they don't depend on other
+   * clusters.
+   */
+  String loginPlace();
+
+  /**
+   * Returns the start of the cluster's outage; null if none is known. Needs no login, and doesn't
+   * wait.
+   */
+  @Nullable Instant awaySince();
 
   /**
    * Logs a user in to Proxmox.

@@ -46,4 +46,10 @@ public record ClusterSummary(
   public static ClusterSummary unseen(Group group, String answer) {
     return new ClusterSummary(group, answer, "", 0, null, null, List.of(), 0, "/");
   }
+
+  /** Returns the status of an unreachable cluster whose last state isn't available. */
+  public static ClusterSummary unreachable(@Nullable Instant since) {
+    return new ClusterSummary(
+        Group.UNREACHABLE, "Unreachable", "", 0, null, since, List.of(), 0, "/");
+  }
 }

@@ -1,5 +1,6 @@
 package pivm.server.service;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +41,21 @@ public record LoadView(
    *
    * @param now the current value
    * @param note what the value refers to
+   * @param top the value at the upper edge; the lower edge is zero
+   * @param end the time at the right edge
    * @param hour the last hour
    * @param day the last 24 hours
    * @param week the last week; has no values if it could not be read
    */
-  public record Chart(String title, String now, String note, Span hour, Span day, Span week) {
+  public record Chart(
+      String title,
+      String now,
+      String note,
+      String top,
+      Instant end,
+      Span hour,
+      Span day,
+      Span week) {
     /** True if the figure shows an ongoing shortage. */
     public boolean unusual() {
       return day.since() >= 0;

@@ -98,19 +98,39 @@ public record Overview(
   /**
    * Short summaries of other pages.
    *
+   * @param dangers the worst first
+   * @param unchecked sentences about the risks that are not known
    * @param forecasts true if the user may see outages
    * @param outages empty until they are predicted
    * @param managed the state of images, networks and updates
    */
   public record Facts(
-      List<Fact> dangers, boolean forecasts, List<Fact> outages, List<Fact> managed) {}
+      List<Fact> dangers,
+      List<GuestMark> marks,
+      List<String> unchecked,
+      boolean forecasts,
+      List<Fact> outages,
+      List<Fact> managed) {}
 
   /**
    * A sentence about a subject.
    *
    * @param path the page that explains it
    */
-  public record Fact(String subject, String sentence, String path) {}
+  public record Fact(String subject, String sentence, String path) {
+    public String text() {
+      return subject + ": " + sentence;
+    }
+  }
+
+  /** A risk that is drawn on a guest. */
+  public record GuestMark(int vmid, Kind kind) {
+    /** The risks, the most urgent first. */
+    public enum Kind {
+      SLOW,
+      BACKUP
+    }
+  }
 
   /**
    * The progress of the initial setup.

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
  * The header of each page.
  *
  * @param questions number of changes that need an approval
+ * @param waiting number of things that wait for an answer: these changes, assistants' plans and an
+ *     unconfirmed network
+ * @param trouble a lost quorum, an offline node or a refused commit; empty if there is none
  * @param urgent a network change that will soon be reverted unless it is confirmed; null if there
  *     is none
  * @param asOf time and status of the displayed data; null if it is current
@@ -15,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 public record PageHeader(
     String cluster,
     int questions,
+    int waiting,
+    String trouble,
     @Nullable Unconfirmed urgent,
     @Nullable PastMoment asOf,
     boolean others) {
 
   /** The header before the login. */
   public PageHeader(String cluster) {
-    this(cluster, 0, null, null, false);
+    this(cluster, 0, 0, "", null, null, false);
   }
 
   /**

@@ -17,6 +17,8 @@ public record RunLine(
   public enum Result {
     DONE("done"),
     PARTLY("partly done"),
+    /** The run is done, but the change of the guest in question wasn't approved. */
+    LEFT_OUT("left out"),
     FAILED("failed"),
     INTERRUPTED("interrupted"),
     /** The run was interrupted, and a later run checked how its last steps had ended. */

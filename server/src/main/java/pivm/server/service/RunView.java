@@ -27,6 +27,7 @@ public record RunView(
   /**
    * Details about how a run was started.
    *
+   * @param purpose the commit's title, or the run that this one undoes; may be empty
    * @param by the user, timer or assistant that started it; empty for the git agent
    * @param commit the commit that the run applies; null if there is none
    * @param undoable true if the user may undo it
@@ -35,6 +36,8 @@ public record RunView(
    */
   public record Start(
       Instant at,
+      String purpose,
+      RunLine.Result result,
       String by,
       @Nullable CommitLine commit,
       List<String> approvedBy,

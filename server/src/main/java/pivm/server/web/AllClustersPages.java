@@ -47,13 +47,13 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     if (query.fields().containsKey("q")) {
       return search(new SearchQuery(query.text("q"), null, 1));
     }
-    Replies<ClusterSummary> replies = ask(ClusterService::summary);
+    Replies<ClusterSummary> replies = askEach(pages -> Optional.of(pages.summary(request)));
     SortedMap<String, ClusterSummary> all = new TreeMap<>(replies.given());
     replies
         .silent()
         .forEach(
             name -> all.put(name, ClusterSummary.unseen(Group.UNREACHABLE, "It isn't responding")));
-    replies.closed().forEach(name -> all.put(name, ClusterSummary.unseen(Group.LOGGED_OUT, "")));
+
     return ClustersPage.of(all, query.text("only"), now);
   }
 
@@ -68,9 +68,13 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   }
 
   private <T> Replies<T> ask(BiFunction<ClusterService, LoggedInUser, T> question) {
+    return askEach(pages -> pages.ask(request, question));
+  }
+
+  private <T> Replies<T> askEach(Function<PageRoutes, Optional<T>> question) {
     Map<String, Future<Optional<T>>> asked = new TreeMap<>();
     for (String name : names) {
-      var task = new FutureTask<>(() -> routes.apply(name).ask(request, question));
+      var task = new FutureTask<>(() -> question.apply(routes.apply(name)));
       Thread.ofVirtual().start(task);
       asked.put(name, task);
     }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpStatus;
@@ -149,5 +150,15 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   @Override
   public void end(String id) {
     rooms.values().forEach(room -> room.loginHandler().sessions().end(id));
+  }
+
+  @Override
+  public @Nullable Session former(String id) {
+    return rooms.entrySet().stream()
+        .filter(room -> !names.contains(room.getKey()))
+        .map(room -> room.getValue().loginHandler().sessions().peek(id))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 }

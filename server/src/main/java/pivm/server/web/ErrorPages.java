@@ -33,7 +33,7 @@ final class ErrorPages extends ErrorHandler {
       @Nullable String message,
       @Nullable Throwable cause)
       throws IOException {
-    writer.write(page(sentence(code, cause), next(request)));
+    writer.write(PageRoutes.marked(page(sentence(code, cause), next(request)), request));
   }
 
   @Override

@@ -36,6 +36,11 @@ final class LiveUpdates {
           changes.note();
         }
       } catch (RuntimeException away) {
+        // Pages learn that the manager is gone, and later that it is back, by asking again.
+        if (seen != 0) {
+          seen = 0;
+          changes.note();
+        }
         pause(PAUSE_MILLIS);
       }
     }

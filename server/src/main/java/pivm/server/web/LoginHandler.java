@@ -2,6 +2,7 @@ package pivm.server.web;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import org.eclipse.jetty.http.HttpCookie;
@@ -21,6 +22,7 @@ import pivm.server.service.LoginOptions.Realm;
 import pivm.server.service.LoginResult;
 import pivm.server.service.PageHeader;
 import pivm.server.service.RequestResult;
+import pivm.server.service.ServiceUnavailable;
 import pivm.server.web.LoginSessions.Session;
 
 /** Handles logins with Proxmox accounts, and recognises logged-in users. */
@@ -86,7 +88,7 @@ final class LoginHandler {
     String decoded = ticket == null ? "" : FormData.of("t=" + ticket).text("t");
     String[] parts = decoded.split(":", 3);
     if (parts.length < 3 || !parts[0].equals("PVE")) {
-      throw new AccessRefused(true, "Log in first.");
+      throw new AccessRefused(true, "Your session has ended, or PIVM was restarted. Log in again.");
     }
     var visitor = new LoggedInUser(parts[1], decoded);
     service.banner(visitor);
@@ -111,8 +113,26 @@ final class LoginHandler {
   @Nullable Session own(Request request) {
     // Automatic updates of a page don't extend the session.
     boolean byItself = request.getHeaders().contains("X-By-Itself");
-    String id = cookie(request, name(request));
+    String id = sessionId(request);
     return byItself ? sessions.peek(id) : sessions.find(id);
+  }
+
+  /**
+   * A cluster's pages and cookie are renamed when a second cluster comes or goes; logins outlast
+   * that.
+   */
+  private @Nullable String sessionId(Request request) {
+    String own = cookie(request, name(request));
+    if (sessions.peek(own) == null) {
+      for (HttpCookie other : Request.getCookies(request)) {
+        String id = other.getValue();
+        if (other.getName().startsWith(cookiePrefix(request))
+            && (sessions.peek(id) != null || sessions.adopt(otherLogins.former(id)))) {
+          return id;
+        }
+      }
+    }
+    return own;
   }
 
   private boolean isKnown(LoggedInUser visitor) {
@@ -144,9 +164,9 @@ final class LoginHandler {
 
   /** Ends the session of a request. Returns true if there was one. */
   boolean end(Request request) {
-    String id = cookie(request, name(request));
+    String id = sessionId(request);
     if (id != null) {
-      sessions.end(id);
+      otherLogins.end(id);
     }
     return id != null;
   }
@@ -168,12 +188,18 @@ final class LoginHandler {
             .build());
   }
 
+  /** Empty if there is only one cluster. */
+  private String cluster() {
+    return base.substring(base.lastIndexOf('/') + 1);
+  }
+
   private String name(Request request) {
-    String cluster = base.substring(base.lastIndexOf('/') + 1);
-    // Cookies are not separated by port, and another PIVM may run on this host.
-    return (request.isSecure() ? "__Host-pivm-" : "pivm-")
-        + Request.getServerPort(request)
-        + (cluster.isEmpty() ? "" : "-" + cluster);
+    return cookiePrefix(request) + (base.isEmpty() ? "" : "-" + cluster());
+  }
+
+  /** Cookies are not separated by port, and another PIVM may run on this host. */
+  private static String cookiePrefix(Request request) {
+    return (request.isSecure() ? "__Host-pivm-" : "pivm-") + Request.getServerPort(request);
   }
 
   private static @Nullable String cookie(Request request, String name) {
@@ -243,12 +269,22 @@ final class LoginHandler {
             to));
   }
 
-  /** If the cluster is unreachable, users see the error when they try to log in. */
+  /** Returns the reason why nobody can log in now; empty if none is known. */
+  private String outage(String cluster) {
+    try {
+      Instant since = service.awaySince();
+      return since == null ? "" : Pages.unreachable(cluster, since) + " Logins need the cluster.";
+    } catch (ServiceUnavailable away) {
+      return away.sentence();
+    }
+  }
+
+  /** The login page is shown even if the cluster is unreachable. */
   private LoginOptions loginOptions() {
     try {
       return service.loginOptions();
     } catch (AccessRefused | IllegalStateException away) {
-      return new LoginOptions("Proxmox VE", "", List.of());
+      return new LoginOptions(base.isEmpty() ? "Proxmox VE" : cluster(), "", List.of());
     }
   }
 
@@ -259,8 +295,9 @@ final class LoginHandler {
    */
   String page(String user, boolean code, String refusal, String to) {
     LoginOptions loginOptions = loginOptions();
+    String reasons = (outage(loginOptions.cluster()) + " " + refusal).strip();
     return new PageFrame(new PageHeader(loginOptions.cluster()))
-        .page("", "Log in", Pages.login(loginOptions, user, code, refusal, own(to)));
+        .page("", "Log in", Pages.login(loginOptions, user, code, reasons, own(to)));
   }
 
   /** Redirects the browser to an external provider's login page. */

@@ -37,12 +37,14 @@ final class LoginSessions {
    *
    * @param token the token that this session's forms must contain
    * @param since time at which Proxmox issued the ticket
+   * @param place see {@link ClusterService#loginPlace}
    */
-  record Session(String id, LoggedInUser visitor, String token, Instant since, Instant used) {
+  record Session(
+      String id, LoggedInUser visitor, String token, Instant since, Instant used, String place) {
 
     /** Returns a copy of this login for use on another cluster. */
     Session as(LoggedInUser other) {
-      return new Session(id, other, token, since, used);
+      return new Session(id, other, token, since, used, place);
     }
   }
 
@@ -65,7 +67,7 @@ final class LoginSessions {
     if (all.size() >= MOST) {
       all.clear();
     }
-    var session = new Session(secret(), visitor, secret(), now, now);
+    var session = new Session(secret(), visitor, secret(), now, now, service.loginPlace());
     all.put(session.id(), session);
     return session;
   }
@@ -90,7 +92,8 @@ final class LoginSessions {
       return null;
     }
     Session used = session.since().plus(RENEW).isBefore(now) ? renewed(session, now) : session;
-    var after = new Session(used.id(), used.visitor(), used.token(), used.since(), now);
+    var after =
+        new Session(used.id(), used.visitor(), used.token(), used.since(), now, used.place());
     all.replace(session.id(), after);
     return after;
   }
@@ -101,7 +104,16 @@ final class LoginSessions {
     LoggedInUser fresh = service.login(old.user(), old.ticket(), "").visitor();
     return fresh == null
         ? session
-        : new Session(session.id(), fresh, session.token(), now, session.used());
+        : new Session(session.id(), fresh, session.token(), now, session.used(), session.place());
+  }
+
+  /** Continues a session from other pages, provided that this cluster issued its ticket. */
+  boolean adopt(@Nullable Session session) {
+    if (session == null || !session.place().equals(service.loginPlace())) {
+      return false;
+    }
+    all.putIfAbsent(session.id(), session);
+    return true;
   }
 
   void end(String id) {

@@ -2,6 +2,7 @@ package pivm.server.web;
 
 import java.util.List;
 import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
 import pivm.server.web.LoginSessions.Session;
 
 /**
@@ -15,6 +16,9 @@ interface OtherClusterLogins {
 
   /** Returns true if the session is still open. */
   boolean isOpen(String id);
+
+  /** Returns a session of pages that are no longer served; null if there is none. */
+  @Nullable Session former(String id);
 
   void end(String id);
 }

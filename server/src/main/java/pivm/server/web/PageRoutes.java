@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -21,6 +22,7 @@ import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
+import pivm.server.service.ClusterSummary;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
@@ -279,6 +281,20 @@ final class PageRoutes extends Handler.Abstract {
     }
   }
 
+  /** Returns the cluster's status for the sender. Like its readiness, an outage is no secret. */
+  ClusterSummary summary(Request request) {
+    Instant away = service.awaySince();
+    try {
+      return ask(request, ClusterService::summary)
+          .orElseGet(() ->
+              away == null
+                  ? ClusterSummary.unseen(ClusterSummary.Group.LOGGED_OUT, "Not logged in")
+                  : ClusterSummary.unreachable(away));
+    } catch (ServiceUnavailable unanswered) {
+      return ClusterSummary.unreachable(away);
+    }
+  }
+
   LoginHandler loginHandler() {
     return loginHandler;
   }
@@ -314,6 +330,11 @@ final class PageRoutes extends Handler.Abstract {
   static void write(Response response, Callback callback, int status, String html) {
     response.setStatus(status);
     response.getHeaders().put("Content-Type", "text/html; charset=utf-8");
-    response.write(true, ByteBuffer.wrap(html.getBytes(StandardCharsets.UTF_8)), callback);
+    String page = marked(html, response.getRequest());
+    response.write(true, ByteBuffer.wrap(page.getBytes(StandardCharsets.UTF_8)), callback);
+  }
+
+  static String marked(String page, Request request) {
+    return request.getMethod().equals("POST") ? PageFrame.asAnswer(page) : page;
   }
 }

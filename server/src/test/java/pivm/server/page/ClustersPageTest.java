@@ -23,4 +23,17 @@ class ClustersPageTest {
     assertThat(ClustersPage.of(all, "", now).markup())
         .contains("<h1>tampere has been unreachable " + since + ".</h1>", ">" + since + "</span>");
   }
+
+  @Test
+  void aClusterThatWasNotAskedIsNamedBesideOneThatIsWell() {
+    var all =
+        new TreeMap<>(
+            Map.of(
+                "berlin",
+                ClusterSummary.unseen(Group.LOGGED_OUT, ""),
+                "lab",
+                ClusterSummary.unseen(Group.WELL, "")));
+    assertThat(ClustersPage.of(all, "", Instant.now()).markup())
+        .contains("<h1>lab is well. You aren’t logged in to berlin.</h1>");
+  }
 }

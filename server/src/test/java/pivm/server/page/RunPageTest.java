@@ -2,11 +2,13 @@ package pivm.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.server.service.PageHeader;
+import pivm.server.service.RunLine;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
@@ -37,5 +39,23 @@ class RunPageTest {
     assertThat(page(leftOut(StepOmission.UNAPPROVED, "approval missing: pivm approve c3d4")))
         .contains("it needs approval: <a href=\"/plan\">")
         .doesNotContain("pivm approve");
+  }
+
+  @Test
+  void theTitleIsThePurposeWithTheResult() {
+    var start =
+        new RunView.Start(
+            Instant.EPOCH,
+            "“More memory”",
+            RunLine.Result.FAILED,
+            "",
+            null,
+            List.of(),
+            false,
+            null,
+            null);
+    var run = new RunView("a1b2", "2 not done", false, 1000, List.of(), List.of(), start);
+    assertThat(RunPage.of(run, new PageFrame(new PageHeader("test"))).markup())
+        .contains("<h1>“More memory”: failed</h1>", "2 not done");
   }
 }

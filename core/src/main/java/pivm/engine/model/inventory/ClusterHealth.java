@@ -287,7 +287,7 @@ public record ClusterHealth(
     if (share >= limits.storage()) {
       risks.add(
           new Risk(
-              subject(storage) + (storage.shared() ? "" : " on " + node.name()),
+              subject(storage, node.name()),
               storage.shared() ? null : node.name(),
               Cause.STORAGE_FULL,
               share,
@@ -314,12 +314,14 @@ public record ClusterHealth(
     }
   }
 
-  private static String subject(Storage storage) {
-    return "storage " + storage.id();
+  private static String subject(Storage storage, @Nullable String node) {
+    return "storage " + storage.id() + (storage.shared() ? "" : " on " + node);
   }
 
-  private static boolean concerns(Risk risk, Storage storage) {
-    return risk.cause() == Cause.STORAGE_FULL && risk.subject().equals(subject(storage));
+  /** True if the risk is that this storage is full. */
+  public static boolean concerns(Risk risk, Storage storage) {
+    return risk.cause() == Cause.STORAGE_FULL
+        && risk.subject().equals(subject(storage, risk.node()));
   }
 
   private static String percent(double share) {

@@ -43,7 +43,7 @@ public enum LoadFigure {
   }
 
   /** The threshold above which users notice a shortage. */
-  double unusual() {
+  public double unusual() {
     return unusual;
   }
 }

@@ -102,6 +102,8 @@ public final class PermissionCheck {
         reasons.add(verdict.without(Advice.Kind.GRANT).message());
       }
     }
-    return reasons.isEmpty() ? "" : person + " may not: " + String.join("; ", reasons) + ".";
+    return reasons.isEmpty()
+        ? ""
+        : person + " may not do this: " + String.join("; ", reasons) + ".";
   }
 }

@@ -19,7 +19,7 @@ public final class BackgroundReadings {
    * This is long enough to read a small cluster, so its pages are complete on first load, even
    * without JavaScript.
    */
-  private static final Duration FIRST = Duration.ofMillis(600);
+  public static final Duration FIRST = Duration.ofMillis(600);
 
   private static final int MOST = 200;
 
@@ -56,7 +56,8 @@ public final class BackgroundReadings {
     return value(view, key, key, ClusterCache.AT_ONCE, source);
   }
 
-  private <T> @Nullable T value(
+  /** Like {@link #last}, with a time limit for the first reading. */
+  public <T> @Nullable T value(
       ClusterCache.View view,
       Object key,
       Object basis,

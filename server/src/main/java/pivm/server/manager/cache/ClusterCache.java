@@ -178,8 +178,14 @@ public final class ClusterCache {
 
   /** True if the cluster is known to be unreachable. */
   public boolean isAway() {
+    return awaySince() != null;
+  }
+
+  /** Returns the start of the cluster's outage; null if none is known. */
+  public @Nullable Instant awaySince() {
     pulse.feel();
-    return pulse.away() != null;
+    ClusterProbe.ClusterOutage outage = pulse.away();
+    return outage == null ? null : outage.since();
   }
 
   /** Returns when the data in {@link #view} was read, or null if the data is up to date. */
@@ -286,6 +292,7 @@ public final class ClusterCache {
     View view = planned(ALL, before, before == null ? null : earlier(cached, before));
     if (before != null
         && (old
+            || !before.commit().equals(view.commit())
             || !before.report().id().equals(view.report().id())
             || !before.next().declines().equals(view.next().declines()))) {
       changes.note();
@@ -319,13 +326,19 @@ public final class ClusterCache {
     Instant now = time.now();
     // The request is reviewed on behalf of the user, just as it will be when it is applied.
     Actor actor = request.equals(ALL) ? new Actor.Timer("page") : new Actor.Human("page");
+    // Opening a manager selects the manifests. If the commit were read after that, a view of the
+    // old
+    // manifests could pass for one of a commit that the agent has just applied.
+    View last = all().value();
+    String commit =
+        commit(last == null ? read(manager -> manager.context().store()) : last.store());
     try (ClusterManager manager = managers.open(actor)) {
       DeclaredResources known = declared;
       if (known != null) {
         manager.declared().startFrom(known);
       }
       Store store = manager.context().store();
-      String commit = commit(store);
+
       PreparedPlan prepared = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
       PlanningResult planned = prepared.planned();
       declared = manager.declared();
@@ -398,6 +411,7 @@ public final class ClusterCache {
 
   /** Starts the first observation. Callers block until it has finished. */
   public void begin() {
+    pulse.feel();
     all().renew(this::readAll);
   }
 

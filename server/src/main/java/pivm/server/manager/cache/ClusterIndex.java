@@ -63,7 +63,11 @@ public final class ClusterIndex {
   }
 
   public RunIndex runs() {
-    ClusterCache.View view = cache.view();
+    return runs(cache.view());
+  }
+
+  /** Doesn't wait for a newer observation. */
+  public RunIndex runs(ClusterCache.View view) {
     RunIndex known = runs;
     RunIndex now = cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
     runs = now;

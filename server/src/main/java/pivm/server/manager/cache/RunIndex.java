@@ -108,7 +108,7 @@ public record RunIndex(List<Entry> entries) {
         run.id(),
         start.at(),
         Actor.parse(start.actor()).people(),
-        CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : result(run, vmids),
+        result(run, changes),
         summary(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
   }
@@ -132,7 +132,11 @@ public record RunIndex(List<Entry> entries) {
    * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests
    * were skipped.
    */
-  private static Result result(Run run, Set<Integer> vmids) {
+  public static Result result(Run run, List<ChangeSummary> changes) {
+    if (CompletedWork.isDoneExceptUnapproved(run, run.changes())) {
+      return CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : Result.LEFT_OUT;
+    }
+    Set<Integer> vmids = changes.stream().map(ChangeSummary::vmid).collect(Collectors.toSet());
     Result all = result(run.ended());
     List<Run.StepRecord> open =
         run.steps().stream()

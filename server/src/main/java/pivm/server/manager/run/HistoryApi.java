@@ -5,8 +5,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.query.Visibility;
@@ -16,6 +19,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.DateText;
+import pivm.engine.report.GuestState;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.proxmox.TimeSource;
@@ -23,6 +27,7 @@ import pivm.server.manager.GuestOverview;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanFilter;
+import pivm.server.service.GuestLine;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.HistoryView.Manual;
@@ -33,6 +38,9 @@ import pivm.server.service.RunLine;
 public final class HistoryApi {
   /** The period covered by the chart. */
   static final Duration SHOWN = Duration.ofDays(10);
+
+  /** A recorded change explains a difference that PIVM notices this soon after it. */
+  private static final Duration NOTICED_WITHIN = Duration.ofHours(1);
 
   private static final int MOST_MANUAL = 300;
   private static final int MOST_WINDOWS = 40;
@@ -61,7 +69,10 @@ public final class HistoryApi {
                     seen));
     List<RunLine> runs = runIndex.seenBy(rights);
     List<Manual> manual =
-        activity == null ? List.of() : manual(activity, runIndex, rights, overview.view());
+        withUnrecorded(
+            activity == null ? List.of() : manual(activity, runIndex, rights, overview.view()),
+            overview,
+            rights);
     var people = new TreeSet<String>();
     runs.forEach(run -> people.addAll(run.people()));
     manual.forEach(one -> people.add(one.by()));
@@ -80,6 +91,38 @@ public final class HistoryApi {
         activity == null,
         activity == null || !rights.everything() ? List.of() : activity.gaps(),
         windows(overview.view().planned().request().policy().maintenanceWindow(), now));
+  }
+
+  /** Proxmox keeps no task for most edits, so PIVM only knows them as differences from git. */
+  private static List<Manual> withUnrecorded(
+      List<Manual> recorded, GuestOverview overview, AccessRights rights) {
+    Map<Integer, Instant> latest = new HashMap<>();
+    recorded.forEach(one ->
+        latest.merge(one.vmid(), one.at(), (first, next) -> first.isAfter(next) ? first : next));
+    List<Manual> all = new ArrayList<>(recorded);
+    for (GuestLine guest : overview.all()) {
+      int vmid = guest.vmid();
+      Instant since = overview.since().get(vmid);
+      if (since == null
+          || guest.state() != GuestState.DIFFERS
+          || !overview.view().next().manual().contains(vmid)
+          || !new Visibility(rights).seesGuest(vmid)) {
+        continue;
+      }
+      String by = overview.by().get(vmid);
+      Instant known = latest.get(vmid);
+      if (known == null || (by == null && known.isBefore(since.minus(NOTICED_WITHIN)))) {
+        all.add(
+            new Manual(
+                since,
+                by == null ? "user not recorded" : by,
+                vmid,
+                guest.name() + ": found changed",
+                false));
+      }
+    }
+    all.sort(Comparator.comparing(Manual::at).reversed());
+    return all;
   }
 
   /** Matches entries against a search. */

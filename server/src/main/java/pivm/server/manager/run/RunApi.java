@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.UndoTarget;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
@@ -17,8 +18,10 @@ import pivm.engine.store.Store;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.CommitLine;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
 import pivm.server.service.RunLine;
@@ -146,12 +149,23 @@ public record RunApi(
     Actor actor = Actor.parse(start.actor());
     String commit = PastRuns.commit(start);
     String undoneBy = new UndoTarget(view.store()).undoneSince(start.at()).get(run.id());
-    return new RunView.Start(
-        start.at(),
-        actor instanceof Actor.Commit ? "" : actor.displayName(),
+    CommitLine line =
         commit == null
             ? null
-            : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
+            : index.commits().line(commit, new PlanFilter(view.planned(), rights));
+    Request.Undo undo = new UndoTarget(view.store()).undone(run);
+    String purpose =
+        undo != null
+            ? "Undo of run " + Run.shortId(undo.run())
+            : line == null || line.title().isEmpty() || !new Visibility(rights).seesEverything()
+                ? ""
+                : "“" + line.title() + "”";
+    return new RunView.Start(
+        start.at(),
+        purpose,
+        RunIndex.result(run, run.changes()),
+        actor instanceof Actor.Commit ? "" : actor.displayName(),
+        line,
         new PlanRecords(view.store()).approvers(run, 0),
         undoneBy == null && PastRuns.mayUndo(run, rights),
         undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)),

@@ -1,0 +1,151 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.observe.SlowGuestReader;
+import pivm.engine.report.BackupText;
+import pivm.engine.report.LoadText;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.service.Overview.Fact;
+import pivm.server.service.Overview.GuestMark;
+
+/**
+ * The slow guests and missing backups that a user may see. They are read in the background, once
+ * for all users.
+ */
+final class GuestRisks {
+  private static final int MOST_NAMED = 3;
+  private static final int SECONDS_BETWEEN_LOADS = 120;
+
+  /** Reading the load takes two calls for each node, so large clusters are read less often. */
+  private static final int SECONDS_FOR_EACH_NODE = 20;
+
+  private final ClusterCache.View view;
+  private final AccessRights rights;
+  private final List<Fact> facts = new ArrayList<>();
+  private final List<GuestMark> marks = new ArrayList<>();
+  private final List<String> unchecked = new ArrayList<>();
+
+  private GuestRisks(ClusterCache.View view, AccessRights rights) {
+    this.view = view;
+    this.rights = rights;
+  }
+
+  /**
+   * @param timeout how long to wait for each first reading
+   */
+  static GuestRisks of(
+      ClusterCache.View view, ClusterIndex index, AccessRights rights, Duration timeout) {
+    Inventory seen = view.planned().inventory();
+    long period =
+        view.dates().now().getEpochSecond()
+            / Math.max(SECONDS_BETWEEN_LOADS, SECONDS_FOR_EACH_NODE * seen.nodes().size());
+    var risks = new GuestRisks(view, rights);
+    risks.addLoad(
+        index
+            .side()
+            .value(
+                view,
+                SlowGuestReader.class,
+                period,
+                timeout,
+                manager -> new SlowGuestReader(manager.connection().proxmox()).read(seen)));
+    // Backups are read again after each run, which may have made one or changed a job.
+    List<?> basis = Arrays.asList(index.runs(view).last(AccessRights.all()), seen.guests().size());
+    risks.addBackups(
+        index
+            .side()
+            .value(
+                view,
+                BackupCoverage.class,
+                basis,
+                timeout,
+                manager -> BackupCoverage.recent(manager, seen)));
+    return risks;
+  }
+
+  List<Fact> facts() {
+    return facts;
+  }
+
+  List<GuestMark> marks() {
+    return marks;
+  }
+
+  List<String> unchecked() {
+    return unchecked;
+  }
+
+  private void addLoad(SlowGuestReader.@Nullable Result load) {
+    if (load == null) {
+      unchecked.add("The guests’ load hasn’t been read yet.");
+      return;
+    }
+    var visibility = new Visibility(rights);
+    Inventory seen = view.planned().inventory();
+    load.slow()
+        .forEach((vmid, one) -> {
+          ObservedGuest guest = seen.guest(vmid);
+          if (guest != null
+              && guest.running()
+              && seen.online(guest.node())
+              && visibility.seesGuest(vmid)) {
+            facts.add(
+                new Fact(
+                    guest.name().isEmpty() ? guest.subject() : guest.name(),
+                    new LoadText(view.dates()).shortage(one) + ".",
+                    "/guests/" + vmid));
+            marks.add(new GuestMark(vmid, GuestMark.Kind.SLOW));
+          }
+        });
+    long unread = load.unchecked().stream().filter(visibility::seesGuest).count();
+    if (unread > 0) {
+      unchecked.add("The load of " + CountedNouns.of(unread, "guest") + " wasn’t read.");
+    }
+  }
+
+  private void addBackups(@Nullable BackupStatus all) {
+    if (all == null) {
+      unchecked.add("The backups haven’t been read yet.");
+      return;
+    }
+    BackupStatus status = all.seenBy(rights);
+    for (BackupGap gap : EnumSet.complementOf(EnumSet.of(BackupGap.UNPROVEN))) {
+      List<GuestBackup> guests = status.having(gap);
+      if (!guests.isEmpty()) {
+        String names =
+            guests.size() > MOST_NAMED
+                ? ""
+                : guests.stream()
+                    .map(BackupText::name)
+                    .collect(Collectors.joining(", ", " (", ")"));
+        facts.add(
+            new Fact("Backups", BackupText.gap(gap, guests.size()) + names + ".", "/backups"));
+        if (status.guests().size() <= OverviewBuilder.MOST_GUESTS) {
+          guests.forEach(
+              one -> marks.add(new GuestMark(one.guest().vmid(), GuestMark.Kind.BACKUP)));
+        }
+      }
+    }
+    int unknown = status.in(GuestBackup.State.UNKNOWN).size();
+    if (unknown > 0) {
+      unchecked.add(
+          "The backups or jobs of " + CountedNouns.of(unknown, "guest") + " can’t be read.");
+    }
+  }
+}
