@@ -137,7 +137,7 @@ class GuestPageTest {
   void aSnapshotIsTakenAndGoingBackToItAsksFirst() throws Exception {
     Visitor root = site.root();
     assertThat(root.order(100, "snapshot", "before").statusCode()).isEqualTo(303);
-    site.await(() -> root.get("/history").body().contains("ct100: snapshot"));
+    site.await(() -> root.get("/history").body().contains("ct100: new snapshot"));
     assertThat(root.get("/history").body()).doesNotContain("not done");
     site.await(() -> root.get("/guests/100").body().contains("Roll back"));
     HttpResponse<String> asked = root.order(100, "roll-back", "before");

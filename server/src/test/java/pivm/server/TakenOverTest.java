@@ -17,6 +17,7 @@ import pivm.engine.model.action.Action;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
@@ -43,6 +44,9 @@ class TakenOverTest {
     }
     if (type == HistorySearch.class) {
       return HistorySearch.ALL;
+    }
+    if (type == GuestSelection.class) {
+      return new GuestSelection(new TreeSet<>(List.of(100)));
     }
     if (type == int.class) {
       return 100;

@@ -53,10 +53,10 @@ class WorstFirstTest {
               cluster
                   .storages()
                   .define(
-                      "small", "lvm", Map.of("vgname", "small", "content", "images"), 4L << 30));
+                      "small", "lvm", Map.of("vgname", "small", "content", "images"), 10L << 30));
       site.simulation
           .cluster()
-          .addGuest(Kind.QEMU, 200, "pve-1", "scsi0: small:vm-200-disk-0,size=4G\n", false);
+          .addGuest(Kind.QEMU, 200, "pve-1", "scsi0: small:vm-200-disk-0,size=9G\n", false);
       assertThat(site.root().get("/").body())
           .contains("<h1>storage small on pve-1: 100 % full", "href=\"/storages/small\"");
       assertThat(site.user("viewer", "/vms", "PVEAuditor").get("/").body())
