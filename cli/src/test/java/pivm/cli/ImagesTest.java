@@ -128,7 +128,8 @@ class ImagesTest {
     }
     assertThat(here().run("images", "sync", "--yes").out()).contains("in sync with the manifests");
     assertThat(here().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
-    assertThat(here().run("history").out()).contains("local:iso/debian-13.0-netinst.iso created");
+    assertThat(here().run("history").out())
+        .contains("local:iso/debian-13.0-netinst.iso downloaded");
   }
 
   @Test

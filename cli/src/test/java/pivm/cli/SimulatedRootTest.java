@@ -18,6 +18,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.ContainerSystem;
 
 /** Root on the nodes of {@code pivm sim}, with only the variables that it prints. */
 @Tag("user")
@@ -65,6 +66,35 @@ class SimulatedRootTest {
   void aBackupIsRehearsedOnAnotherNodeThanTheFirst() {
     done(pivm(simulation), "guest", "backup", "104", "--yes");
     assertThat(done(pivm(simulation), "rehearse", "104", "--yes")).contains("came back");
+  }
+
+  @Test
+  void aChangeIsTriedOnACopyAndAHealthCommandSucceeds() throws IOException {
+    SafeFile.write(
+        folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        """
+        [{"type": "lxc", "vmid": 104, "template": "local:vztmpl/EXISTING", "memory": 1024,
+          "health": {"command": "true"}}]
+        """);
+    done(pivm(simulation), "guest", "backup", "104", "--yes");
+
+    assertThat(done(pivm(simulation), "plan", "--try")).contains("works with the change");
+    assertThat(pivm(simulation).run("apply", "--yes").toString())
+        .contains("Verified")
+        .doesNotContain("already failing");
+  }
+
+  @Test
+  void aPackageThatAppearsAfterAnUpdateWaitsForTheNextOne() {
+    assertThat(done(pivm(simulation), "update", "containers", "104", "--yes")).contains("upgraded");
+    ContainerSystem system =
+        simulation.cluster().with(state -> Objects.requireNonNull(state.findGuest(104)).system());
+    simulation.cluster().change(_ -> system.publish("openssl", "3.6"));
+
+    update(pivm(simulation));
+    assertThat(system.newer()).containsOnlyKeys("openssl");
+    done(pivm(simulation), "update", "containers", "104", "--yes");
+    assertThat(system.newer()).isEmpty();
   }
 
   @Test

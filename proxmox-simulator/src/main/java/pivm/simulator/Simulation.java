@@ -30,6 +30,9 @@ import pivm.simulator.state.SimulatedTime;
 
 /** A simulated cluster that runs in real time and accepts HTTPS connections. */
 public final class Simulation implements AutoCloseable {
+  /** The password of {@code root@pam}. */
+  public static final String PASSWORD = "simulated";
+
   private static final String TOKEN = "root@pam!pivm";
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -141,7 +144,7 @@ public final class Simulation implements AutoCloseable {
             .seed(options.seed())
             .time(SimulatedTime.following(start, options.speed()))
             .token(TOKEN, secret)
-            .user("root@pam", "simulated")
+            .user("root@pam", PASSWORD)
             .build();
     var rehearsal = new Rehearsal(cluster, options.seed());
     var server =
@@ -263,7 +266,8 @@ public final class Simulation implements AutoCloseable {
         new Doc()
             .put("fingerprint", fingerprint())
             .put("authority", cluster.<String>with(state -> state.authority().fingerprint()))
-            .put("node", nodeNames().getFirst());
+            .put("node", nodeNames().getFirst())
+            .put("password", PASSWORD);
     Path file = Files.writeString(written.resolve(".simulator.json"), JsonOut.write(description));
     // PIVM doesn't trust what other users can write, and a umask may allow them to.
     for (Path own : List.of(written, file, written.resolve(".socket"))) {

@@ -2,32 +2,45 @@ package pivm.cli.demo;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import pivm.simulator.Simulation;
+import pivm.simulator.command.Terminal;
 import pivm.simulator.config.Kind;
+import pivm.simulator.shape.Site;
+import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
+import pivm.simulator.state.Node;
+import pivm.simulator.state.Storage;
 
 /**
  * The simulated cluster used in the demos. Its three nodes are half full, and run the services of a
  * small team.
  */
 final class DemoCluster {
+  static final String COLLEAGUE = "anna@pve";
+
   static final int POSTGRES = 100;
 
+  static final int WIKI = 107;
   static final int PAPERLESS = 123;
   static final int JELLYFIN = 112;
   static final List<Integer> WEB = List.of(104, 114, 124);
   static final List<Integer> MONITORING = List.of(113, 115);
 
+  private static final String REGISTRY_IMAGE = "docker.io/library/registry";
+
   /** The ways in which a guest can be started automatically. */
   private enum StartMode {
-    /** HA starts the guest, whose disks are on shared storage. */
+    /** HA starts the guest. */
     HA,
     ON_BOOT,
-    /** Somebody forgot {@code onboot}. */
+    /** Somebody forgot {@code onboot}, and the backups too. */
     FORGOTTEN,
     STOPPED
   }
@@ -44,7 +57,7 @@ final class DemoCluster {
           new Service(104, "web-1", Kind.LXC, 1, 2, "web", StartMode.ON_BOOT),
           new Service(105, "traefik", Kind.LXC, 1, 1, "web", StartMode.HA),
           new Service(106, "staging", Kind.LXC, 1, 2, "dev", StartMode.STOPPED),
-          new Service(107, "wiki", Kind.QEMU, 1, 4, "office", StartMode.ON_BOOT),
+          new Service(WIKI, "wiki", Kind.QEMU, 1, 4, "office", StartMode.ON_BOOT),
           new Service(110, "forgejo", Kind.QEMU, 2, 8, "dev", StartMode.HA),
           new Service(111, "runner", Kind.QEMU, 2, 8, "dev", StartMode.ON_BOOT),
           new Service(JELLYFIN, "jellyfin", Kind.LXC, 2, 4, "media", StartMode.ON_BOOT),
@@ -64,20 +77,22 @@ final class DemoCluster {
       """
       arch: amd64
       hostname: %2$s
-      net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:%1$02X:01,ip=10.0.0.%1$d/24,gw=10.0.0.1,type=veth
+      net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:%1$02X:01,ip=192.0.2.%1$d/24,gw=192.0.2.1,type=veth
       ostype: debian
-      rootfs: %3$s:vm-%1$d-disk-0,size=16G
+      rootfs: %3$s:vm-%1$d-disk-0,size=8G
       swap: 512
       unprivileged: 1
       """;
 
   private static final String VM =
       """
+      agent: 1
       boot: order=scsi0
+      meta: creation-qemu=9.2.0,ctime=1740000000
       name: %2$s
       net0: virtio=BC:24:11:00:%1$02X:02,bridge=vmbr0
       ostype: l26
-      scsi0: %3$s:vm-%1$d-disk-0,size=64G
+      scsi0: %3$s:vm-%1$d-disk-0,size=24G
       scsihw: virtio-scsi-single
       smbios1: uuid=6f11ac5d-d703-4742-8260-%1$012x
       """;
@@ -87,12 +102,122 @@ final class DemoCluster {
   static Simulation start() throws IOException {
     Simulation simulation = Simulation.start(Simulation.Options.standard().withGuests(0));
     SERVICES.forEach(service -> add(simulation, service));
-    simulation.cluster().change(DemoCluster::age);
+    simulation
+        .cluster()
+        .change(cluster -> {
+          WEB.forEach(vmid -> guest(cluster, vmid).system().install("nginx"));
+          guest(cluster, POSTGRES).system().install("postgresql");
+          // So that the nodes' first update needs no restart.
+          cluster.nodes().forEach(node -> node.system().packages().put("libc6", "2.41-14"));
+          cluster.catalogue().repositories().put(REGISTRY_IMAGE, List.of("2.8.3"));
+          cluster.access().addUser(COLLEAGUE);
+          cluster.access().grant(new Access.Entry("/", "user", COLLEAGUE, "Administrator", true));
+          backUp(cluster);
+          age(cluster);
+        });
+    simulation.cluster().runBackupJobs();
+    asRoot(
+        simulation,
+        "pve-1",
+        "pvesh create /cluster/metrics/server/influx --type influxdb --server 192.0.2.7 --port 8089");
     return simulation;
   }
 
-  /** Makes the guests look as if they had been running for several weeks. */
+  /** The VMIDs of the guests that run at first. */
+  static List<Integer> running() {
+    return SERVICES.stream()
+        .filter(one -> one.start() != StartMode.STOPPED)
+        .map(Service::vmid)
+        .toList();
+  }
+
+  private static Guest guest(Cluster cluster, int vmid) {
+    return Objects.requireNonNull(cluster.findGuest(vmid));
+  }
+
+  /**
+   * Adds a backup server, a job for the pool {@code production}, one for the lab's guests, and
+   * their backups.
+   */
+  private static void backUp(Cluster cluster) {
+    var site = new Site(cluster);
+    Storage server =
+        site.storage(
+            "pbs",
+            "pbs",
+            2000,
+            "server",
+            "192.0.2.6",
+            "datastore",
+            "main",
+            "username",
+            "pve@pbs",
+            "content",
+            "backup");
+    List<Guest> production = new ArrayList<>();
+    List<Guest> lab = new ArrayList<>();
+    for (Service service : SERVICES) {
+      if (service.start() != StartMode.FORGOTTEN) {
+        boolean inLab = service.role().equals("dev") && service.start() != StartMode.HA;
+        site.pool(inLab ? "lab" : "production", service.vmid());
+        (inLab ? lab : production).add(guest(cluster, service.vmid()));
+      }
+    }
+    site.job(
+        "nightly",
+        server,
+        production,
+        "pool",
+        "production",
+        "prune-backups",
+        "keep-daily=3,keep-weekly=2,keep-monthly=2");
+    site.job(
+        "short-term",
+        server,
+        lab,
+        "vmid",
+        lab.stream().map(one -> Integer.toString(one.vmid())).collect(Collectors.joining(",")),
+        "prune-backups",
+        "keep-last=2");
+  }
+
+  /** Gives jellyfin more memory, as somebody would on its node. */
+  static void changeJellyfin(Simulation simulation) {
+    asRoot(simulation, "pve-2", "pct set " + JELLYFIN + " --memory 6144");
+  }
+
+  /** Changes the MTU of a node's storage network, as somebody would on that node. */
+  static void changeNetwork(Simulation simulation) {
+    asRoot(
+        simulation,
+        "pve-3",
+        "pvesh set /nodes/pve-3/network/vmbr0.30 --type vlan --cidr 198.51.100.13/24 --mtu 1400");
+    asRoot(simulation, "pve-3", "pvesh set /nodes/pve-3/network");
+  }
+
+  private static void asRoot(Simulation simulation, String node, String command) {
+    var terminal = new Terminal.Buffered("");
+    if (simulation.shell(node).run(List.of(command.split(" ")), terminal) != 0) {
+      throw new IllegalStateException(command + ": " + terminal.errors());
+    }
+  }
+
+  /** Publishes packages for which the nodes have to restart, and a new image. */
+  static void publishUpdates(Cluster cluster) {
+    for (Node node : cluster.nodes()) {
+      node.system().packages().put("proxmox-kernel-6.17", "6.17.2-1");
+      node.system().publish("proxmox-kernel-6.17", "6.17.4-1");
+      node.system().publish("libc6", "2.41-15");
+      node.system().publish("openssl", "3.5.5-1");
+    }
+    cluster.catalogue().repositories().put(REGISTRY_IMAGE, List.of("2.8.3", "3.0.0"));
+  }
+
+  /** Makes the nodes and guests look as if they had been running for several weeks. */
   private static void age(Cluster cluster) {
+    cluster
+        .nodes()
+        .forEach(node -> node.booted(cluster.time().millis() - Duration.ofDays(45).toMillis()));
     for (Guest guest : cluster.guests()) {
       if (guest.isRunning()) {
         guest.started(
@@ -117,7 +242,10 @@ final class DemoCluster {
     boolean vm = service.kind() == Kind.QEMU;
     String config =
         String.format(
-                vm ? VM : CONTAINER, service.vmid(), service.name(), ha ? "ceph" : "local-lvm")
+                vm ? VM : CONTAINER,
+                service.vmid(),
+                service.name(),
+                service.start() == StartMode.STOPPED ? "local-lvm" : "ceph")
             + "cores: "
             + (vm ? 4 : 2)
             + "\nmemory: "

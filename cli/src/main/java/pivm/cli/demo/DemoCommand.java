@@ -2,6 +2,8 @@ package pivm.cli.demo;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -9,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -18,24 +21,33 @@ import pivm.simulator.Simulation;
 public final class DemoCommand implements Command {
   private static final int LONGEST_SECONDS = 30;
 
+  /** The default port of {@code pivm serve}. */
+  private static final int USUAL = 8007;
+
   @Override
   public void declare(CommandOptions options) {
     options
         .flag("--end", "exit at the end, even in a terminal")
-        .flag("--serve", "show the web page for a cluster that follows git");
+        .flag("--serve", "show the web page for a cluster that follows git")
+        .value(
+            "--port",
+            "N",
+            "with --serve: the page's port; 0 picks a free one (default 8007 if it is free)");
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    int port = port(call.parsed());
     Path folder = Files.createTempDirectory("pivm-demo-");
     try (Simulation simulation = DemoCluster.start()) {
       var stage = new DemoStage(call.shell(), folder, simulation);
+      stage.checkRoot();
       if (call.parsed().has("--serve")) {
         var over = new CountDownLatch(1);
         Runtime.getRuntime()
             .addShutdownHook(Thread.ofPlatform().unstarted(() -> clear(folder, over)));
         try {
-          return new ServedDemo(stage).play();
+          return new ServedDemo(stage).play(port, DemoStage.BRISK);
         } finally {
           over.countDown();
         }
@@ -70,6 +82,24 @@ public final class DemoCommand implements Command {
       TemporaryFolders.delete(folder);
     } catch (IOException | UncheckedIOException busy) {
       // Any files that can't be deleted stay in the system's temporary folder.
+    }
+  }
+
+  private static int port(ParsedArguments parsed) {
+    if (!parsed.has("--serve") && parsed.has("--port")) {
+      throw parsed.usage("--port needs --serve");
+    }
+    return parsed.has("--port")
+        ? parsed.number("--port", 0, 0, 65_535)
+        : parsed.has("--serve") && isFree(USUAL) ? USUAL : 0;
+  }
+
+  /** Another demo or a Proxmox Backup Server may be using the port. */
+  private static boolean isFree(int port) {
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return true;
+    } catch (IOException taken) {
+      return false;
     }
   }
 }

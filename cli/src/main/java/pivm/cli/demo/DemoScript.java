@@ -1,11 +1,9 @@
 package pivm.cli.demo;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.List;
 import pivm.engine.ExitCode;
-import pivm.engine.model.manifest.edit.ManifestEditor;
-import pivm.engine.workspace.SafeFile;
-import pivm.proxmox.json.JsonText;
+import pivm.proxmox.json.Json;
 
 /** The commands and explanations of the demo, in order. */
 final class DemoScript {
@@ -16,61 +14,108 @@ final class DemoScript {
         "type": "lxc", "vmid": 210, "hostname": "proxy-01", "state": "running",
         "template": "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst",
         "memory": 1024, "cores": 2, "storage": "local-lvm:12",
-        "net0": "name=eth0,bridge=vmbr0,ip=dhcp"
+        "net0": "name=eth0,bridge=vmbr0,ip=dhcp", "pool": "production"
       }
       """;
 
   private final DemoStage stage;
 
+  private final DemoManifests manifests;
+
+  /** A part of the tour. */
+  @FunctionalInterface
+  private interface Scene {
+    void play() throws IOException;
+  }
+
   DemoScript(DemoStage stage) {
     this.stage = stage;
+    this.manifests = new DemoManifests(stage);
   }
 
   ExitCode play() throws IOException, InterruptedException {
-    stage.pace(0.3);
-    begin();
-    stage.pause();
-    create();
-    stage.pause();
-    drift();
-    stage.pause();
-    stage.printHeading("What if a node failed now?");
-    stage.type(ExitCode.DIFFERENCES, "health", "--if-down", "pve-1");
-    stage.pause();
+    stage.pace(0.03);
+    for (Scene scene :
+        List.<Scene>of(
+            this::begin,
+            this::create,
+            this::drift,
+            this::consequences,
+            this::rehearse,
+            this::tryOnCopy,
+            this::update,
+            this::network,
+            this::outage)) {
+      scene.play();
+      stage.pause();
+    }
     destroy();
-    stage.pace(1);
-    stage.printHeading(
-        "That's the cycle: declare, plan, approve, apply, verify. In a browser: pivm demo --serve");
+    stage.pace(DemoStage.BRISK);
+    stage.printHeading("Declare, plan, approve, apply, verify. In a browser: pivm demo --serve");
     return ExitCode.DONE;
   }
 
   private void begin() throws IOException {
-    stage.printHeading("A simulated cluster. PIVM imports its guests without changing them");
-    SafeFile.write(stage.manifest(), "[]\n");
-    stage.type(ExitCode.DONE, "import");
-    stage.type(ExitCode.DONE, "nodes");
+    stage.printHeading("This cluster is invented. PIVM imports it without changing anything");
+    manifests.create();
+    stage.type(ExitCode.DONE, "import", "--all");
+    manifests.declareHealthChecks();
   }
 
   private void create() throws IOException {
-    stage.printHeading("Adding an entry to the manifest creates a container");
-    SafeFile.write(
-        stage.manifest(),
-        ManifestEditor.add(Files.readString(stage.manifest()), JsonText.read(ENTRY).asObject()));
+    stage.printHeading("New entries in the manifests download images and create a container");
+    manifests.declareImages();
+    manifests.add(ENTRY);
     stage.show(ENTRY);
     stage.type(ExitCode.DONE, "apply", "--yes");
   }
 
   private void drift() {
     stage.printHeading(
-        "A colleague changes jellyfin in Proxmox. PIVM takes a snapshot and reverts the change");
-    stage.changeManually(DemoCluster.JELLYFIN, 6144);
+        "A colleague changes jellyfin. PIVM takes a snapshot and reverts the change");
+    DemoCluster.changeJellyfin(stage.simulation());
     stage.type(ExitCode.DONE, "drift");
     stage.type(ExitCode.DONE, "apply", "--yes");
+  }
+
+  private void consequences() throws IOException {
+    stage.printHeading("Moving the wiki to another pool looks harmless, but has a consequence");
+    manifests.set(List.of(DemoCluster.WIKI), "pool", Json.of("lab"));
+    stage.type(ExitCode.DONE, "plan");
+    manifests.set(List.of(DemoCluster.WIKI), "pool", Json.of("production"));
+  }
+
+  private void rehearse() {
+    stage.printHeading("Does last night's backup work? PIVM starts an isolated copy to find out");
+    stage.type(ExitCode.DONE, "rehearse", "postgres", "--yes");
+  }
+
+  private void tryOnCopy() throws IOException {
+    stage.printHeading("The manifest gives postgres more memory. PIVM tries that on a copy first");
+    manifests.set(List.of(DemoCluster.POSTGRES), "memory", Json.of(16_384));
+    stage.type(ExitCode.DONE, "plan", "--try");
+  }
+
+  private void update() {
+    stage.printHeading("Updates begin with a snapshot, to roll back to if they break something");
+    stage.type(ExitCode.DONE, "update", "containers", "tag:monitoring", "--yes");
+  }
+
+  private void network() throws IOException {
+    stage.printHeading(
+        "A node's network is planned too, and reverts itself unless it is confirmed");
+    manifests.declareStorageNetwork(3);
+    stage.type(ExitCode.DONE, "network", "plan");
+  }
+
+  private void outage() {
+    stage.printHeading("What if a node failed now?");
+    stage.type(ExitCode.DIFFERENCES, "health", "--if-down", "pve-1");
   }
 
   private void destroy() {
     stage.printHeading("Nothing is destroyed without approval");
     stage.type(ExitCode.UNCONFIRMED, "guest", "remove", VMID);
-    stage.type(ExitCode.DONE, "guest", "remove", VMID, "--confirm", stage.askedFor());
+    stage.type(ExitCode.DONE, stage.confirmed("guest", "remove", VMID));
   }
 }

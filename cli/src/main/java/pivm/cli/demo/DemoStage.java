@@ -5,17 +5,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.Actors;
@@ -23,17 +21,10 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.SimulatedNodes;
-import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.Observer;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.report.ScreenStyle;
-import pivm.engine.workspace.GuestManifests;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.Proxmox;
-import pivm.proxmox.https.CertificateFingerprint;
-import pivm.proxmox.https.Credentials;
-import pivm.proxmox.https.HttpsProxmox;
-import pivm.proxmox.https.HttpsSettings;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.command.NodeCommand;
 import pivm.simulator.Simulation;
 
 /**
@@ -43,20 +34,20 @@ import pivm.simulator.Simulation;
 final class DemoStage {
   static final String NODES = ".nodes";
 
+  /** The {@linkplain #pace pace} at which a user can watch a run without having to wait for it. */
+  static final double BRISK = 0.25;
+
   private static final Pattern CONFIRM = Pattern.compile("--confirm ([0-9a-f]+)");
 
-  /** The default port of {@code pivm serve}. */
-  private static final int USUAL = 8007;
-
-  private static final Duration READING = Duration.ofSeconds(4);
+  private static final Duration READING = Duration.ofMillis(3500);
 
   private final CommandEnvironment shell;
   private final Path folder;
   private final Simulation simulation;
   private final ScreenStyle style;
 
-  /** The folder that gives root on the nodes; null if its socket can't be created. */
-  private final @Nullable Path nodes;
+  /** What connects a command to the simulation, and keeps its data in the demo's folder. */
+  private final Map<String, String> variables;
 
   private String lastOutput = "";
 
@@ -64,17 +55,40 @@ final class DemoStage {
     this.shell = shell;
     this.folder = folder;
     this.simulation = simulation;
-    this.nodes = root(simulation, folder.resolve(NODES));
+    this.variables = SimulatorVariables.of(simulation, root(simulation, folder.resolve(NODES)));
+    variables.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     this.style = ScreenStyle.of(shell.terminal().out() && shell.terminal().colour());
   }
 
-  private static @Nullable Path root(Simulation simulation, Path folder) {
+  /** Without root on the simulated nodes, health checks would connect from this machine. */
+  private static Path root(Simulation simulation, Path folder) {
     try {
-      return simulation.offerRoot(folder);
-    } catch (IOException pathTooLong) {
-      // The tour itself doesn't need root.
-      return null;
+      return Objects.requireNonNull(simulation.offerRoot(folder));
+    } catch (IOException refused) {
+      throw noRoot(folder, String.valueOf(refused.getMessage()), refused);
     }
+  }
+
+  /** Fails unless commands will accept the simulated root shell. */
+  void checkRoot() {
+    try (var connection = ClusterConnection.open(workspace())) {
+      if (connection.simulated() == null) {
+        throw noRoot(folder, "other users can change a folder above it", null);
+      }
+    }
+  }
+
+  private static PivmException noRoot(Path folder, String reason, @Nullable IOException cause) {
+    return new PivmException(
+        ExitCode.FAILED,
+        List.of(
+            "The demo can't use " + folder + ": " + reason + ".",
+            "To use another folder: JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=$HOME pivm demo"),
+        cause);
+  }
+
+  Workspace workspace() {
+    return new Workspace(folder, folder, folder, variables, Map.of(), _ -> {});
   }
 
   Path folder() {
@@ -85,29 +99,9 @@ final class DemoStage {
     return simulation;
   }
 
-  Path manifest() {
-    return folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
-  }
-
   /** Sets how long Proxmox's tasks take, as a multiple of their usual time. */
   void pace(double factor) {
     simulation.cluster().change(state -> state.tasks().pace(factor));
-  }
-
-  /** Changes a container's memory as somebody would in Proxmox's web interface. */
-  void changeManually(int vmid, int memory) {
-    try (Proxmox somebody =
-        new HttpsProxmox(
-            HttpsSettings.of(
-                URI.create(simulation.endpoint()),
-                Credentials.ApiToken.parse(simulation.token()),
-                CertificateFingerprint.parse(simulation.fingerprint())))) {
-      GuestLocation guest = Observer.over(somebody).locate(vmid);
-      if (guest == null) {
-        throw new PivmException(ExitCode.FAILED, "The demo's container " + vmid + " is gone.");
-      }
-      somebody.call(ApiCall.put(guest.path() + "/config").with("memory", memory));
-    }
   }
 
   /** Gives the user time to read. */
@@ -153,7 +147,19 @@ final class DemoStage {
   void silently(ExitCode expected, String... words) {
     var captured = new ByteArrayOutputStream();
     ExitCode exit = new CommandLineInterface(typing(captured, captured)).run(words);
-    check(exit, expected, "\n" + captured.toString(StandardCharsets.UTF_8).strip(), words);
+    lastOutput = captured.toString(StandardCharsets.UTF_8);
+    check(exit, expected, "\n" + lastOutput.strip(), words);
+  }
+
+  /** Runs a command that needs approval, and approves it, without printing anything. */
+  void approved(String... words) {
+    silently(ExitCode.UNCONFIRMED, words);
+    silently(ExitCode.DONE, confirmed(words));
+  }
+
+  /** The folders in which the user's shell looks for programs. */
+  String path() {
+    return shell.environment().getOrDefault("PATH", "/usr/bin:/bin");
   }
 
   private static void check(ExitCode exit, ExitCode expected, String output, String... words) {
@@ -173,10 +179,11 @@ final class DemoStage {
     }
   }
 
-  /** Returns the confirmation ID from the last command's output. */
-  String askedFor() {
-    Matcher asked = CONFIRM.matcher(lastOutput);
-    return asked.find() ? asked.group(1) : "none";
+  /** Returns a command with the confirmation IDs from the last command's output. */
+  String[] confirmed(String... words) {
+    Stream<String> ids = CONFIRM.matcher(lastOutput).results().map(one -> one.group(1)).distinct();
+    return Stream.concat(Stream.of(words), ids.flatMap(id -> Stream.of("--confirm", id)))
+        .toArray(String[]::new);
   }
 
   private CommandEnvironment typing(OutputStream out, OutputStream err) {
@@ -185,15 +192,9 @@ final class DemoStage {
     // The user counts as a person even if an AI client started the demo, because only the
     // simulated cluster is affected.
     environment.keySet().removeIf(name -> name.startsWith("PIVM_") || Actors.isOfClient(name));
-    environment.put("PIVM_ENDPOINT", simulation.endpoint());
-    environment.put("PIVM_TOKEN", simulation.token());
-    environment.put("PIVM_FINGERPRINT", simulation.fingerprint());
-    if (nodes != null) {
-      environment.put(SimulatedNodes.VARIABLE, nodes.toString());
-    }
-    environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    environment.putAll(variables);
     environment.put("PIVM_ACTOR", "human");
-    environment.put("PIVM_GITOPS_INTERVAL", "3s");
+    environment.put("PIVM_GITOPS_INTERVAL", "2s");
     return new CommandEnvironment(
         folder,
         folder,
@@ -213,33 +214,18 @@ final class DemoStage {
   }
 
   /** Serves the web page until the user stops the demo. */
-  ExitCode serve() {
+  ExitCode serve(int port) {
     return new CommandLineInterface(typing(shell.out(), shell.err()))
-        .run("serve", "--listen", "127.0.0.1:" + (isFree(USUAL) ? USUAL : 0));
-  }
-
-  /** Another demo or a Proxmox Backup Server may be using the port. */
-  private static boolean isFree(int port) {
-    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
+        .run("serve", "--listen", "127.0.0.1:" + port);
   }
 
   /** Tells the user how to keep working with the demo cluster from another shell. */
   void invite() {
     printHeading("The cluster keeps running until you press Ctrl-C. In another shell:");
     show(
-        "  export PIVM_ENDPOINT="
-            + simulation.endpoint()
-            + "\n  export PIVM_TOKEN='"
-            + simulation.token()
-            + "'\n  export PIVM_FINGERPRINT="
-            + simulation.fingerprint()
-            + (nodes == null ? "" : "\n  export " + SimulatedNodes.VARIABLE + "=" + nodes)
-            + "\n  cd "
-            + folder
+        SimulatorVariables.exports(variables)
+            + "  cd "
+            + NodeCommand.quoted(folder.toString())
             + "\n");
   }
 

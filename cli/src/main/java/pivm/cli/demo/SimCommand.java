@@ -18,7 +18,7 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.SimulatedNodes;
+import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
@@ -157,23 +157,23 @@ public final class SimCommand implements Command {
               .put("token", simulation.token())
               .put("fingerprint", simulation.fingerprint())
               .put("nodes", Json.array(simulation.nodeNames().stream().map(Json.Str::new).toList()))
+              .put("password", Simulation.PASSWORD)
               .put("bin", bin.toString())
               .putIfPresent("simulator", root == null ? null : root.toString())
               .build());
     } else {
-      output.line(
-          "A simulated cluster is running at "
-              + simulation.endpoint()
-              + ". To use it, run this in another shell:");
-      output.line("  export PIVM_ENDPOINT=" + simulation.endpoint());
-      output.line("  export PIVM_TOKEN='" + simulation.token() + "'");
-      output.line("  export PIVM_FINGERPRINT=" + simulation.fingerprint());
-      if (root != null) {
-        output.line("  export " + SimulatedNodes.VARIABLE + "=" + root);
-      }
-      output.line(
-          "  export PATH=" + bin + ":$PATH   # qm, pct, pvesh, pvesm, pvecm of its first node");
-      output.line("  pivm sim fault --help   # injects faults");
+      output.line("A simulated cluster is running at " + simulation.endpoint() + ".");
+      output.line("To use it, paste all of these lines into another shell:");
+      output.line("");
+      var variables = SimulatorVariables.of(simulation, root);
+      call.shell().out().print(SimulatorVariables.exports(variables));
+      call.shell()
+          .out()
+          .println("  export PATH=" + NodeCommand.quoted(bin.toString()) + ":\"$PATH\"");
+      output.line("");
+      output.line("The last line adds qm, pct, pvesh, pvesm and pvecm of the first node.");
+      output.line("The password of root@pam is \"" + Simulation.PASSWORD + "\".");
+      output.line("To inject faults: pivm sim fault --help");
       if (root == null) {
         output.line(
             "Rehearsals and updates need root on a node, which is only simulated with a loopback address in --listen.");

@@ -20,7 +20,7 @@ public final class PlanCommands {
                 + " can try more commands.",
             DemoCommand::new,
             "pivm demo",
-            "demonstrates an import, a new guest, drift, a node failure and a removal",
+            "shows plans, drift, a rehearsal, a trial on a copy, updates and more",
             "pivm demo --serve",
             "serve the web page, where you can approve changes and watch a run"),
         CommandEntry.of(

@@ -2,46 +2,198 @@ package pivm.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.cli.terminal.CommandEnvironment;
-import pivm.cli.terminal.Terminal;
-import pivm.engine.ExitCode;
-import pivm.simulator.Simulation;
+import pivm.cli.demo.DemoPage.Control;
+import pivm.proxmox.command.CommandRunner;
 
-/** The cluster that {@code pivm demo --serve} starts with. */
+/** A user who opens every tab of {@code pivm demo --serve}, and presses every kind of button. */
 @Tag("long")
 class ServedDemoTest {
+  private static final String DONE = "All steps are done";
+
+  private static final Map<String, String> SIGHTS =
+      Map.of(
+          "/", "postgres.*jellyfin",
+          "/guests", "nextcloud",
+          "/plan", "postgres.*Try on copies",
+          "/proposals", "Add a registry",
+          "/images", "alpine.*registry_3",
+          "/networks", "mtu 1400 → 1500",
+          "/updates", "new kernel.*updated successfully.*packages waiting",
+          "/backups", "came back.*nightly",
+          "/history", "grafana rehearsed.*downloaded");
+
+  /** The pages that ask for details before something is done. */
+  private static final String FORMS = ".*/(edit|new|empty|back|selected)";
+
+  /** The buttons that take an answer or a hold back, so that the other buttons still have work. */
+  private static final Pattern TAKES_BACK = Pattern.compile("/(release|withdraw)");
+
+  private final List<String> refusals = new ArrayList<>();
+  private final Set<String> pressed = new TreeSet<>();
+  private Path repository;
+  private DemoVisit demo;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    repository = folder.resolve("demo");
+    demo = new DemoVisit(repository);
+  }
+
+  @AfterEach
+  void end() {
+    demo.close();
+  }
+
   @Test
-  void itHasARunAnApprovalAndDrift(@TempDir Path folder) throws Exception {
-    var screen = new ByteArrayOutputStream();
-    var out = new PrintStream(screen, true, StandardCharsets.UTF_8);
-    var shell =
-        new CommandEnvironment(
-            folder,
-            folder,
-            folder,
-            Map.of("PATH", System.getenv("PATH")),
-            InputStream.nullInputStream(),
-            out,
-            out,
-            Terminal.none());
-    try (Simulation simulation = DemoCluster.start()) {
-      var stage = new DemoStage(shell, folder, simulation);
-      new ServedDemo(stage).prepare();
-      stage.type(ExitCode.DONE, "history");
-      stage.type(ExitCode.DONE, "guest", "list");
+  void everyTabShowsSomethingAndEveryButtonWorks() throws Exception {
+    assertThat(demo.open("/").text()).contains("root@pam with the password simulated");
+    DemoPage map =
+        demo.press(new Control("Log in", "/login", "user=root%40pam&password=simulated"));
+    assertThat(map.html()).contains("This cluster is invented");
+    DemoPage opening = demo.await("/run", run -> run.text().contains("web-3") && hasEnded(run));
+    assertThat(opening.text()).contains(DONE, "web-3 starting", "web-3 waiting until it serves /");
+
+    List<String> tabs = new ArrayList<>(List.of("/"));
+    for (int i = 0; i < tabs.size(); i++) {
+      DemoPage tab = demo.await(tabs.get(i), page -> !page.text().contains("Asking the guests"));
+      assertThat(tab.status()).as("%s", tab).isEqualTo(200);
+      assertThat(tab.title()).doesNotMatch("(No|Nothing|0) .*");
+      assertThat(tab.text()).containsPattern(SIGHTS.getOrDefault(tab.path(), "\\d"));
+      tab.tabs().stream().distinct().filter(one -> !tabs.contains(one)).forEach(tabs::add);
     }
-    assertThat(screen.toString(StandardCharsets.UTF_8))
-        .containsPattern("done: .*grafana")
-        .containsPattern("postgres .* needs approval")
-        .containsPattern("jellyfin .* differs");
+    assertThat(tabs).containsAll(SIGHTS.keySet());
+
+    assertThat(demo.open(demo.open("/proposals").link("Move the wiki")).text())
+        .contains("Consequences", "no longer backed up");
+
+    var merge = List.of("git", "-C", repository.toString(), "merge", "pivm/registry");
+    pressAll("/proposals");
+    assertThat(CommandRunner.local(null).run(merge).exitCode()).isZero();
+    demo.await("/run", run -> run.text().contains("registry") && hasEnded(run));
+    demo.await("/guests/117", page -> page.text().contains("running"));
+
+    // The map comes last, because it can hold all changes.
+    for (String tab : tabs.subList(1, tabs.size())) {
+      pressAll(tab);
+    }
+    for (String page : List.of("/nodes/pve-2", "/guests/102", "/")) {
+      pressAll(page);
+    }
+    assertThat(refusals).isEmpty();
+    assertThat(String.join("\n", pressed))
+        .contains(
+            "do=try",
+            "do=rehearse",
+            "do=fetch-images",
+            "do=apply-network",
+            "do=update-nodes",
+            "do=update-containers",
+            "/decline",
+            "/apply",
+            "/propose");
+  }
+
+  private void pressAll(String path) throws Exception {
+    while (true) {
+      List<Control> controls = current(path).controls();
+      Control next =
+          controls.stream()
+              .filter(one -> TAKES_BACK.matcher(one.address()).matches())
+              .findFirst()
+              .or(() ->
+                  controls.stream()
+                      .filter(one -> !pressed.contains(one.kind()))
+                      .min(Comparator.comparing(ServedDemoTest::removesOthers)))
+              .orElse(null);
+      if (next == null) {
+        return;
+      }
+      DemoPage refusal = follow(next, new ArrayList<>());
+      // Just after a run, a page may still have a button that a browser would soon remove.
+      if (refusal != null && (refusal.path().equals("/run") || !demo.withdraws(path, next))) {
+        refusals.add(path + " > " + next.label() + ": " + refusal);
+      }
+    }
+  }
+
+  /** True for a button after which its neighbours have nothing left to do. */
+  private static boolean removesOthers(Control control) {
+    return control.kind().matches(".*(/hold-all |do=(apply|shutdown|revert-network))");
+  }
+
+  /**
+   * Presses a button, and agrees to whatever it leads to.
+   *
+   * @param way the kinds of the buttons that have led here
+   * @return the page that refuses, or from which nothing leads on; null if all went well
+   */
+  private @Nullable DemoPage follow(Control control, List<String> way) throws Exception {
+    pressed.add(control.kind());
+    way.add(control.kind());
+    String lastRun = control.form() == null ? "" : demo.open("/run").run();
+    DemoPage page = demo.press(control);
+    if (page.status() != 200 || page.html().contains("class=\"refusal\"")) {
+      return page;
+    }
+    if (page.path().equals("/run") && control.form() != null) {
+      DemoPage run = finish(lastRun);
+      return run.text().contains(DONE) ? null : run;
+    }
+    boolean isPlan = page.path().equals("/plan") && control.address().matches("/do|.*[?&]do=.*");
+    if (!isPlan && !page.path().matches(FORMS)) {
+      return null;
+    }
+    Control onward =
+        page.controls().stream()
+            .filter(one ->
+                one.address().matches("/apply|/propose|/do|/plan\\?.*|" + FORMS)
+                    && !way.contains(one.kind()))
+            .max(
+                Comparator.comparing((Control one) -> one.address().equals("/propose"))
+                    .thenComparing(one -> one.form() != null))
+            .orElse(null);
+    return onward == null ? page : follow(onward, way);
+  }
+
+  /** Waits for the end of the next run, and confirms the networks that it changes. */
+  private DemoPage finish(String lastRun) throws Exception {
+    while (true) {
+      DemoPage run =
+          demo.await(
+              "/run",
+              page ->
+                  (hasEnded(page) && !page.run().equals(lastRun)) || !page.unconfirmed().isEmpty());
+      if (run.unconfirmed().isEmpty()) {
+        return run;
+      }
+      for (Control one : demo.open(run.unconfirmed()).controls()) {
+        if (one.kind().endsWith("do=keep")) {
+          demo.press(one);
+        }
+      }
+    }
+  }
+
+  private static boolean hasEnded(DemoPage run) {
+    return !run.html().contains("action=\"/stop\"");
+  }
+
+  private DemoPage current(String path) throws Exception {
+    return demo.await(path, page -> !page.html().contains("Refreshing."));
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 
@@ -11,7 +12,7 @@ import pivm.engine.model.plan.ChangeSummary;
 public final class PastChanges {
   private static final int MOST_NAMES = 4;
 
-  private record Effect(ChangeAction action, String values) {}
+  private record Effect(ChangeAction action, String verb, String values) {}
 
   /**
    * Returns the summary.
@@ -44,19 +45,24 @@ public final class PastChanges {
   private static Effect effect(ChangeSummary change) {
     ChangeAction action = change.action();
     boolean createsOrDestroys = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
-    return new Effect(action, createsOrDestroys ? "" : change.shown().values());
+    return new Effect(action, past(change), createsOrDestroys ? "" : change.shown().values());
   }
 
   private static String words(Effect effect, String names) {
-    String word = past(effect.action());
+    String word = effect.verb();
     return effect.action() == ChangeAction.CHANGE && !effect.values().isEmpty()
         ? names + ": " + effect.values()
         : names + " " + word + (effect.values().isEmpty() ? "" : ": " + effect.values());
   }
 
-  private static String past(ChangeAction action) {
-    return switch (action) {
-      case CREATE -> "created";
+  private static String past(ChangeSummary change) {
+    return switch (change.action()) {
+      case CREATE ->
+          switch (change.about().address().kind()) {
+            case Address.REHEARSALS -> "rehearsed";
+            case Address.IMAGES -> "downloaded";
+            default -> "created";
+          };
       case DESTROY -> "destroyed";
       case START -> "started";
       case STOP -> "stopped";

@@ -178,6 +178,10 @@ final class ContainerScripts {
       terminal.out(guest.system().listing());
       return 0;
     }
+    if (script && command.size() == 3) {
+      // An entry's health command.
+      return guest.system().isHealthy() ? 0 : 1;
+    }
     terminal.err(
         "lxc-attach: "
             + guest.vmid()

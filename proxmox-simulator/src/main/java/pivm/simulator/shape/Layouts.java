@@ -59,7 +59,7 @@ final class Layouts {
             "pve-1",
             "local-lvm",
             "scsi1: local-lvm:vm-104-disk-1,backup=0,size=200G");
-    site.nightly(disk, List.of(db, wiki, home, media, files), "all", "1");
+    site.job("nightly", disk, List.of(db, wiki, home, media, files), "all", "1");
     site.backup(home, disk, 12).protect(true);
     site.snapshot(home, "before_upgrade", 20);
   }
@@ -97,7 +97,8 @@ final class Layouts {
     var mail = site.vm(102, "mail", "pve-2", "local-zfs");
     var dns = site.container(103, "dns", "pve-2", "local-zfs");
     var build = site.vm(104, "build", "pve-2", "local-zfs");
-    site.nightly(
+    site.job(
+        "nightly",
         nas,
         List.of(db, wiki, mail, dns),
         "all",
@@ -157,7 +158,7 @@ final class Layouts {
     site.pool("production", 100, 101, 102, 103, 104, 105, 106);
     site.pool("lab", 107);
     var members = List.of(db, wiki, app, cache, dns1, dns2, erp);
-    site.nightly(pbs, members, "pool", "production", "prune-backups", RETENTION);
+    site.job("nightly", pbs, members, "pool", "production", "prune-backups", RETENTION);
     members.forEach(guest -> Backups.of(guest, pbs).forEach(backup -> backup.verified(true)));
     site.backup(app, pbs, 0).verified(false);
     site.backup(erp, pbs, 0).unfinish();
@@ -205,7 +206,8 @@ final class Layouts {
         site.vm(
             104, "cameras", "pve-2", "nas", "net1: virtio=" + Site.mac(104, 1) + ",bridge=vmbr1");
     var proxy = site.container(105, "proxy", "pve-3", "nas");
-    site.nightly(
+    site.job(
+        "nightly",
         nas,
         List.of(db, wiki, build, cameras, proxy),
         "vmid",

@@ -25,7 +25,7 @@ import pivm.simulator.state.Storage;
 import pivm.simulator.state.Volume;
 
 /** A cluster that is being laid out. */
-record Site(Cluster cluster) {
+public record Site(Cluster cluster) {
   private static final int DAYS_OF_HISTORY = 200;
 
   Node node(String name, String zone, Hardware.Cpu cpu, int cpus, int gibibytes) {
@@ -42,7 +42,7 @@ record Site(Cluster cluster) {
     Seeding.local(cluster, "iso,vztmpl,backup,import,snippets");
   }
 
-  Storage storage(String id, String type, int gibibytes, String... options) {
+  public Storage storage(String id, String type, int gibibytes, String... options) {
     return cluster
         .storages()
         .define(id, type, SimulatedCluster.options(options), gibibytes * Sizes.GIB);
@@ -139,7 +139,7 @@ record Site(Cluster cluster) {
     guest.system().save(name);
   }
 
-  void pool(String name, Integer... vmids) {
+  public void pool(String name, Integer... vmids) {
     cluster.pools().computeIfAbsent(name, n -> new Pool()).guests().addAll(List.of(vmids));
   }
 
@@ -157,11 +157,11 @@ record Site(Cluster cluster) {
   }
 
   /**
-   * Adds the job {@code nightly}, which runs at 02:30, and what is left of its backups.
+   * Adds a backup job that runs at 02:30, and what is left of its backups.
    *
    * @param options those of jobs.cfg, besides the storage and the schedule
    */
-  void nightly(Storage storage, List<Guest> members, String... options) {
+  public void job(String id, Storage storage, List<Guest> members, String... options) {
     Map<String, String> job = new TreeMap<>(SimulatedCluster.options(options));
     job.putAll(
         Map.of(
@@ -178,7 +178,7 @@ record Site(Cluster cluster) {
     if (!storage.isBackupServer()) {
       job.put("compress", "zstd");
     }
-    cluster.backupJobs().put("nightly", job);
+    cluster.backupJobs().put(id, job);
     var pruning =
         new Pruning(
             job.getOrDefault("prune-backups", storage.options().getOrDefault("prune-backups", "")));

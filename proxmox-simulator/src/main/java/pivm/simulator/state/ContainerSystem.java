@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class ContainerSystem {
   private final String manager;
   private SortedMap<String, String> packages = new TreeMap<>();
   private final SortedMap<String, String> newer = new TreeMap<>();
+  private SortedMap<String, String> fetched = new TreeMap<>();
   private final List<String> fixes = new ArrayList<>();
   private final List<String> services = new ArrayList<>();
   private final List<String> installed = new ArrayList<>();
@@ -63,7 +65,8 @@ public final class ContainerSystem {
    *
    * @param before the packages at its start
    */
-  public record Upgrade(String name, long beganMillis, SortedMap<String, String> before) {}
+  public record Upgrade(
+      String name, long beganMillis, Duration takes, SortedMap<String, String> before) {}
 
   /**
    * The first-boot set-up of a system.
@@ -236,9 +239,10 @@ public final class ContainerSystem {
     return begun;
   }
 
-  public void begin(String upgradeName, long nowMillis) {
+  public void begin(String upgradeName, long nowMillis, Duration takes) {
     begun++;
-    upgrade = new Upgrade(upgradeName, nowMillis, new TreeMap<>(packages));
+    fetched = newer();
+    upgrade = new Upgrade(upgradeName, nowMillis, takes, new TreeMap<>(packages));
   }
 
   /** The reason why a restart is recommended; null if no restart is recommended. */
@@ -252,7 +256,13 @@ public final class ContainerSystem {
 
   /** Installs the available versions. */
   public void install() {
-    packages.putAll(newer);
+    fetched = newer();
+    finishUpgrade();
+  }
+
+  /** Installs the versions that were available when the upgrade began. */
+  void finishUpgrade() {
+    packages.putAll(fetched);
     if (trouble == Trouble.LOSES_SERVICE) {
       services.remove("ssh");
     }

@@ -35,6 +35,11 @@ public final class Tasks {
     pace = factor;
   }
 
+  /** Returns how long something takes at the current pace. HA, boots and upgrades keep it too. */
+  public Duration paced(Duration usual) {
+    return Duration.ofNanos((long) (usual.toNanos() * pace));
+  }
+
   /** Starts a task on a node and runs its first part. */
   public Task start(String node, String type, String id, String user, Task.Work work) {
     var where = cluster.node(node);
@@ -71,8 +76,7 @@ public final class Tasks {
   }
 
   void plan(Task task, Duration delay, Runnable piece) {
-    var scaled = Duration.ofNanos((long) (delay.toNanos() * pace));
-    var stretched = hook.stretch(task, scaled);
+    var stretched = hook.stretch(task, paced(delay));
     cluster
         .time()
         .after(

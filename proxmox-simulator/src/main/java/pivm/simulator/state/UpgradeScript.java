@@ -64,8 +64,9 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
       return;
     }
     if (upgrade == null || !upgrade.name().equals(id)) {
-      system.begin(id, cluster.time().millis());
-      cluster.time().after(Duration.ofSeconds(system.seconds()), () -> {});
+      Duration takes = cluster.tasks().paced(Duration.ofSeconds(system.seconds()));
+      system.begin(id, cluster.time().millis(), takes);
+      cluster.time().after(takes, () -> {});
     }
     out.accept("begun " + id + "\n");
   }
@@ -75,7 +76,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     return upgrade != null
         && startedMillis <= upgrade.beganMillis()
         && (system.trouble() == ContainerSystem.Trouble.HANGS
-            || cluster.time().millis() - upgrade.beganMillis() < system.seconds() * 1000);
+            || cluster.time().millis() - upgrade.beganMillis() < upgrade.takes().toMillis());
   }
 
   /** Updates the state of the upgrade to reflect the time that has passed. */
@@ -88,7 +89,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     var upgrade = system.upgrade();
     if (upgrade != null && installs && !died() && !running()) {
       String before = system.packages().get("libc6");
-      system.install();
+      system.finishUpgrade();
       if (!Objects.equals(before, system.packages().get("libc6"))
           && startedMillis <= upgrade.beganMillis()) {
         system.restart("libc6");
@@ -101,7 +102,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     var upgrade = system.upgrade();
     return upgrade != null
         && startedMillis > upgrade.beganMillis()
-        && startedMillis - upgrade.beganMillis() < system.seconds() * 1000;
+        && startedMillis - upgrade.beganMillis() < upgrade.takes().toMillis();
   }
 
   private void poll(String id, Consumer<String> out) {

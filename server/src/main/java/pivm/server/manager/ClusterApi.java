@@ -164,7 +164,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public LoginOptions loginOptions() {
-    return new LoginOptions(name(), version, cache.lasting("realms", UserLookup::realms));
+    return new LoginOptions(
+        name(), version, cache.lasting("realms", UserLookup::realms), cache.simulatorPassword());
   }
 
   /**
@@ -261,7 +262,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
         new UrgentConcerns(view, rights).title(),
         network,
         cache.asOf(),
-        !neighbours.name().isEmpty());
+        !neighbours.name().isEmpty(),
+        !cache.simulatorPassword().isEmpty());
   }
 
   private PageHeader.@Nullable Unconfirmed urgent(AccessRights rights) {

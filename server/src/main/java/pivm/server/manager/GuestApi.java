@@ -334,8 +334,14 @@ final class GuestApi implements GuestService {
     return saved;
   }
 
-  /** Returns the address of the console in Proxmox's web interface. */
+  /**
+   * Returns the address of the console in Proxmox's web interface; empty for a simulator, which has
+   * none.
+   */
   private String console(ObservedGuest guest) {
+    if (!cache.simulatorPassword().isEmpty()) {
+      return "";
+    }
     boolean vm = guest.type() == GuestType.QEMU;
     return proxmox
         + "/?console="

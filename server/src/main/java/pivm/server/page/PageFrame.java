@@ -14,6 +14,10 @@ import pivm.server.service.PageHeader.Unconfirmed;
  */
 public record PageFrame(
     PageHeader banner, @Nullable LoggedInUser visitor, String host, String token) {
+  private static final Html INVENTED =
+      new Html(
+          "<aside class=\"invented small soft\" aria-label=\"Simulation\">This cluster is invented. Approve, break and undo what you like.</aside>");
+
   /** Before the login. */
   public PageFrame(PageHeader banner) {
     this(banner, null, "", "");
@@ -52,7 +56,8 @@ public record PageFrame(
             banner.waiting() == 0 ? title : "(" + banner.waiting() + ") " + title,
             Icons.SPRITE,
             urgent(path),
-            ClusterNotice.above(body, banner),
+            Html.of(
+                "{}{}", ClusterNotice.above(body, banner), Html.when(banner.simulated(), INVENTED)),
             Icons.LOGO,
             banner.cluster(),
             Html.when(

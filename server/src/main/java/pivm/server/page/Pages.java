@@ -48,7 +48,7 @@ public final class Pages {
     return Html.of(
         """
         <div class="door">{}<div><h1>Log in to {}</h1>
-        <p class="soft">Use your Proxmox account. Your permissions are the same as in Proxmox.</p>
+        {}
         {}
         <form method="post" action="/login" class="fields-in"><input type="hidden" name="to" value="{}">
         <label for="u">User</label><input id="u" name="user" value="{}" placeholder="root@pam" autocomplete="username" required>
@@ -61,6 +61,7 @@ public final class Pages {
         """,
         ROOF,
         loginOptions.cluster(),
+        account(loginOptions),
         refusal.isEmpty() ? Html.NONE : Html.of("<p class=\"loss\" role=\"alert\">{}</p>", refusal),
         to,
         user,
@@ -80,6 +81,15 @@ public final class Pages {
                         one.name(),
                         one.title()))
                 .toList()));
+  }
+
+  private static Html account(LoginOptions options) {
+    return options.simulatorPassword().isEmpty()
+        ? new Html(
+            "<p class=\"soft\">Use your Proxmox account. Your permissions are the same as in Proxmox.</p>")
+        : Html.of(
+            "<p>This cluster is invented. Log in as <code>root@pam</code> with the password <code>{}</code>.</p>",
+            options.simulatorPassword());
   }
 
   private static Html realm(Realm realm) {

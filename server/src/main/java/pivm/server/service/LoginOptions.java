@@ -6,8 +6,11 @@ import java.util.List;
  * The cluster's name and login options.
  *
  * @param realms the available realms, the default one first
+ * @param simulatorPassword the password of {@code root@pam} on a simulator; empty for a real
+ *     cluster
  */
-public record LoginOptions(String cluster, String version, List<Realm> realms) {
+public record LoginOptions(
+    String cluster, String version, List<Realm> realms, String simulatorPassword) {
 
   /**
    * A Proxmox realm.

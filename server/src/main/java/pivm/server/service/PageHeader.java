@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     is none
  * @param asOf time and status of the displayed data; null if it is current
  * @param others true if there are other clusters to choose from
+ * @param simulated true if the cluster is that of the demo or of {@code pivm sim}
  */
 public record PageHeader(
     String cluster,
@@ -22,11 +23,12 @@ public record PageHeader(
     String trouble,
     @Nullable Unconfirmed urgent,
     @Nullable PastMoment asOf,
-    boolean others) {
+    boolean others,
+    boolean simulated) {
 
   /** The header before the login. */
   public PageHeader(String cluster) {
-    this(cluster, 0, 0, "", null, null, false);
+    this(cluster, 0, 0, "", null, null, false, false);
   }
 
   /**

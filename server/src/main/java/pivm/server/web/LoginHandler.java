@@ -284,7 +284,7 @@ final class LoginHandler {
     try {
       return service.loginOptions();
     } catch (AccessRefused | IllegalStateException away) {
-      return new LoginOptions(base.isEmpty() ? "Proxmox VE" : cluster(), "", List.of());
+      return new LoginOptions(base.isEmpty() ? "Proxmox VE" : cluster(), "", List.of(), "");
     }
   }
 

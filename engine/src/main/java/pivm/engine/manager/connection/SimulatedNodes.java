@@ -24,8 +24,10 @@ import pivm.proxmox.json.JsonText;
  *
  * @param first the node that serves the API
  * @param authority the fingerprint of the simulated cluster's certificate authority
+ * @param password the password of {@code root@pam}, which is no secret
  */
-public record SimulatedNodes(String first, CertificateFingerprint authority, NodeShell shell) {
+public record SimulatedNodes(
+    String first, CertificateFingerprint authority, String password, NodeShell shell) {
   /** The environment variable that names the simulator's folder. */
   public static final String VARIABLE = "PIVM_SIMULATOR";
 
@@ -58,6 +60,7 @@ public record SimulatedNodes(String first, CertificateFingerprint authority, Nod
           ? new SimulatedNodes(
               simulator.text("node", ""),
               CertificateFingerprint.parse(simulator.text("authority", "")),
+              simulator.text("password", ""),
               NodeShell.ofSimulator(socket))
           : null;
     } catch (IOException | RuntimeException noSimulator) {

@@ -254,7 +254,7 @@ public final class HaApi {
     cluster
         .time()
         .after(
-            ROUND,
+            cluster.tasks().paced(ROUND),
             () -> {
               if (cluster.findGuest(guest.vmid()) == guest
                   && !guest.node().equals(target)
@@ -281,7 +281,7 @@ public final class HaApi {
     cluster
         .time()
         .after(
-            delay,
+            cluster.tasks().paced(delay),
             () -> {
               var guest = guestOf(cluster, resource.sid());
               if (guest == null || cluster.haResources().get(resource.sid()) != resource) {
@@ -325,7 +325,7 @@ public final class HaApi {
     cluster
         .time()
         .after(
-            ROUND,
+            cluster.tasks().paced(ROUND),
             () -> {
               node.maintenance(on);
               Map<String, String> placed = new HashMap<>();

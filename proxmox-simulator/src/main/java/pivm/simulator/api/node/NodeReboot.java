@@ -21,7 +21,7 @@ final class NodeReboot {
     cluster
         .time()
         .after(
-            SHUTDOWN,
+            cluster.tasks().paced(SHUTDOWN),
             () -> {
               List<Guest> onboot = new ArrayList<>();
               for (Guest guest : cluster.guests()) {
@@ -38,7 +38,7 @@ final class NodeReboot {
                 cluster
                     .time()
                     .after(
-                        AWAY,
+                        cluster.tasks().paced(AWAY),
                         () -> {
                           node.booted(cluster.time().millis());
                           onboot.forEach(cluster::startProcess);

@@ -1,5 +1,6 @@
 package pivm.simulator.api.qemu;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,7 @@ import pivm.simulator.state.Guest;
 
 /** {@code …/agent}: the functions of the QEMU guest agent. */
 final class AgentApi {
-  private static final int BOOT_SECONDS = 15;
+  private static final Duration BOOT = Duration.ofSeconds(15);
 
   private AgentApi() {}
 
@@ -64,7 +65,9 @@ final class AgentApi {
     if (!guest.isRunning()) {
       throw ApiError.die("VM " + guest.vmid() + " is not running");
     }
-    boolean booted = guest.uptime(call.cluster().time().millis()) >= BOOT_SECONDS;
+    boolean booted =
+        guest.uptime(call.cluster().time().millis())
+            >= call.cluster().tasks().paced(BOOT).toSeconds();
     if (!guest.isCooperative() || !booted) {
       throw ApiError.die("QEMU guest agent is not running");
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.HealthLimits;
@@ -92,6 +93,8 @@ public final class ClusterCache {
 
   /** The manifests used for the last plan. They are only reread if they have changed. */
   private volatile @Nullable DeclaredResources declared;
+
+  private volatile String simulatorPassword = "";
 
   /** The guests affected by recent runs, each with the time at which its run ended. */
   private final Map<Integer, Instant> touched = new ConcurrentHashMap<>();
@@ -233,6 +236,8 @@ public final class ClusterCache {
   public <T> T read(Reading<T> reading) throws InterruptedException {
     long stamp = inProgress.readLockInterruptibly();
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+      SimulatedNodes nodes = manager.connection().simulated();
+      simulatorPassword = nodes == null ? "" : nodes.password();
       return reading.read(manager);
     } finally {
       inProgress.unlockRead(stamp);
@@ -273,6 +278,11 @@ public final class ClusterCache {
   public <T> T lasting(Object key, Reading<T> reading) {
     T known = getAndRefresh(key, SLOWLY, reading);
     return known != null ? known : get(key, SLOWLY, reading);
+  }
+
+  /** Returns the password of a simulated cluster; empty for a real one, and before any reading. */
+  public String simulatorPassword() {
+    return simulatorPassword;
   }
 
   @SuppressWarnings("unchecked") // each key always has the same type of reading

@@ -1,0 +1,89 @@
+package pivm.cli.demo;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import pivm.engine.model.manifest.edit.ManifestEditor;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/** The manifests of the demos. All images come from catalogues that the simulator holds. */
+record DemoManifests(DemoStage stage) {
+  private static final String IMAGES =
+      """
+      {
+        "storage": "shared",
+        "images": [
+          { "os": "debian", "source_page": "pveam", "pattern": "debian-13-standard_.*", "storage": "local" },
+          { "os": "alpine", "source_page": "pveam", "pattern": "alpine-3.22-default_.*" },
+          { "os": "registry", "source_page": "oci:docker.io/library/registry", "pattern": "${version}", "keep": 2 }
+        ]
+      }
+      """;
+
+  private static final String STORAGE_NETWORK =
+      """
+      "pve-%1$d": {"interfaces": [
+        {"iface": "vmbr0.30", "type": "vlan", "cidr": "198.51.100.1%1$d/24", "mtu": 1500}
+      ]}\
+      """;
+
+  private static final String CONTAINER_UPDATES =
+      """
+      { "rollback_on_failure": true }
+      """;
+
+  /** Prepares the folder for an import. */
+  void create() throws IOException {
+    SafeFile.write(guests(), "[]\n");
+    write("compute/guest/proxmox_lxc_autoupdate.json", CONTAINER_UPDATES);
+  }
+
+  void declareHealthChecks() throws IOException {
+    set(DemoCluster.running(), "health", Json.object().put("tcp", 22).build());
+    set(DemoCluster.WEB, "health", Json.object().put("http", "/").build());
+    set(
+        List.of(DemoCluster.POSTGRES),
+        "health",
+        Json.object().put("command", "pg_isready").build());
+  }
+
+  void declareImages() throws IOException {
+    write("storage/host/proxmox_iso_sync.json", IMAGES);
+  }
+
+  /**
+   * @param nodes their numbers
+   */
+  void declareStorageNetwork(int... nodes) throws IOException {
+    String entries =
+        IntStream.of(nodes).mapToObj(STORAGE_NETWORK::formatted).collect(Collectors.joining(",\n"));
+    write(
+        "network/host/proxmox_network_state.json", "{\"nodes\": {\n" + entries.indent(2) + "}}\n");
+  }
+
+  void add(String entry) throws IOException {
+    SafeFile.write(
+        guests(), ManifestEditor.add(Files.readString(guests()), JsonText.read(entry).asObject()));
+  }
+
+  void set(List<Integer> vmids, String field, Json value) throws IOException {
+    SafeFile.write(
+        guests(),
+        ManifestEditor.set(Files.readString(guests()), Set.copyOf(vmids), List.of(field), value));
+  }
+
+  private Path guests() {
+    return stage.folder().resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+  }
+
+  private void write(String file, String text) throws IOException {
+    SafeFile.write(stage.folder().resolve(file), text);
+  }
+}
