@@ -46,7 +46,7 @@ END
   printf '.TH PIVM 1 "%s" "PIVM %s" "User Commands"\n.SH NAME\n' \
     "$(date -u -d "@$SOURCE_DATE_EPOCH" +%F)" "$version"
   printf 'pivm \\- guests declared in JSON become running ones on Proxmox VE\n.SH SYNOPSIS\n.B pivm\n[\\fICOMMAND\\fR] [\\fIOPTIONS\\fR]\n.SH DESCRIPTION\n.nf\n'
-  pivm --help | sed -e 's/\\/\\e/g' -e "s/^\([.']\)/\\\\\&\1/" -e 's/-/\\-/g'
+  { pivm help all; pivm help options; pivm help exit-codes; } | sed -e 's/\\/\\e/g' -e "s/^\([.']\)/\\\\\&\1/" -e 's/-/\\-/g'
   printf '.fi\n.SH FILES\n.TP\n.I /etc/pivm\nmanifests and variables.json\n.TP\n.I /var/lib/pivm\nhistory and state\n.TP\n.I /var/log/pivm\nlogs of the timers\n.SH SEE ALSO\n/usr/share/doc/pivm\n'
 } | gzip -9n >"$stage/usr/share/man/man1/pivm.1.gz"
 
