@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 
 /** Guests are selected in the list and acted on together. */
@@ -78,6 +79,22 @@ class SelectionPageTest {
           List.of("restart&of=100,", "update-containers&of=100,x", "restore&of=100,102")) {
         assertThat(root.get("/plan?do=" + wrong).statusCode()).as(wrong).isEqualTo(403);
       }
+    }
+  }
+
+  @Test
+  void allResultsOfASearchArePoweredOffAndMoved() throws Exception {
+    try (var site =
+        new Site(folder, "", Simulation.Options.standard().withGuests(24).withSpeed(1000), false)) {
+      Visitor root = site.root();
+      String all =
+          root.get("/guests?q=ct")
+              .body()
+              .replaceFirst("(?s).*selected\\?of=([\\d,]+)\">Act on all 12.*", "$1");
+      run(site, root, "/plan?do=power-off&of=" + all);
+      assertThat(Stream.of(all.split(",")).map(Integer::valueOf)).noneMatch(site::runs);
+      run(site, root, "/plan?do=move&with=pve-2&of=" + all);
+      site.await(() -> root.get("/guests?q=ct+node:pve-2").body().contains("12 guests match"));
     }
   }
 }

@@ -21,6 +21,7 @@ import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.PageRequest;
@@ -69,6 +70,7 @@ final class UpdateApi implements ManagedKinds.Source {
   private UpdatesView view(AccessRights rights, @Nullable List<WaitingUpdates> waiting) {
     Inventory inventory = cache.view().planned().inventory();
     CachedUpdates updates = cache.get("updates", FRESH, manager -> seen(manager, inventory));
+    String obstacle = new GuestOffers(cache.view(), rights).obstacle(Action.UPDATE_CONTAINERS);
     return new UpdatesView(
         updates.nodesNext(),
         updates.status().nodes().stream()
@@ -80,8 +82,11 @@ final class UpdateApi implements ManagedKinds.Source {
             .toList(),
         waiting,
         updates.held(),
-        PageRequests.may(new PageRequest(Action.UPDATE_NODES, "", ""), rights),
-        PageRequests.may(new PageRequest(Action.UPDATE_CONTAINERS, "", ""), rights));
+        obstacle.isEmpty()
+            && PageRequests.may(new PageRequest(Action.UPDATE_NODES, "", ""), rights),
+        obstacle.isEmpty()
+            && PageRequests.may(new PageRequest(Action.UPDATE_CONTAINERS, "", ""), rights),
+        obstacle);
   }
 
   private CachedUpdates seen(ClusterManager manager, Inventory inventory) {

@@ -15,6 +15,7 @@ import pivm.gitops.proposal.Proposals;
 import pivm.gitops.proposal.Proposals.MergeCheck;
 import pivm.gitops.proposal.Proposals.OpenProposal;
 import pivm.gitops.proposal.Proposals.Review;
+import pivm.gitops.proposal.Proposals.Revision;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.DraftView;
 import pivm.server.service.ProposalView;
@@ -28,22 +29,36 @@ record VisibleProposals(
   /** Each plan reads the cluster, so the others are only planned when somebody opens them. */
   private static final int MOST_PLANNED = 5;
 
-  /** Returns the proposals with a conflict first. Plans follow when they are ready. */
+  /** Returns the proposals with a conflict first. A slow plan follows when it is ready. */
   List<ProposalLine> lines() {
+    List<Revision> unplanned =
+        open.stream()
+            .filter(one -> commented(one).isEmpty() && !cache.isAway())
+            .limit(MOST_PLANNED)
+            .map(OpenProposal::revision)
+            .toList();
+    // The plans start together, so that the page only waits once.
+    for (Revision one : unplanned) {
+      var _ = cache.getAndRefresh(one, ClusterCache.SLOWLY, _ -> service.review(one));
+    }
     Map<String, MergeCheck> checks = checks();
     var views = new DraftViews(cache.view(), rights);
     List<ProposalLine> lines = new ArrayList<>();
     for (OpenProposal one : open) {
-      String plan = new Visibility(rights).seesEverything() ? one.plan() : "";
+      Revision revision = one.revision();
       Review review =
-          plan.isEmpty() && lines.size() < MOST_PLANNED && !cache.isAway()
-              ? cache.getAndRefresh(
-                  one.revision(), ClusterCache.SLOWLY, _ -> service.review(one.revision()))
+          unplanned.contains(revision)
+              ? cache.shortly(revision, ClusterCache.SLOWLY, _ -> service.review(revision))
               : null;
-      lines.add(line(one, review == null ? plan : views.summary(review), checks));
+      lines.add(line(one, review == null ? commented(one) : views.summary(review), checks));
     }
     lines.sort(Comparator.comparing(line -> !line.conflicts()));
     return lines;
+  }
+
+  /** The plan in a pull request's comment may be about any guest. */
+  private String commented(OpenProposal one) {
+    return new Visibility(rights).seesEverything() ? one.plan() : "";
   }
 
   ProposalView review(String id) {

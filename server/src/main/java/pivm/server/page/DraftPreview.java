@@ -62,7 +62,7 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
     return Html.when(
         !draft.lines().isEmpty(),
         Html.of(
-            "<pre class=\"changed\">{}</pre>",
+            "<pre class=\"changed\" tabindex=\"0\">{}</pre>",
             Html.all(draft.lines().stream().map(DraftPreview::line).toList())));
   }
 

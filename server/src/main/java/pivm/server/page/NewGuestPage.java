@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.NewGuestView;
@@ -108,7 +109,7 @@ public final class NewGuestPage {
   private Html places(String name, List<Place> places) {
     List<Html> options = new ArrayList<>();
     for (Place place : places) {
-      String free = place.free() == 0 ? "" : ", " + MemoryText.of(place.free()) + " free";
+      String free = place.free() == 0 ? "" : ", " + SpelledNumbers.roughly(place.free()) + " free";
       options.add(option(name, place.name(), place.name() + free));
     }
     return Html.all(options);

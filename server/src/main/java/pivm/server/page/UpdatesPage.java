@@ -27,7 +27,7 @@ public final class UpdatesPage {
         """
         <header class="lead"><h1>{}</h1><p>Nodes are updated one at a time: the next update only starts once the previous node is back online, healthy and part of the quorum.</p></header>
         <ol class="turns">{}</ol>
-        {}
+        {}{}
         <div class="split later"><section><h2>{}</h2>{}
         {}</section>
         <aside class="stack facts"><section><h2>Next node update</h2><p>{}</p></section><section><h2>Next container update</h2><p>{}</p></section>
@@ -35,6 +35,7 @@ public final class UpdatesPage {
         """,
         title(seen.nodes()),
         Html.all(seen.nodes().stream().map(UpdatesPage::node).toList()),
+        ActionControls.obstacle(seen.obstacle()),
         Html.when(
             seen.nodesToo(),
             Html.of(

@@ -17,6 +17,7 @@ import pivm.engine.report.UpdateStatus.WaitingUpdates;
  * @param held packages of nodes that are held back
  * @param nodesToo true if the user may update the nodes
  * @param containersToo true if the user may update the containers
+ * @param obstacle why nobody can start an update here; may be empty
  */
 public record UpdatesView(
     @Nullable Instant nodesNext,
@@ -26,4 +27,5 @@ public record UpdatesView(
     @Nullable List<WaitingUpdates> waiting,
     List<String> held,
     boolean nodesToo,
-    boolean containersToo) {}
+    boolean containersToo,
+    String obstacle) {}

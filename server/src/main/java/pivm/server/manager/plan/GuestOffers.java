@@ -64,7 +64,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
     if (WITH_SHELL.contains(action) && !view.hasRoot()) {
       return (WITH_COPY.contains(action)
               ? "Rehearsals and tests on copies"
-              : "Updates of containers")
+              : "Updates of nodes and containers")
           + " only work if PIVM runs as root on a node.";
     }
     return "";
