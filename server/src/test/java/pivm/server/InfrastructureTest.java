@@ -89,7 +89,7 @@ class InfrastructureTest {
       }
       Visitor root = site.root();
       assertThat(root.get("/updates").body())
-          .contains("pve-1", "Never updated by PIVM", "Update nodes now")
+          .contains("pve-1", "Never updated by PIVM", "only work if PIVM runs as root")
           .contains("<a href=\"/guests/100\"><strong>ct100</strong></a>");
       site.simulation
           .cluster()

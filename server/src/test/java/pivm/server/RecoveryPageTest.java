@@ -56,6 +56,7 @@ class RecoveryPageTest {
       assertThat(root.get("/run").body()).contains("ct100 works with the change");
       assertThat(root.get("/guests/100").body()).contains("Its copy came back in");
       assertThat(root.get("/backups/100").body()).contains("do=rehearse&amp;of=100");
+      assertThat(root.get("/updates").body()).contains("Update nodes now");
     }
   }
 
@@ -84,6 +85,7 @@ class RecoveryPageTest {
       root.post("/apply", root.answers());
       site.awaitIdle();
       assertThat(site.value(100, "memory")).isEqualTo("gone");
+      assertThat(root.get("/run").body()).contains("href=\"/guests/100\">restore it here");
       site.await(
           () -> root.get("/guests/100").body().contains("no longer exists, but has 1 backup"));
       assertThat(root.get("/backups").body())

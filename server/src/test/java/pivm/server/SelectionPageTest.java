@@ -3,9 +3,12 @@ package pivm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
@@ -95,6 +98,34 @@ class SelectionPageTest {
       assertThat(Stream.of(all.split(",")).map(Integer::valueOf)).noneMatch(site::runs);
       run(site, root, "/plan?do=move&with=pve-2&of=" + all);
       site.await(() -> root.get("/guests?q=ct+node:pve-2").body().contains("12 guests match"));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void theSelectionAndTheFocusSurviveALiveUpdate() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "there is no Chromium here");
+    try (var site = new Site(folder, "");
+        var browser = new Browser(folder.resolve("browser"))) {
+      browser.use(browser.open(site.address() + "/guests"));
+      browser.logIn(site);
+      browser.tabTo("value=\"100\"");
+      browser.space();
+      browser.tabTo("value=\"101\"");
+
+      site.declare(RUNNING);
+      site.lookAnew();
+      site.await(() -> browser.page().contains("Decide: ct102"));
+
+      browser.space();
+      browser.enter();
+      site.await(() -> browser.page().contains("2 guests selected"));
+      browser.tabTo(">Shut down<");
+      browser.enter();
+      site.await(() -> browser.page().contains("Shut down 2 guests"));
+      browser.tabTo("name=\"answer\"");
+      browser.enter();
+      site.await(() -> !site.runs(100) && !site.runs(101));
     }
   }
 }

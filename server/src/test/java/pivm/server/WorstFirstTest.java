@@ -36,6 +36,7 @@ class WorstFirstTest {
               "in sync; slow</title>",
               "Backups</a>: 6 guests are in no backup job.",
               "; backup missing or at risk</title>");
+      site.await(() -> root.get("/guests").body().contains(">slow</b>"));
       assertThat(root.get("/guests/100").body())
           .contains("\"scale\">100 %<", "\"scale\">512 MiB<")
           .containsPattern("\"axis\"><span>\\d\\d:\\d\\d<");

@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +17,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.load.GuestLoad;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
+import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
+import pivm.engine.report.LoadText;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.RunIndex;
@@ -125,6 +130,7 @@ final class ClusterSearch {
 
   /** One call returns the CPU usage of all guests. It is repeated with each observation. */
   private List<SearchResult.Load> loads(ClusterCache.View view, List<GuestLine> shown) {
+    SlowGuestReader.Result pressure = GuestRisks.load(view, side, Duration.ZERO);
     Map<Integer, Double> cpus =
         side.last(
             view,
@@ -140,11 +146,15 @@ final class ClusterSearch {
           && guest.running()
           && guest.maxMemory() > 0
           && line.unseen() == null) {
+        GuestLoad slow = pressure == null ? null : pressure.slow().get(line.vmid());
         loads.add(
             new SearchResult.Load(
                 line.vmid(),
                 Math.round(100 * cpu),
-                SpelledNumbers.percent(guest.usedMemory(), guest.maxMemory())));
+                SpelledNumbers.percent(guest.usedMemory(), guest.maxMemory()),
+                slow == null
+                    ? ""
+                    : Objects.toString(new LoadText(view.dates()).shortage(slow), "")));
       }
     }
     return loads;

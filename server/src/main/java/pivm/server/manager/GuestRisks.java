@@ -19,6 +19,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.LoadText;
+import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.service.Overview.Fact;
@@ -52,19 +53,8 @@ final class GuestRisks {
   static GuestRisks of(
       ClusterCache.View view, ClusterIndex index, AccessRights rights, Duration timeout) {
     Inventory seen = view.planned().inventory();
-    long period =
-        view.dates().now().getEpochSecond()
-            / Math.max(SECONDS_BETWEEN_LOADS, SECONDS_FOR_EACH_NODE * seen.nodes().size());
     var risks = new GuestRisks(view, rights);
-    risks.addLoad(
-        index
-            .side()
-            .value(
-                view,
-                SlowGuestReader.class,
-                period,
-                timeout,
-                manager -> new SlowGuestReader(manager.connection().proxmox()).read(seen)));
+    risks.addLoad(load(view, index.side(), timeout));
     // Backups are read again after each run, which may have made one or changed a job.
     List<?> basis = Arrays.asList(index.runs(view).last(AccessRights.all()), seen.guests().size());
     risks.addBackups(
@@ -77,6 +67,21 @@ final class GuestRisks {
                 timeout,
                 manager -> BackupCoverage.recent(manager, seen)));
     return risks;
+  }
+
+  /** Returns the slow guests, whoever may see them; null before the first reading. */
+  static SlowGuestReader.@Nullable Result load(
+      ClusterCache.View view, BackgroundReadings side, Duration timeout) {
+    Inventory seen = view.planned().inventory();
+    long period =
+        view.dates().now().getEpochSecond()
+            / Math.max(SECONDS_BETWEEN_LOADS, SECONDS_FOR_EACH_NODE * seen.nodes().size());
+    return side.value(
+        view,
+        SlowGuestReader.class,
+        period,
+        timeout,
+        manager -> new SlowGuestReader(manager.connection().proxmox()).read(seen));
   }
 
   List<Fact> facts() {

@@ -48,7 +48,13 @@ final class GuestTable {
         "<td class=\"c-load\">{}</td>",
         load == null
             ? Html.NONE
-            : Html.of("<span>{} %</span><span>{} %</span>", load.cpu(), load.memory()));
+            : Html.of(
+                "<span>{} %</span><span>{} %</span>{}",
+                load.cpu(),
+                load.memory(),
+                Html.when(
+                    !load.shortage().isEmpty(),
+                    Html.of(" <b class=\"stir\" title=\"{}\">slow</b>", load.shortage()))));
   }
 
   private static Html row(GuestLine guest, Html id, Html load) {

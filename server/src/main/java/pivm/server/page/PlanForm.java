@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Lost;
@@ -13,8 +14,8 @@ import pivm.server.service.PlanView.Row;
 
 /**
  * The form for answering a plan's questions. Each question is shown next to the change that it
- * refers to. An approval must be deliberate, so an answer is only preselected if there is one
- * question and no data is lost.
+ * refers to. An approval must be deliberate, so an answer is only preselected if no data is lost,
+ * and there is one question or the user has selected the guests.
  */
 final class PlanForm {
   private static final Html CHECKED = new Html(" checked");
@@ -115,7 +116,7 @@ final class PlanForm {
             : !question.typed().isEmpty()
                 ? typed(question, filled)
                 : plan.request().isAll() || !only
-                    ? tick(question, only && filled.isEmpty(), filled)
+                    ? tick(question, (only || isForSelection(plan)) && filled.isEmpty(), filled)
                     // If there is only one question, clicking the button counts as approval.
                     : Html.of(
                         "<input type=\"hidden\" name=\"approve\" value=\"{}\">", question.id());
@@ -129,6 +130,14 @@ final class PlanForm {
                     + " aria-label=\"Decline: {}\">Decline</button></p>",
                 question.id(),
                 question.text())));
+  }
+
+  /** True if the user has just ticked the guests, and is only asked whether to disturb them. */
+  private static boolean isForSelection(PlanView plan) {
+    Action action = plan.request().action();
+    return plan.request().vmids().size() > 1
+        && action.is(Action.Trait.ROUTINE)
+        && plan.consequences().isEmpty();
   }
 
   private static Html tick(Question question, boolean preset, FormValues filled) {

@@ -121,10 +121,13 @@ public final class RunPage {
     int command = note.text().indexOf("pivm ");
     int end = command < 0 ? note.text().length() : command;
     return Html.of(
-        "<p class=\"after\"><strong>{}</strong> {}<code>{}</code></p>",
+        "<p class=\"after\"><strong>{}</strong> {}<code>{}</code>{}</p>",
         note.name(),
         note.text().substring(0, end),
-        note.text().substring(end));
+        note.text().substring(end),
+        Html.when(
+            note.text().contains("pivm guest restore " + note.vmid()),
+            Html.of(" or <a href=\"/guests/{}\">restore it here</a>", note.vmid())));
   }
 
   private static Html stop(PageFrame frame) {

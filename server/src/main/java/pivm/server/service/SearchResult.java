@@ -46,6 +46,10 @@ public record SearchResult(
   /** An IP address of a guest. */
   public record Address(int vmid, String text) {}
 
-  /** The share of its own cores and memory that a guest uses, in percent. */
-  public record Load(int vmid, long cpu, long memory) {}
+  /**
+   * The share of its own cores and memory that a guest uses, in percent.
+   *
+   * @param shortage what makes it slow; empty if nothing is known to
+   */
+  public record Load(int vmid, long cpu, long memory, String shortage) {}
 }

@@ -58,7 +58,9 @@ function isEdited(field) {
   return field.value !== field.defaultValue || field === document.activeElement;
 }
 
-const hasInput = () => all(content, "input, select, textarea").some(isEdited);
+// Selected guests don't hold up updates, because the selection is carried over.
+const PICK = ".picks input";
+const hasInput = () => all(content, `input:not(${PICK}), select, textarea`).some(isEdited);
 const planOf = (root) => root.querySelector("[name=plan]")?.value;
 const questions = (root) =>
   all(root, ".asks .reply input").map((one) => (one.name === "approve" ? one.value : one.name));
@@ -67,6 +69,9 @@ const firstQuestions = questions(content).join();
 // Updates don't discard the user's input, unless it answers questions that are no longer asked.
 function mustStay(fresh) {
   if (isAnswer || content.querySelector("form.halves")) return true;
+  // A selected guest may have moved to another page of the list.
+  const listed = all(fresh, PICK).map((one) => one.value);
+  if (all(content, `${PICK}:checked`).some((one) => !listed.includes(one.value))) return true;
   const [asked, still] = [questions(content), questions(fresh)];
   if (asked.length && !asked.some((one) => still.includes(one))) return false;
   return hasInput() || (content.querySelector(".refusal") && planOf(content) === planOf(fresh));
@@ -85,10 +90,12 @@ function renew(old, fresh) {
     const same = before.findIndex((other) => label(other) === label(one));
     if (same >= 0) one.open = before.splice(same, 1)[0].open;
   }
-  const identity = (one) => one.outerHTML + (one.form?.innerHTML ?? "");
+  const identity = (one) => one.outerHTML + (one.matches(PICK) ? "" : (one.form?.innerHTML ?? ""));
+  const picked = all(old, `${PICK}:checked`).map((one) => one.value);
   const focused = old.contains(document.activeElement) && identity(document.activeElement);
   const scrolled = all(old, ".slide").map((one) => one.scrollLeft);
   old.replaceChildren(...fresh.childNodes);
+  all(old, PICK).forEach((one) => (one.checked = picked.includes(one.value)));
   all(old, ".slide").forEach((one, i) => (one.scrollLeft = scrolled[i] ?? 0));
   if (!focused) return;
   all(old, "a, button, input, summary")
