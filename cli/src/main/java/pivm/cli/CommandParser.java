@@ -85,6 +85,14 @@ final class CommandParser {
   private PivmException usage(String sentence, @Nullable Throwable cause) {
     var lines = new ArrayList<>(ParsedArguments.usage(entry.name(), sentence, cause).lines());
     lines.add(1, "Example: " + entry.examples().getFirst().line());
+    String known =
+        line.getCommandSpec().options().stream()
+            .filter(one -> !one.hidden())
+            .map(OptionSpec::longestName)
+            .collect(Collectors.joining(" "));
+    if (cause != null && !known.isEmpty()) {
+      lines.add(2, "Options: " + known);
+    }
     return new PivmException(ExitCode.WRONG_USAGE, lines, cause);
   }
 
@@ -98,7 +106,7 @@ final class CommandParser {
       return "too many arguments: " + word;
     }
     String name = word.replaceFirst("=.*", "");
-    String instead = new Synonyms().option(name);
+    String instead = new Synonyms().option(name, entry.name());
     return "there is no option "
         + name
         + (instead != null

@@ -172,8 +172,8 @@ final class GuessedCommand {
     List<String> words = Objects.requireNonNull(catalogue.find(line)).arguments(line);
     return leading(words) > 0
         && words.stream()
-            .noneMatch(word ->
-                word.matches("(?i)(.*,)?(all|\\d+-\\d+|(tag|pool|node):.*)(,.*)?|[^=]*[*?].*"));
+            .allMatch(
+                word -> word.contains("=") || word.matches("(?i)(?!(all|\\d+-\\d+)$)[\\w.+ -]+"));
   }
 
   private static String text(List<String> line) {

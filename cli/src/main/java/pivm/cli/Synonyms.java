@@ -125,8 +125,8 @@ final class Synonyms {
   }
 
   /** Says what to write instead of another tool's option; null if the option is unknown. */
-  @Nullable String option(String name) {
-    Rule rule = find(List.of("option", name));
+  @Nullable String option(String name, String command) {
+    Rule rule = find(List.of(("option " + name + " " + command).split(" ")));
     return rule == null ? null : rule.target();
   }
 }

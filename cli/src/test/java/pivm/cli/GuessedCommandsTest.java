@@ -48,8 +48,9 @@ class GuessedCommandsTest {
           pvesm status | storages
           terraform state rm web-1 | guest forget web-1
           diff | plan
-          logs | changes
-          logs web-1 | changes web-1
+          logs | history
+          events web-1 | changes web-1
+          status 101 | guest show 101
           PLAN web-1 | plan web-1
           """)
   void otherWordsRunTheCommand(String typed, String meant) {
@@ -70,8 +71,12 @@ class GuessedCommandsTest {
           snapshot create web-1 | pivm snapshot GUEST NAME
           vm shutdown all --yes | pivm guest shutdown all --yes
           ct stop tag:web | pivm guest stop tag:web
+          vm stop vlan:20 | pivm guest stop vlan:20
           vm stop 100-110 | pivm guest stop 100-110
           apply -auto-approve | --yes applies
+          logs web-1 | pivm guest console web-1
+          backup restore 100 --vmid 200 | --as VMID
+          guest restore 100 --nonsense | Options: --
           plan -out=x | --save FILE
           guest migrate 101 --target pve-2 | Example: pivm guest migrate build-06 pve-2
           guest set 101 --memory | memory=VALUE
