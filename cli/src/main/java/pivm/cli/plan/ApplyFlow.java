@@ -463,7 +463,7 @@ public final class ApplyFlow implements ApplyClient {
       return ExitCode.DONE;
     }
     if (report.isEmpty()) {
-      print(report.status() + " Nothing else differs.");
+      print(report.status() + " Nothing else in this plan differs.");
       next(now);
       return PlanPrinter.left(now);
     }
