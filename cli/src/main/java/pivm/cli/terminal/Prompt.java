@@ -73,7 +73,7 @@ public final class Prompt {
   /** Reads a line from the person; null if there is no terminal. */
   @Nullable
   public String answer(String question) {
-    return present() ? ask(question) : null;
+    return present() ? ask(WrappedText.fit(question, call.shell().terminal().width())) : null;
   }
 
   /** Reads a password without echo; null if there is no terminal. */
