@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.proposal.GitProposals;
+import pivm.gitops.proposal.Proposals;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
@@ -302,5 +307,34 @@ class PlanCommentsTest {
     assertThat(comment(1))
         .contains("1 guest to change", "ct100")
         .doesNotContain("pve-", "MiB", "%");
+  }
+
+  @Test
+  void thePageOnlyReviewsPullRequestsOfThoseWithWriteAccess() throws Exception {
+    push("more", "768", "640");
+    gitea.pull("reviewer", "example/infra", "more", "More memory");
+    gitea.pull("stranger", "stranger/infra", push("theirs", "896", "640"), "Mine");
+    Map<String, String> settings =
+        new HashMap<>(
+            InProcess.over(simulation, "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
+    settings.put("PIVM_GITOPS_URL", gitea.address() + GiteaStandIn.NAME + ".git");
+    settings.put("PIVM_GITOPS_TOKEN", "file:" + folder.resolve("token"));
+    settings.put("PIVM_GITOPS_FORGE_TOKEN", "file:" + folder.resolve("token"));
+    Files.writeString(folder.resolve("variables.json"), "{}");
+    var proposals =
+        new GitProposals(
+            new Workspace(folder, folder, folder, settings, Map.of(), _ -> {}),
+            "test",
+            TimeSource.system());
+
+    List<Proposals.OpenProposal> open =
+        proposals.open().stream().sorted(Comparator.comparing(Proposals.OpenProposal::id)).toList();
+
+    assertThat(proposals.check(open)).containsOnlyKeys("1");
+    Proposals.Review own = proposals.review(open.getFirst().revision());
+    assertThat(own.patch().lines()).anyMatch(line -> line.startsWith("+") && line.contains("768"));
+    assertThat(own.planned()).as("%s", own.failure()).isNotNull();
+    assertThat(proposals.review(open.getLast().revision()).failure())
+        .hasMessageContaining("outside contributor");
   }
 }

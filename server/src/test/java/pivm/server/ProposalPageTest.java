@@ -352,8 +352,12 @@ class ProposalPageTest {
             .body();
     assertThat(page.substring(page.indexOf("role=\"alert\"")))
         .contains("101 is taken", "a_b!", "lots", "cores", "big", "5000");
-    assertThat(root.post("/new", form + "&of=420&hostname=ok&memory=512&disk=8").body())
-        .contains("pivm guest add 420");
+    for (String image :
+        List.of("local:vztmpl/a.tar.zst", "local:iso/a.iso", "local:import/a.qcow2", "vm/101")) {
+      String valid =
+          "template=" + image + "&" + form + "&of=420&hostname=ok&memory=2G&cores=2&disk=8&vlan=30";
+      assertThat(root.post("/new", valid).body()).as(image).contains("pivm guest add 420");
+    }
   }
 
   @Test

@@ -71,6 +71,7 @@ class SelectionPageTest {
   void everySelectedGuestNeedsThePermission() throws Exception {
     try (var site = new Site(folder, RUNNING)) {
       Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
+      assertThat(mara.get("/guests").body()).doesNotContain("New guest");
       assertThat(mara.get("/guests/selected?of=100,102").body())
           .contains("1 guest selected")
           .doesNotContain("ct102");

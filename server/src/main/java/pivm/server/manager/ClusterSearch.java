@@ -109,7 +109,8 @@ final class ClusterSearch {
         words.isEmpty() ? List.of() : nodes(overview, rights, words),
         page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(overview, rights, found),
         words.isEmpty() || search.state() != null ? List.of() : runs(runIndex, rights, words),
-        words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
+        words.isEmpty() || search.state() != null ? List.of() : others(rights, words),
+        ProposalApi.mayCreate(rights));
   }
 
   /**

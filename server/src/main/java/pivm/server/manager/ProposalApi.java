@@ -82,6 +82,11 @@ public final class ProposalApi implements ProposalService {
             && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
   }
 
+  /** True if the user may create a guest with any free VMID. */
+  public static boolean mayCreate(AccessRights rights) {
+    return rights.has("/vms/any", "VM.Allocate");
+  }
+
   static boolean mayCreate(AccessRights rights, int vmid) {
     return rights.has("/vms/" + vmid, "VM.Allocate");
   }
@@ -197,7 +202,14 @@ public final class ProposalApi implements ProposalService {
     String title =
         request.title().isBlank() ? title(name, request, change) : request.title().strip();
     try {
-      return service.draft(request.kind() == Kind.JOIN_JOB ? new DatacenterApi(cache).joining(rights, request.fields().getFirst().replaceFirst("^backup_job=", ""), several(request)) : List.of(change),
+      return service.draft(
+          request.kind() == Kind.JOIN_JOB
+              ? new DatacenterApi(cache)
+                  .joining(
+                      rights,
+                      request.fields().getFirst().replaceFirst("^backup_job=", ""),
+                      several(request))
+              : List.of(change),
           title.substring(0, Math.min(LONGEST_TITLE, title.length())),
           new Actor.Human(visitor.user()));
     } catch (ProxmoxException away) {
@@ -339,14 +351,18 @@ public final class ProposalApi implements ProposalService {
     AccessRights rights = visitors.rights(visitor);
     Proposals found = proposals;
     if (found == null) {
-      return new ProposalsView(false, true, "", List.of());
+      return new ProposalsView(mayCreate(rights), false, true, "", List.of());
     }
     boolean all = new Visibility(rights).seesEverything();
     try {
-      return new ProposalsView(true, all, "", visible(visitor, rights).lines());
+      return new ProposalsView(mayCreate(rights), true, all, "", visible(visitor, rights).lines());
     } catch (AccessRefused away) {
       return new ProposalsView(
-          true, all, all ? away.sentence() : "The proposals can't be read.", List.of());
+          mayCreate(rights),
+          true,
+          all,
+          all ? away.sentence() : "The proposals can't be read.",
+          List.of());
     }
   }
 

@@ -21,12 +21,12 @@ public final class GuestsPage {
     SearchQuery search = found.search();
     return Html.of(
         """
-        <header class="lead side"><h1>{}</h1><form class="row" action="/guests" role="search" aria-label="Guests"><input type="search" name="q" value="{}" aria-label="Find guests" placeholder="Name, node:pve-3, tag:web" size="26"><button>Find</button><a class="button" href="/new">{}New guest</a></form></header>
+        <header class="lead side"><h1>{}</h1><form class="row" action="/guests" role="search" aria-label="Guests"><input type="search" name="q" value="{}" aria-label="Find guests" placeholder="Name, node:pve-3, tag:web" size="26"><button>Find</button>{}</form></header>
         {}{}{}{}{}{}{}
         """,
         title(found),
         search.words(),
-        Icons.icon("add"),
+        Html.when(found.mayCreate(), NewGuestPage.button()),
         GuestBalance.of(found.states(), search.words(), search.state()),
         nodes(found.nodes()),
         others(found.others()),

@@ -45,6 +45,10 @@ public final class NewGuestPage {
         new DraftPreview(request, draft).shown(seen.followed()));
   }
 
+  static Html button() {
+    return Html.of("<a class=\"button\" href=\"/new\">{}New guest</a>", Icons.icon("add"));
+  }
+
   private Html fields() {
     return Html.of(
         """

@@ -12,7 +12,7 @@ public final class ProposalsPage {
     List<ProposalLine> open = seen.proposals();
     return Html.of(
         """
-        <header class="lead side"><div><h1>{}</h1><p>{}</p></div><a class="button main" href="/new">{}New guest</a></header>
+        <header class="lead side"><div><h1>{}</h1><p>{}</p></div>{}</header>
         {}{}
         """,
         title(seen),
@@ -20,7 +20,7 @@ public final class ProposalsPage {
             ? "A proposal changes a manifest. Nothing changes on the cluster until the proposal is merged."
             : "To propose and review changes, connect a git repository by running: pivm gitops"
                 + " enable",
-        Icons.icon("add"),
+        Html.when(seen.mayCreate(), NewGuestPage.button()),
         seen.problem().isEmpty()
             ? Html.NONE
             : Html.of("<p class=\"loss\" role=\"alert\">{}</p>", seen.problem()),

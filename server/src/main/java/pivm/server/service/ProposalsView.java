@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reason why they can't be listed; may be empty
  */
 public record ProposalsView(
-    boolean followed, boolean all, String problem, List<ProposalLine> proposals) {
+    boolean mayCreate,
+    boolean followed,
+    boolean all,
+    String problem,
+    List<ProposalLine> proposals) {
 
   /**
    * An open proposal.

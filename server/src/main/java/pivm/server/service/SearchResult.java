@@ -30,7 +30,8 @@ public record SearchResult(
     List<String> nodes,
     List<Overview.NodeView> map,
     List<RunLine> runs,
-    List<Other> others) {
+    List<Other> others,
+    boolean mayCreate) {
 
   /** Guests on each page. */
   public static final int ROWS = 60;

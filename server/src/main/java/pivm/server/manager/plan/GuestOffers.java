@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.procedures.rehearsal.Trials;
 import pivm.engine.report.NameList;
 import pivm.server.manager.BackupsApi;
+import pivm.server.manager.ProposalApi;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
@@ -58,7 +59,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
         return "To see, make or restore backups, you need Datastore.AllocateSpace on a backup storage.";
       }
     }
-    if (WITH_COPY.contains(action) && !rights.has("/vms/any", "VM.Allocate")) {
+    if (WITH_COPY.contains(action) && !ProposalApi.mayCreate(rights)) {
       return "To make a copy of a guest, you need VM.Allocate on /vms.";
     }
     if (WITH_SHELL.contains(action) && !view.hasRoot()) {
