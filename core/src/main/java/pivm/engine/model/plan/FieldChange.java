@@ -60,7 +60,9 @@ public record FieldChange(
     if (path.equals("snapshot") && (from == null) != (to == null)) {
       return to == null ? "delete snapshot " + from : "new snapshot " + to;
     }
-    return withPath(values());
+    return path.equals("backup") && from == null && to != null && to.startsWith("to ")
+        ? "backup " + to
+        : withPath(values());
   }
 
   /** Returns null if the value isn't a size. */

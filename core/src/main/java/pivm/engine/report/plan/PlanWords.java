@@ -206,7 +206,9 @@ final class PlanWords {
             parts.add(CountedNouns.of(count, kind.noun()));
           }
         });
-    return coverage.declared() == 1 ? parts.getFirst() + " is" : "All " + listed(parts) + " are";
+    return coverage.declared() == 1
+        ? parts.getFirst() + " is"
+        : (listed(parts).startsWith("1 ") ? "" : "All ") + listed(parts) + " are";
   }
 
   /** {@code one, two and three}. */
