@@ -77,6 +77,10 @@ class GuessedCommandsTest {
           logs web-1 | pivm guest console web-1
           backup restore 100 --vmid 200 | --as VMID
           guest restore 100 --nonsense | Options: --
+          pvenode migrateall pve-2 | the node that is to be emptied
+          terraform taint web | pivm guest recreate
+          pct create 150 --rootfs ceph:32 --storage ceph | are the same field
+          guest set 100 memory=512 --dry-run | saved at once
           plan -out=x | --save FILE
           guest migrate 101 --target pve-2 | Example: pivm guest migrate build-06 pve-2
           guest set 101 --memory | memory=VALUE

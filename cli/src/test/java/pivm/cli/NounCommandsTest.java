@@ -81,7 +81,7 @@ class NounCommandsTest {
       assertThat(refused(noun + " add " + row.example())).contains("already exists");
       done(noun + " remove " + id);
       assertThat(refused(noun + " set " + row.example())).contains("is to be removed");
-      assertThat(done("approvals")).contains(id, "pivm apply");
+      assertThat(done("approvals")).contains(id, "pivm plan");
       done("apply --yes " + row.word());
       assertThat(done(noun + " list --json")).doesNotContain('"' + id + '"');
       done(noun + " add " + row.example());
@@ -154,7 +154,9 @@ class NounCommandsTest {
   @Test
   void aCloneStaysStoppedAndNeverTakesOverAnotherGuest() {
     assertThat(refused("guest clone vm101 103 --name copy --yes")).contains("VMID 103 is taken");
+    done("guest set 101 onboot=1 --direct --yes");
     done("qm clone vm101 500 --name copy --yes");
+    assertThat(value(500, "onboot")).isEqualTo("0");
     assertThat(value(500, "name")).isEqualTo("copy");
     assertThat(done("guest list copy")).contains("stopped");
     done("guest forget copy");
@@ -215,5 +217,27 @@ class NounCommandsTest {
         "[{\"type\": \"lxc\", \"vmid\": 100, \"image\": 1, \"disk\": 1, \"name\": 1, \"tags\": 1}]");
     assertThat(as("human").run("validate", "--manifest", "other.json").screen())
         .contains("mean template?", "mean storage?", "mean hostname?", "mean options.tags?");
+  }
+
+  @Test
+  void aForgottenGuestStaysInItsBackupJob() {
+    done("import 100");
+    done("backup-job add nightly storage=local schedule=02:00 vmid=102");
+    done("guest set 100 backup_job=nightly");
+    done("apply --yes");
+    done("guest forget 100");
+    done("apply --yes");
+    assertThat(done("backup-job show nightly")).contains("100,102");
+  }
+
+  @Test
+  void aRestoredGuestIsNotDestroyedAgain() {
+    done("import 100");
+    done("backup add 100 --storage local --yes");
+    done("guest set 100 state=absent");
+    done("apply --yes");
+    done("backup restore 100 --start --yes");
+    done("apply --yes");
+    assertThat(done("guest list ct100")).contains("running");
   }
 }

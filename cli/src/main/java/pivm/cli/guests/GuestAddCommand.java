@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,6 +24,7 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
@@ -118,7 +121,7 @@ public final class GuestAddCommand implements Command {
       vmids = add ? new TreeSet<>(List.of(call.parsed().vmid(0))) : manager.guests(guest);
     }
     String title = guest.getFirst() + ": " + String.join(" ", fields);
-    return edit.save(change(fields, vmids), add ? "Add guest " + title : title, "");
+    return edit.save(List.of(change(fields, vmids)), add ? "Add guest " + title : title, "");
   }
 
   /** Returns the command that copies a guest's current settings to the manifest. */
@@ -165,7 +168,18 @@ public final class GuestAddCommand implements Command {
   /** Returns the parameters after the guest, with the names that the fields have in an entry. */
   public static List<String> fields(CommandCall call) {
     List<String> words = call.parsed().parameters();
-    return words.stream().skip(1).map(FieldNames::assignment).toList();
+    Map<String, String> typed = new HashMap<>();
+    List<String> fields = new ArrayList<>();
+    for (String word : words.subList(1, words.size())) {
+      fields.add(FieldNames.assignment(word));
+      String other =
+          word.contains("=") ? typed.put(Edit.field(fields.getLast()), Edit.field(word)) : null;
+      if (other != null && !other.equals(Edit.field(word))) {
+        throw call.parsed()
+            .usage(other + " and " + Edit.field(word) + " are the same field; give only one");
+      }
+    }
+    return fields;
   }
 
   /** Declares the tags that guests have, so that adding one doesn't remove the others. */

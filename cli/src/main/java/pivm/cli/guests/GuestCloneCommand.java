@@ -29,7 +29,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     // A copy that starts by itself would compete with its source for addresses and work.
-    List<String> fields = new ArrayList<>(List.of("state=stopped"));
+    List<String> fields = new ArrayList<>(List.of("state=stopped", "options.onboot=0"));
     try (ClusterManager manager = followed.acting(call)) {
       fields.add("template=" + manager.guest(words.getFirst()));
     }

@@ -69,7 +69,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest clone",
             "copy a guest or template",
-            "The copy gets its own entry. It stays stopped unless you add state=running.",
+            "The copy gets its own entry. It stays stopped, also when its node boots, unless you add state=running or onboot=1.",
             () -> new GuestCloneCommand(followed),
             "pivm guest clone web-1 web-2",
             "with the next free VMID",

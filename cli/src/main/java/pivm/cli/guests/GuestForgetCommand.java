@@ -1,6 +1,8 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -11,6 +13,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.manifest.edit.ManifestChange;
 
@@ -28,9 +32,15 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     var edit = new EditFlow(call, followed);
     SortedSet<Integer> vmids;
+    List<ManifestChange> changes = new ArrayList<>();
     try (ClusterManager manager = edit.manager()) {
       vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
+      changes.add(new ManifestChange.RemoveGuests(vmids));
+      changes.addAll(
+          BackupJobMembers.keeping(
+              manager.declared().guests().only(vmids),
+              manager.declared().of(ResourceKinds.BACKUP_JOBS)));
     }
     String named = String.join(" ", call.parsed().parameters());
     if (vmids.isEmpty()) {
@@ -39,7 +49,7 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     }
     String ids = vmids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     return edit.save(
-        new ManifestChange.RemoveGuests(vmids),
+        changes,
         "Stop managing " + named,
         "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
   }

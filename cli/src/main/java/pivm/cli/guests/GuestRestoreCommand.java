@@ -1,9 +1,11 @@
 package pivm.cli.guests;
 
+import java.io.IOException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.ManualGuestChange;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -11,9 +13,9 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
-import pivm.engine.model.operation.Operation;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
 public final class GuestRestoreCommand implements Command {
@@ -51,20 +53,20 @@ public final class GuestRestoreCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     RestoreOptions options = options(call);
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      var flow = new ApplyFlow(call, manager, new Request.Restore(vmid, options));
+      var restore = new Request.Restore(vmid, options);
+      var flow = new ApplyFlow(call, manager, restore);
       if (call.parsed().has("--dry-run")) {
         flow.show();
         return flow.shown();
       }
       ExitCode exit = flow.apply();
-      boolean runs =
-          options.isLive()
-              || flow.outcome().prepared().planned().plan().steps().stream()
-                  .anyMatch(step -> step.operation() instanceof Operation.Start);
+      new ManualGuestChange(call, manager)
+          .declare(followed, ActionFollowUp.of(manager, restore, flow.outcome()));
+      boolean runs = ActionFollowUp.isLeftRunning(restore, flow.outcome());
       String state = runs ? "running" : "stopped";
       if (exit == ExitCode.DONE && options.as() != null) {
         int copy = flow.outcome().prepared().planned().plan().steps().getFirst().vmid();

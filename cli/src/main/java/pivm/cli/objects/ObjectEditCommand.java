@@ -67,7 +67,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               : change(checked(call, ObjectListing.read(manager, kind), asked));
     }
     return flow.save(
-        change,
+        List.of(change),
         call.parsed().command() + " " + String.join(" ", words),
         "Next: pivm apply " + kind.word());
   }

@@ -37,10 +37,8 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
     }
     ExitCode exit = flow.apply();
     if (request instanceof Request.Act act) {
-      ActionFollowUp followUp = ActionFollowUp.of(manager, act, flow.outcome());
-      if (!followUp.fields().isEmpty()) {
-        new ManualGuestChange(call, manager).declare(followed.proposals(call), followUp);
-      }
+      new ManualGuestChange(call, manager)
+          .declare(followed, ActionFollowUp.of(manager, act, flow.outcome()));
     }
     return exit;
   }

@@ -6,6 +6,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.PlanRecords;
@@ -37,10 +38,10 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
                       plan.words(), plan.by(), call.workspace().command("approve " + plan.id())));
       PreparedPlan open =
           applied != null
-              ? CommitWork.open(manager)
-              : manager.plan(SelectedResources.toApply(call, manager));
+              ? CommitWork.open(manager, ResourceKinds.planned())
+              : manager.plan(SelectedResources.toPlan(call, manager));
       if (open != null) {
-        String next = call.workspace().command(applied == null ? "apply" : "gitops status");
+        String next = call.workspace().command(applied == null ? "plan" : "gitops status");
         open.planned()
             .reviewed()
             .undecided()

@@ -33,16 +33,16 @@ public final class EditFlow {
    * @param title the title of a proposal
    * @param next what to do after the manifest was written
    */
-  public ExitCode save(ManifestChange change, String title, String next)
+  public ExitCode save(List<ManifestChange> changes, String title, String next)
       throws IOException, InterruptedException {
     if (git != null) {
       call.printProgress(
           "This cluster follows a git repository, so the change is proposed in that repository:");
       return new ProposalPrinter(call)
-          .send(git, git.draft(List.of(change), title, Actors.of(call.shell())));
+          .send(git, git.draft(changes, title, Actors.of(call.shell())));
     }
     List<String> files =
-        ManifestTexts.write(call.workspace(), List.of(change)).files().stream()
+        ManifestTexts.write(call.workspace(), changes).files().stream()
             .map(call.shell()::relative)
             .toList();
     if (call.output().json()) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
@@ -22,13 +21,13 @@ import pivm.gitops.proposal.GitProposals;
  */
 public record ManualGuestChange(CommandCall call, ClusterManager manager) {
 
-  /**
-   * Adds the change to the manifests, or proposes it in git.
-   *
-   * @param git null if the manifests can be edited directly
-   */
-  void declare(@Nullable GitProposals git, ActionFollowUp followUp)
+  /** Adds the change to the manifests, or proposes it in git. */
+  public void declare(FollowedCluster followed, ActionFollowUp followUp)
       throws IOException, InterruptedException {
+    if (followUp.fields().isEmpty()) {
+      return;
+    }
+    GitProposals git = followed.proposals(call);
     List<ManifestChange.SetFields> changes = followUp.changes();
     if (git != null) {
       propose(

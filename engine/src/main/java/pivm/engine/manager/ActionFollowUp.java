@@ -22,6 +22,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.GuestDisk;
@@ -68,19 +69,29 @@ public record ActionFollowUp(
   }
 
   /**
-   * Follows a restore that leaves a guest stopped. If its entry stayed absent, the next plan would
-   * destroy it again.
+   * Follows a restore. If the guest's entry stayed absent, the next plan would destroy it again.
    */
-  public static ActionFollowUp ofRestore(ClusterManager manager, int vmid, ApplyOutcome outcome) {
+  public static ActionFollowUp of(
+      ClusterManager manager, Request.Restore restore, ApplyOutcome outcome) {
+    int vmid = restore.vmid();
     DesiredGuest entry = manager.declared().guests().guest(vmid);
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
     if (entry != null
         && entry.power() == DesiredGuest.Power.ABSENT
+        && restore.options().as() == null
         && outcome.prepared().planned().inventory().guest(vmid) == null
         && outcome.wellDone(new TreeSet<>(List.of(vmid))).contains(vmid)) {
-      fields.put(vmid, List.of("state=stopped"));
+      fields.put(
+          vmid, List.of(isLeftRunning(restore, outcome) ? "state=running" : "state=stopped"));
     }
     return new ActionFollowUp(fields, new TreeSet<>(), Hold.Cause.CHANGED, "restored");
+  }
+
+  /** True if a restore starts its guest. */
+  public static boolean isLeftRunning(Request.Restore restore, ApplyOutcome outcome) {
+    return restore.options().isLive()
+        || outcome.prepared().planned().plan().steps().stream()
+            .anyMatch(step -> step.operation() instanceof Operation.Start);
   }
 
   /** Follows an action whose process was killed. */

@@ -100,12 +100,12 @@ public final class BackupReader {
   }
 
   /** Reads the usable backups of one guest with their notes, newest first. */
-  public List<Storage.Volume> volumes(int vmid, Inventory seen) {
+  public List<Storage.Volume> volumes(int vmid, Inventory seen, List<UnreadPart> unread) {
+    List<UnreadPart> shared = Collections.synchronizedList(unread);
     return ParallelReads.mapSlow(
             places(seen),
             place ->
-                Objects.requireNonNullElse(
-                    list(place, vmid, new ArrayList<>()), List.<Storage.Volume>of()))
+                Objects.requireNonNullElse(list(place, vmid, shared), List.<Storage.Volume>of()))
         .stream()
         .flatMap(List::stream)
         .filter(one -> one.usableBackup() && Objects.equals(one.owner(), vmid))

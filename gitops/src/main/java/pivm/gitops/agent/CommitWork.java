@@ -69,9 +69,15 @@ public final class CommitWork {
    * @return null if nothing is left
    */
   public static @Nullable PreparedPlan open(ClusterManager manager) throws InterruptedException {
+    return open(manager, ResourceKinds.applied());
+  }
+
+  /** Like {@link #open(ClusterManager)}, for guests and the given kinds. */
+  public static @Nullable PreparedPlan open(ClusterManager manager, List<ResourceKind<?>> kinds)
+      throws InterruptedException {
     RequestedFields left = AgentState.of(manager.context().store()).requested();
     RequestedFields usual = left.ofGuests(left.guests());
-    for (ResourceKind<?> kind : ResourceKinds.applied()) {
+    for (ResourceKind<?> kind : kinds) {
       usual = kind.equals(ResourceKinds.GUESTS) ? usual : usual.and(left.ofKind(kind.object()));
     }
     return usual.isEmpty()

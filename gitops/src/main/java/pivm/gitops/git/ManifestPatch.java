@@ -3,6 +3,8 @@ package pivm.gitops.git;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * The changes that a branch makes to one cluster's manifests, for readers who may have no access to
@@ -19,7 +21,7 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
   private static final int MOST_FILES = 20;
   private static final Pattern SECRET =
       Pattern.compile(
-          "(\"[\\w-]*(?:password|token|secret|keyring|encryption-key|headers)\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
+          "(?i)(\"[\\w-]*(?:password|token|secret|keyring|encryption-key|headers)\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
 
   /**
    * Compares a commit with the one at which it left the watched branch.
@@ -33,8 +35,11 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
     List<String> touched = mirror.touched(fork, head);
     List<String> manifests =
         touched.stream()
-            .filter(path -> below.isEmpty() || path.startsWith(below + "/"))
-            .filter(path -> path.endsWith(".json") && !path.endsWith(CommitManifests.SETTINGS))
+            .filter(path ->
+                path.endsWith(".json")
+                    && ResourceKinds.folders().stream()
+                        .anyMatch(folder ->
+                            path.startsWith((below.isEmpty() ? "" : below + "/") + folder + "/")))
             .limit(MOST_FILES)
             .toList();
     List<String> lines = new ArrayList<>();
@@ -57,14 +62,16 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
           .dropWhile(line -> !line.startsWith("@@"))
           .skip(1)
           .filter(line -> !line.startsWith("\\"))
-          .forEach(line ->
-              lines.add(
-                  line.startsWith("@@") ? " …" : SECRET.matcher(line).replaceAll("$1(hidden)")));
+          .forEach(line -> lines.add(line.startsWith("@@") ? " …" : masked(line)));
     }
     int shown = Math.min(lines.size(), MOST_LINES);
     return new ManifestPatch(
         List.copyOf(lines.subList(0, shown)),
         lines.size() - shown,
         touched.size() - manifests.size());
+  }
+
+  private static String masked(String line) {
+    return RedactedValue.ofText(SECRET.matcher(line).replaceAll("$1(hidden)"));
   }
 }

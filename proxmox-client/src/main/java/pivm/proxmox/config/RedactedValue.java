@@ -29,9 +29,11 @@ public final class RedactedValue {
    * @param key a guest's config key
    */
   public static String of(String key, String value) {
-    if (!HANDED_ON.contains(key)) {
-      return value;
-    }
+    return HANDED_ON.contains(key) ? ofText(value) : value;
+  }
+
+  /** Masks possible secrets in text that may contain the values of any key. */
+  public static String ofText(String value) {
     String shown = SECRET.matcher(value).replaceAll("$1(hidden)");
     return LOGIN.matcher(shown).replaceAll("$1(hidden)");
   }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -143,7 +144,11 @@ record DatacenterApi(ClusterCache cache) {
           false, "There is no such backup job, or you don't have permission to change it.");
     }
     DesiredObject job = listing(row).declared().objects().get(id);
-    return BackupJobMembers.joining(id, job, vmids);
+    try {
+      return BackupJobMembers.joining(id, job, vmids, cache.view().planned().desired());
+    } catch (PivmException refused) {
+      throw AccessRefused.of(refused);
+    }
   }
 
   /** Returns the guests that a backup job backs up; none if the user may not see the job. */

@@ -10,7 +10,9 @@ import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.observe.BackupReader;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
@@ -22,22 +24,30 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
   /** The notes, which usually name the guest, take further listings. */
   private static final int MOST_WITH_NOTES = 4;
 
+  private record Listing(List<Storage.Volume> volumes, boolean complete) {}
+
   DestroyedGuest of(int vmid) {
     ClusterCache.View view = cache.view();
     Inventory seen = view.planned().inventory();
     var visibility = new Visibility(rights);
     if (seen.guest(vmid) != null || !seen.wouldShow(vmid) || !visibility.seesGuest(vmid)) {
-      return new DestroyedGuest(vmid, "", List.of(), false, "");
+      return new DestroyedGuest(vmid, "", List.of(), true, false, "");
     }
-    List<Storage.Volume> volumes =
+    Listing listing =
         cache.get(
             "backups of " + vmid,
             BackupsApi.FRESH,
-            manager -> new BackupReader(manager.connection().proxmox()).volumes(vmid, seen));
+            manager -> {
+              List<UnreadPart> unread = new ArrayList<>();
+              return new Listing(
+                  new BackupReader(manager.connection().proxmox()).volumes(vmid, seen, unread),
+                  unread.isEmpty());
+            });
     return guest(
         view,
         vmid,
-        volumes.stream()
+        listing.complete(),
+        listing.volumes().stream()
             .filter(one -> visibility.seesBackup(vmid, one.id()))
             .map(RestorePoint::of)
             .toList());
@@ -54,19 +64,27 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
               : guest(
                   view,
                   last.vmid(),
+                  visible.unread().isEmpty(),
                   List.of(new RestorePoint(false, last.volume(), last.at(), "", last.size()))));
     }
     guests.removeIf(one -> one.backups().isEmpty());
     return guests;
   }
 
-  private DestroyedGuest guest(ClusterCache.View view, int vmid, List<RestorePoint> backups) {
+  private DestroyedGuest guest(
+      ClusterCache.View view, int vmid, boolean complete, List<RestorePoint> backups) {
     DesiredGuest entry = view.planned().desired().guest(vmid);
+    boolean reused =
+        view.planned().plan().changes().stream()
+            .anyMatch(
+                one -> one.action() == ChangeAction.CREATE && Objects.equals(one.vmid(), vmid));
     var offers = new GuestOffers(view, rights);
     return new DestroyedGuest(
         vmid,
-        Objects.requireNonNullElse(entry == null ? null : entry.hostname(), "Guest " + vmid),
+        Objects.requireNonNullElse(
+            entry == null || reused ? null : entry.hostname(), "Guest " + vmid),
         backups,
+        complete,
         entry != null && entry.power() == DesiredGuest.Power.ABSENT,
         offers.permits(Action.RESTORE, vmid) && ProposalApi.mayCreate(rights, vmid)
             ? offers.obstacle(Action.RESTORE)

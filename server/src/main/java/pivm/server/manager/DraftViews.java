@@ -50,7 +50,7 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
           : "It has no plan.";
     }
     if (planned == null) {
-      return "Merging it changes nothing on the cluster.";
+      return "Nothing is applied when it is merged. Any changed settings affect later runs.";
     }
     var filter = new PlanFilter(planned, rights);
     return filter.text(PlanComment.answer(NextChanges.report(filter.of(planned)), view.dates()));

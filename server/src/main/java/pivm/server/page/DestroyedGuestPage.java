@@ -35,9 +35,12 @@ public final class DestroyedGuestPage {
   private static Html row(DestroyedGuest guest, RestorePoint backup, Html name) {
     var restore = new PageRequest(Action.RESTORE, Integer.toString(guest.vmid()), backup.name());
     return Html.of(
-        "<li class=\"apart slim saved\"><div>{}{}</div>{}</li>",
+        "<li class=\"apart slim saved\"><div>{}{}{}</div>{}</li>",
         name,
         RestorePointText.of(backup),
+        Html.when(
+            !guest.complete() && backup.equals(guest.backups().getFirst()),
+            Html.of("<p class=\"small\">A storage can’t be read, and may have newer backups.</p>")),
         Html.when(
             guest.obstacle().isEmpty(),
             Html.of(

@@ -8,8 +8,14 @@ import pivm.server.service.GuestView.RestorePoint;
  *
  * @param name its declared name, or {@code Guest 125}
  * @param backups newest first
+ * @param complete false if a storage couldn't be listed
  * @param absent true if its entry declares it as absent
  * @param obstacle why the user can't restore it; empty if they can
  */
 public record DestroyedGuest(
-    int vmid, String name, List<RestorePoint> backups, boolean absent, String obstacle) {}
+    int vmid,
+    String name,
+    List<RestorePoint> backups,
+    boolean complete,
+    boolean absent,
+    String obstacle) {}

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -74,12 +76,32 @@ public final class BackupJobMembers {
    * @param job null if it has no entry
    */
   public static List<ManifestChange> joining(
-      String id, @Nullable DesiredObject job, SortedSet<Integer> vmids) {
+      String id, @Nullable DesiredObject job, SortedSet<Integer> vmids, DesiredState guests) {
     SortedSet<String> excluded = CollectionField.words(job == null ? null : job.value("exclude"));
     Set<String> listed = CollectionField.words(job == null ? null : job.value("vmid"));
     var others = new TreeSet<>(vmids);
     others.removeIf(vmid -> listed.contains(vmid.toString()) || excluded.contains(vmid.toString()));
     List<ManifestChange> changes = new ArrayList<>();
+    // An entry names one job, and a guest must not leave that one.
+    List<Integer> elsewhere =
+        guests.only(others).guests().stream()
+            .filter(guest -> !List.of("", id).contains(guest.backupJob().id()))
+            .map(DesiredGuest::vmid)
+            .filter(others::contains)
+            .toList();
+    if (!elsewhere.isEmpty()) {
+      if (job == null || !job.settings().containsKey("vmid")) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            "The entry of guest "
+                + elsewhere.getFirst()
+                + " names another backup_job. To back it up with both, add it to the vmid of "
+                + id
+                + ".");
+      }
+      others.removeAll(elsewhere);
+      changes.add(listing(job, elsewhere));
+    }
     changes.add(new ManifestChange.SetFields(others, List.of("backup_job=" + id)));
     if (excluded.removeAll(vmids.stream().map(String::valueOf).toList())) {
       changes.add(
@@ -89,6 +111,28 @@ public final class BackupJobMembers {
               List.of("all=true", "exclude=" + String.join(",", excluded))));
     }
     return changes;
+  }
+
+  /** Returns the edits that keep guests in their jobs when their own entries are removed. */
+  public static List<ManifestChange> keeping(DesiredState leaving, DesiredObjects jobs) {
+    List<ManifestChange> changes = new ArrayList<>();
+    named(leaving)
+        .forEach((id, members) -> {
+          DesiredObject job = jobs.objects().get(id);
+          if (job != null && job.settings().containsKey("vmid")) {
+            changes.add(listing(job, members.stream().map(DesiredGuest::vmid).toList()));
+          }
+        });
+    return changes;
+  }
+
+  private static ManifestChange listing(DesiredObject job, List<Integer> more) {
+    SortedSet<String> vmids = CollectionField.words(job.value("vmid"));
+    more.forEach(vmid -> vmids.add(vmid.toString()));
+    return new ManifestChange.SetObject(
+        ClusterCollections.BACKUP_JOBS.word(),
+        job.id(),
+        List.of("vmid=" + String.join(",", vmids)));
   }
 
   private static @Nullable String contradiction(DesiredObject job, DesiredGuest guest) {

@@ -252,6 +252,8 @@ public final class PlanRun {
       }
       if (request instanceof Request.Act act) {
         declare(act, outcome, own);
+      } else if (request instanceof Request.Restore restore) {
+        declareRestored(ActionFollowUp.of(own, restore, outcome), own);
       }
       RunWords words = RunWords.of(outcome, watched).leavingOut(draft.leftOut());
       return request instanceof Request.Rehearse rehearsal
@@ -272,6 +274,18 @@ public final class PlanRun {
       followUp.write(manager);
     } else if (actor instanceof Actor.Human || act.action().power() == null) {
       followUp.hold(manager, actor);
+    }
+  }
+
+  private static void declareRestored(ActionFollowUp restored, ClusterManager manager)
+      throws IOException {
+    if (restored.fields().isEmpty()) {
+      return;
+    }
+    if (manager.source() == null) {
+      restored.write(manager);
+    } else {
+      restored.hold(manager, manager.context().actor());
     }
   }
 }

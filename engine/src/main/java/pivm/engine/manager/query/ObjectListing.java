@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -43,6 +44,13 @@ public record ObjectListing(
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
     if (kind.equals(ResourceKinds.NETWORK)) {
       seen.nodes().keySet().forEach(node -> listing.addInterfaces(manager, seen, node));
+      // pve-manager, PVE/API2/Network.pm
+      if (Stream.of("SDN.Audit", "SDN.Use")
+          .noneMatch(one -> seen.rights().has("/sdn/zones/localnetwork", one))) {
+        listing.unread.add(
+            new UnreadPart(
+                "bridges", "listing all of them requires SDN.Audit on /sdn/zones/localnetwork"));
+      }
     } else {
       listing.addObjects(manager, seen, ClusterCollections.get(kind.word()));
     }

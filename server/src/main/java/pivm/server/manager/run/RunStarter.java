@@ -142,7 +142,7 @@ public final class RunStarter {
       // The page switches the power for a limited time only.
       follow(manager, person, ActionFollowUp.of(manager, act, outcome));
     } else if (runOrder.request() instanceof Request.Restore restore) {
-      follow(manager, person, ActionFollowUp.ofRestore(manager, restore.vmid(), outcome));
+      follow(manager, person, ActionFollowUp.of(manager, restore, outcome));
     }
   }
 
