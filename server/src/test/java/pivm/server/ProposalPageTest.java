@@ -334,10 +334,15 @@ class ProposalPageTest {
   void aProposalShowsItsErrorsButNoSettingsOrPasswords() throws Exception {
     follow();
     Files.writeString(repository.resolve("variables.json"), "{\"endpoint\": \"hunter2\"}");
-    push("Broken", RUNNING.replace("640", "\"<much>\", \"password\": \"hunter2\""));
+    Files.writeString(repository.resolve(".mcp.json"), "{\"Authorization\": \"hunter2\"}");
+    push(
+        "Broken",
+        RUNNING.replace(
+            "640",
+            "\"<much>\", \"password\": \"hunter2\", \"options\": {\"env\": \"DB_PASS=hunter2\"}"));
     Visitor root = site.root();
     assertThat(root.get(review(root, "Broken")).body())
-        .contains("Its manifests have errors", "password must not be stored", "1 other file")
+        .contains("Its manifests have errors", "password must not be stored", "2 other files")
         .doesNotContain("hunter2", "<much>");
   }
 

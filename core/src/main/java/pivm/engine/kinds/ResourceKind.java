@@ -59,12 +59,12 @@ public record ResourceKind<T>(
     return entry().replace('_', ' ');
   }
 
-  /** Returns the plural used in sentences: {@code networks}. */
   /** The first word of the kind's commands: {@code backup-job}. */
   public String command() {
     return entry().replace('_', '-');
   }
 
+  /** Returns the plural used in sentences: {@code networks}. */
   public String plural() {
     return noun().endsWith("s") ? noun() : noun() + "s";
   }
