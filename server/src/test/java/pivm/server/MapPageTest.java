@@ -72,7 +72,7 @@ class MapPageTest {
           .containsPattern("href=\"/guests/100\">lxc 100 ct100</a>: its disk is 100 % full")
           .containsPattern(
               "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
-          .contains("Updates</a>: pending on 3 of 3 nodes")
+          .contains("; disk full</title>", "Updates</a>: pending on 3 of 3 nodes")
           .containsOnlyOnce("Updates</a>:")
           .contains("href=\"/datacenter\">Storages</a>: 1 of 2 in sync")
           .doesNotContain("Images</a>:", "Networks</a>:", "Pools</a>:");
@@ -118,6 +118,7 @@ class MapPageTest {
       assertThat(root.get("/guests/100").body())
           .contains("<span>left out</span>")
           .doesNotContain("partly done");
+
       site.later(Duration.ofMinutes(11));
       assertThat(root.get("/").body())
           .contains("1 left for approval")

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.run.progress.RunEvent;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
@@ -128,6 +130,11 @@ class RunOriginTest {
           .contains("Undo the run of", "memory 640 → 512 MiB", "The manifest is reverted too");
       assertThat(site.value(100, "memory")).isEqualTo("640");
       run(site, root, undo);
+      site.hears(
+          new RunEvent.Waiting(Instant.now(), RunEvent.Waiting.WHOLE_RUN, "for another run"));
+      assertThat(root.get("/run").body())
+          .containsPattern("<h1>Undo of run [^:]+: done</h1>")
+          .doesNotContain("for another run");
       assertThat(site.value(100, "memory")).isEqualTo("512");
       assertThat(folder.resolve(MANIFEST)).content().contains("\"memory\": 512");
       assertThat(root.get(undo).body()).contains("This run has no changes left to undo");

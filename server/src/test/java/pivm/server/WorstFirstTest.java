@@ -19,7 +19,8 @@ class WorstFirstTest {
 
   @Test
   void aSlowGuestAndMissingBackupsComeBeforeInSync() throws Exception {
-    try (var site = new Site(folder, ENTRY)) {
+    String absent = ENTRY.replace("100", "900").replace("}", ", \"state\": \"absent\"}");
+    try (var site = new Site(folder, ENTRY + "," + absent)) {
       site.simulation
           .cluster()
           .change(cluster -> {
@@ -30,10 +31,11 @@ class WorstFirstTest {
       Visitor root = site.root();
       site.await(() -> !root.get("/").body().contains("been read yet"));
       assertThat(root.get("/").body())
-          .containsPattern("<h1>ct100: waits for its disk \\d+ % of the time")
+          .containsPattern("<h1>lxc 100 ct100: waits for its disk \\d+ % of the time")
           .contains(
-              "href=\"/guests/100\">ct100</a>: waits",
+              "href=\"/guests/100\">lxc 100 ct100</a>: waits",
               "in sync; slow</title>",
+              "That includes 1 guest declared as absent.",
               "Backups</a>: 6 guests are in no backup job.",
               "; backup missing or at risk</title>");
       site.await(() -> root.get("/guests").body().contains(">slow</b>"));

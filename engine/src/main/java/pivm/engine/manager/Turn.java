@@ -255,7 +255,7 @@ final class Turn implements AutoCloseable {
       }
       if (!reason.equals(told)) {
         told = reason;
-        listener.on(new RunEvent.Waiting(time.now(), "run", reason));
+        listener.on(new RunEvent.Waiting(time.now(), RunEvent.Waiting.WHOLE_RUN, reason));
       }
       return !stop.stopping();
     }

@@ -128,8 +128,7 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
                 + commit.title()
                 + " was not applied: "
                 + (first.subject().isEmpty() ? "" : first.subject() + ": ")
-                + first.message().replaceFirst("\\.$", "")
-                + "."
+                + first.message().replaceFirst("(?<![.?])$", ".")
                 + (more == 0 ? "" : " " + CountedNouns.of(more, "more error") + ".")),
         errors.stream().map(Finding::toString).toList());
   }

@@ -328,7 +328,10 @@ final class GuestApi implements GuestService {
         .flatMap(storage -> storage.volumes().values().stream())
         .flatMap(held -> held.values().stream())
         .filter(one -> one.content().equals("backup") && Objects.equals(one.owner(), guest.vmid()))
-        .forEach(one -> saved.add(RestorePoint.of(one)));
+        .map(RestorePoint::of)
+        // Every node lists the backups of a shared storage.
+        .distinct()
+        .forEach(saved::add);
     saved.sort(
         Comparator.comparing(RestorePoint::at, Comparator.nullsLast(Comparator.reverseOrder())));
     return saved;

@@ -54,6 +54,7 @@ final class GuestRisks {
       ClusterCache.View view, ClusterIndex index, AccessRights rights, Duration timeout) {
     Inventory seen = view.planned().inventory();
     var risks = new GuestRisks(view, rights);
+    risks.markFullDisks();
     risks.addLoad(load(view, index.side(), timeout));
     // Backups are read again after each run, which may have made one or changed a job.
     List<?> basis = Arrays.asList(index.runs(view).last(AccessRights.all()), seen.guests().size());
@@ -96,6 +97,13 @@ final class GuestRisks {
     return unchecked;
   }
 
+  /** {@link ClusterRisks} has the sentences about these. */
+  private void markFullDisks() {
+    view.planned().inventory().guests().values().stream()
+        .filter(one -> one.diskFull() && new Visibility(rights).seesGuest(one.vmid()))
+        .forEach(one -> marks.add(new GuestMark(one.vmid(), GuestMark.Kind.FULL)));
+  }
+
   private void addLoad(SlowGuestReader.@Nullable Result load) {
     if (load == null) {
       unchecked.add("The guests’ load hasn’t been read yet.");
@@ -112,7 +120,7 @@ final class GuestRisks {
               && visibility.seesGuest(vmid)) {
             facts.add(
                 new Fact(
-                    guest.name().isEmpty() ? guest.subject() : guest.name(),
+                    guest.subject(),
                     new LoadText(view.dates()).shortage(one) + ".",
                     "/guests/" + vmid));
             marks.add(new GuestMark(vmid, GuestMark.Kind.SLOW));

@@ -15,6 +15,7 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -233,7 +234,7 @@ record OverviewBuilder(
             ClusterConcern.WELL,
             guestOverview.seenBy(rights).size() < guestOverview.all().size()
                 ? statusText(guests)
-                : view.report().status())
+                : view.report().status() + absent(view))
         : headline;
   }
 
@@ -253,6 +254,18 @@ record OverviewBuilder(
               ? agent.status().plain()
               : "PIVM can’t check for new commits.");
     }
+  }
+
+  /** Explains why more guests are in sync than the map shows. */
+  private String absent(ClusterCache.View view) {
+    long absent =
+        view.planned().desired().guests().stream()
+            .filter(one ->
+                one.power() == DesiredGuest.Power.ABSENT && visibility().seesGuest(one.vmid()))
+            .count();
+    return absent == 0 || !view.report().inSync()
+        ? ""
+        : " That includes " + CountedNouns.of(absent, "guest") + " declared as absent.";
   }
 
   private static String quorum(ClusterHeadline headline, Inventory seen) {

@@ -80,8 +80,8 @@ final class DaysChart {
         .filter(one -> lane(one.at()) >= 0)
         .forEach(one -> marks.add(manual(one)));
     return Html.of(
-        "<section class=\"slide\" tabindex=\"0\" aria-label=\"The last ten days\"><svg"
-            + " class=\"time\" viewBox=\"0 -4 1520 {}\">{}</svg></section>{}",
+        "<div class=\"wide\"><section class=\"slide\" tabindex=\"0\" aria-label=\"The last ten days\"><svg"
+            + " class=\"time\" viewBox=\"0 -4 1520 {}\">{}</svg></section>{}</div>",
         TOP + days.size() * LANE + 6,
         Html.all(marks),
         LEGEND);

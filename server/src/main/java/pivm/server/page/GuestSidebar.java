@@ -14,6 +14,8 @@ import pivm.server.service.PageRequest;
 
 /** The right-hand side of a guest's page: its node, power, hold, snapshots and backups. */
 final class GuestSidebar {
+  private static final int SHOWN = 2;
+
   private final GuestView seen;
   private final GuestLine guest;
   private final GuestForms forms;
@@ -143,7 +145,7 @@ final class GuestSidebar {
                 guest.unseen() != null
                     ? "unknown"
                     : snapshots || forms.may(Action.BACK_UP) ? "none" : "none that you can see")
-            : Html.all(lines),
+            : FoldedList.of("list", lines, SHOWN),
         Html.when(!snapshots, backUp()));
   }
 
@@ -202,7 +204,7 @@ final class GuestSidebar {
                         forms.may(Action.RESTORE_COPY),
                         Html.of(" · {}", restore(Action.RESTORE_COPY, one))),
                     more(one)));
-    return Html.of("<p class=\"saved\">{}{}</p>", RestorePointText.of(one), back);
+    return Html.of("<li class=\"saved\">{}{}</li>", RestorePointText.of(one), back);
   }
 
   private Html more(RestorePoint backup) {

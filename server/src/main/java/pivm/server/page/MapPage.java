@@ -74,7 +74,10 @@ public final class MapPage {
   static Html errors(Overview seen) {
     return Html.when(
         !seen.details().isEmpty(),
-        Html.of("<pre class=\"fold loss\">{}</pre>", String.join("\n", seen.details())));
+        FoldedList.of(
+            "list errors",
+            seen.details().stream().map(one -> Html.of("<li><code>{}</code></li>", one)).toList(),
+            MOST_LINES));
   }
 
   private static Html body(Overview seen, Html map, Html facts, PageFrame frame) {
@@ -99,10 +102,11 @@ public final class MapPage {
     }
     return seen.nodes().size() <= FEW_NODES
         ? Html.of(
-            "<div class=\"split few\"><div class=\"stack\"><div>{}</div>{}</div><aside class=\"stack\">{}{}</aside></div><div class=\"four facts\">{}</div>{}",
+            "<div class=\"split few\"><div class=\"stack\"><div>{}</div>{}{}</div><aside class=\"stack\">{}{}</aside></div><div class=\"four facts\">{}</div>{}",
             map,
+            risks,
             run,
-            waits,
+            waits(seen),
             drifts,
             facts,
             tags)

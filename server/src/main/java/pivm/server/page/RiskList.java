@@ -37,6 +37,11 @@ final class RiskList {
   /** Draws a sign around a point. */
   static Html sign(GuestMark.Kind kind, double x, double y) {
     return switch (kind) {
+      case FULL ->
+          Html.of(
+              "<path class=\"sign full\" d=\"M{} {}h8v8h-8z\"/>",
+              NodeMap.f(x - 4),
+              NodeMap.f(y - 4));
       case SLOW ->
           Html.of(
               "<path class=\"sign slow\" d=\"M{} {}l5.5 10h-11z\"/>",
@@ -52,6 +57,7 @@ final class RiskList {
 
   static String word(GuestMark.Kind kind) {
     return switch (kind) {
+      case FULL -> "disk full";
       case SLOW -> "slow";
       case BACKUP -> "backup missing or at risk";
     };

@@ -127,6 +127,7 @@ public record Overview(
   public record GuestMark(int vmid, Kind kind) {
     /** The risks, the most urgent first. */
     public enum Kind {
+      FULL,
       SLOW,
       BACKUP
     }

@@ -132,7 +132,8 @@ public final class PlanApplier implements AutoCloseable {
     var notified = new AtomicBoolean();
     return reason -> {
       if (!notified.getAndSet(true)) {
-        listener.on(new RunEvent.Waiting(pipelineContext.time().now(), "run", reason));
+        listener.on(
+            new RunEvent.Waiting(pipelineContext.time().now(), RunEvent.Waiting.WHOLE_RUN, reason));
       }
       return !stop.stopping();
     };

@@ -37,7 +37,10 @@ public sealed interface RunEvent {
    *
    * @param reason the expected event and the time limit
    */
-  record Waiting(Instant at, String step, String reason) implements RunEvent {}
+  record Waiting(Instant at, String step, String reason) implements RunEvent {
+    /** Stands in for the step while a whole run waits for its turn. */
+    public static final String WHOLE_RUN = "run";
+  }
 
   /**
    * The progress of a step.

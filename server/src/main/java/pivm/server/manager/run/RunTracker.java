@@ -189,6 +189,11 @@ public final class RunTracker implements RunEventListener {
 
   @Override
   public void on(RunEvent event) {
+    if (event instanceof RunEvent.Waiting waiting
+        && waiting.step().equals(RunEvent.Waiting.WHOLE_RUN)) {
+      // A run that waits for its turn is no step of the one that is shown.
+      return;
+    }
     synchronized (this) {
       latest = event.at();
       take(event);
