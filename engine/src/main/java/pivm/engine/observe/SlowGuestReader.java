@@ -72,6 +72,10 @@ public record SlowGuestReader(Proxmox proxmox) {
       for (Json.Obj row : rows) {
         int vmid = (int) row.integer("vmid", 0);
         strain.put(vmid, cpus.getOrDefault(vmid, 0.0) / LoadFigure.CPU.unusual());
+        if (row.decimal(LoadFigure.DISK_WAIT.field()) == null) {
+          // Without a current figure, only the statistics can tell.
+          strain.merge(vmid, SUSPECT, Math::max);
+        }
         LoadReader.series(List.of(row))
             .points()
             .getFirst()
