@@ -25,8 +25,8 @@ async function logIn(page) {
 async function manual(page) {
   await logIn(page);
   for (const [name, path, ready, height] of [
-    ["map", "/", ".recent", 820],
-    ["plan", "/plan", "text=More memory for reports", 1180],
+    ["map", "/", ".recent", 880],
+    ["plan", "/plan", "text=More memory for reports", 1000],
     ["guest", "/guests/100", "text=More memory", 1100],
   ]) {
     await open(page, path);

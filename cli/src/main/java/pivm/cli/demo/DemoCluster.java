@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import pivm.simulator.Simulation;
 import pivm.simulator.command.Terminal;
 import pivm.simulator.config.Kind;
+import pivm.simulator.config.Sizes;
 import pivm.simulator.shape.Site;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
@@ -105,7 +106,12 @@ final class DemoCluster {
     simulation
         .cluster()
         .change(cluster -> {
-          WEB.forEach(vmid -> guest(cluster, vmid).system().install("nginx"));
+          for (int vmid : WEB) {
+            guest(cluster, vmid).system().install("nginx");
+            guest(cluster, vmid).system().warmUp(Duration.ofSeconds(9));
+          }
+          cluster.storages().get("ceph").space("pve-1").occupy(1700 * Sizes.GIB);
+          cluster.storages().get("shared").space("pve-1").occupy(2600 * Sizes.GIB);
           guest(cluster, POSTGRES).system().install("postgresql");
           // So that the nodes' first update needs no restart.
           cluster.nodes().forEach(node -> node.system().packages().put("libc6", "2.41-14"));
@@ -145,7 +151,7 @@ final class DemoCluster {
         site.storage(
             "pbs",
             "pbs",
-            2000,
+            250,
             "server",
             "192.0.2.6",
             "datastore",

@@ -35,7 +35,7 @@ final class DemoStage {
   static final String NODES = ".nodes";
 
   /** The {@linkplain #pace pace} at which a user can watch a run without having to wait for it. */
-  static final double BRISK = 0.25;
+  static final double BRISK = 0.15;
 
   private static final Pattern CONFIRM = Pattern.compile("--confirm ([0-9a-f]+)");
 

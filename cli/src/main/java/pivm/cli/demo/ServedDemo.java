@@ -127,7 +127,7 @@ final class ServedDemo {
     propose("pivm/wiki", "Move the wiki to the lab");
     manifests.add(REGISTRY);
     propose("pivm/registry", "Add a registry");
-    stage.show("  postgres is slow, paperless is nearly full, and a new kernel is out.\n");
+    stage.show("  postgres is slow, paperless is full, and a new kernel is out.\n");
     stage.simulation().cluster().change(DemoCluster::trouble);
     stage.simulation().cluster().change(DemoCluster::publishUpdates);
   }

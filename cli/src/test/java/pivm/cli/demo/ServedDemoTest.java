@@ -91,7 +91,7 @@ class ServedDemoTest {
     for (String tab : tabs.subList(1, tabs.size())) {
       pressAll(tab);
     }
-    for (String page : List.of("/nodes/pve-2", "/guests/102", "/")) {
+    for (String page : List.of("/nodes/pve-2", "/guests/102", "/guests/123", "/")) {
       pressAll(page);
     }
     assertThat(refusals).isEmpty();

@@ -1,5 +1,6 @@
 package pivm.simulator.command;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import pivm.simulator.api.call.SimResponse;
@@ -24,11 +25,29 @@ record GuestConnection(Caller caller) {
         if (!caller.with(_ -> guest.system().listens(port))) {
           return refused("Connection refused", words, terminal);
         }
+        awaitWarmUp(guest);
         terminal.out(words.get(2).isEmpty() ? "" : "200\n");
         return 0;
       }
     }
     return refused("No route to host", words, terminal);
+  }
+
+  private void awaitWarmUp(Guest guest) {
+    long ready =
+        caller.with(cluster -> {
+          long at =
+              guest.startedMillis() + cluster.tasks().paced(guest.system().warmUp()).toMillis();
+          if (at > cluster.time().millis()) {
+            // A manual clock only advances to events.
+            cluster.time().after(Duration.ofMillis(at - cluster.time().millis()), () -> {});
+          }
+          return at;
+        });
+    while (caller.with(cluster -> cluster.time().millis() < ready)
+        && !Thread.currentThread().isInterrupted()) {
+      caller.pause();
+    }
   }
 
   private static int refused(String why, List<String> words, Terminal terminal) {

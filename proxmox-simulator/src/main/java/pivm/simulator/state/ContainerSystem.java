@@ -56,6 +56,7 @@ public final class ContainerSystem {
   private long seconds = 30;
   private @Nullable Upgrade upgrade;
   private boolean healthy = true;
+  private Duration warmUp = Duration.ZERO;
   private boolean rootOnLvm;
   private int begun;
   private @Nullable String restart;
@@ -219,6 +220,15 @@ public final class ContainerSystem {
   /** Returns true if a service accepts connections on a port. */
   public boolean listens(int port) {
     return healthy && services.stream().anyMatch(one -> PORTS.getOrDefault(one, 0) == port);
+  }
+
+  /** How long its services keep a connection waiting after a start. */
+  public Duration warmUp() {
+    return warmUp;
+  }
+
+  public void warmUp(Duration other) {
+    warmUp = other;
   }
 
   /** Returns true if health checks succeed. */

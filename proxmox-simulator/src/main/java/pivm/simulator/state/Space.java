@@ -53,6 +53,12 @@ public final class Space {
     return full ? 0 : Math.max(0, disks.free);
   }
 
+  /** Takes space for data that belongs to no volume. */
+  public void occupy(long bytes) {
+    used += bytes;
+    disks.free -= bytes;
+  }
+
   /** Simulates a full storage. */
   public void full(boolean on) {
     full = on;

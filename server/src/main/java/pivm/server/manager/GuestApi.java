@@ -137,6 +137,7 @@ final class GuestApi implements GuestService {
         overview.by().getOrDefault(vmid, ""),
         requested(view, details.guest(), entry),
         line.state() == GuestState.PENDING ? PendingRestarts.of(view, vmid, rights) : null,
+        offers.isLeftAlone(vmid),
         notes(
             view,
             rights,

@@ -32,6 +32,7 @@ import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.CommitIndex;
 import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.PlanViews;
@@ -380,7 +381,8 @@ record OverviewBuilder(
                 fields(view, drift.guest().vmid()),
                 drift.since(),
                 drift.by(),
-                drift.answers()))
+                drift.answers()
+                    && !new GuestOffers(view, rights).isLeftAlone(drift.guest().vmid())))
         .toList();
   }
 

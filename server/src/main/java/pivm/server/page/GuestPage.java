@@ -242,7 +242,9 @@ public final class GuestPage {
                     """
                     <ul class="answers tall">{}{}</ul>
                     """,
-                    guest.state() == GuestState.BLOCKED || guest.state() == GuestState.HELD
+                    guest.state() == GuestState.BLOCKED
+                            || guest.state() == GuestState.HELD
+                            || seen.leftAlone()
                         ? Html.NONE
                         : applied(),
                     seen.edits() && seen.proposes() && seen.requested() == null

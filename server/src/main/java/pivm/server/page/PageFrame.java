@@ -16,7 +16,7 @@ public record PageFrame(
     PageHeader banner, @Nullable LoggedInUser visitor, String host, String token) {
   private static final Html INVENTED =
       new Html(
-          "<aside class=\"invented small soft\" aria-label=\"Simulation\">This cluster is invented. Approve, break and undo what you like.</aside>");
+          "<aside class=\"invented small soft\" aria-label=\"Simulation\">This cluster is invented. Try whatever you like.</aside>");
 
   /** Before the login. */
   public PageFrame(PageHeader banner) {

@@ -22,6 +22,7 @@ import pivm.server.service.Overview.NodeView;
  * @param by the user who changed the guest manually; empty if unknown
  * @param requested the change that waits on the plan; null if there is none
  * @param restart null if no change waits for a restart, or the user may not restart the guest
+ * @param leftAlone true if an apply would change none of its differences, such as its node
  * @param notes why the guest is blocked, what a change will cause, or when the change will be made
  * @param plan the plan for this guest; may be empty
  * @param hold null if it isn't held
@@ -49,6 +50,7 @@ public record GuestView(
     String by,
     @Nullable Requested requested,
     @Nullable RestartOffer restart,
+    boolean leftAlone,
     List<String> notes,
     String plan,
     @Nullable HoldView hold,

@@ -2,6 +2,7 @@ package pivm.server.manager.plan;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -11,6 +12,8 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.procedures.rehearsal.Trials;
 import pivm.engine.report.NameList;
 import pivm.server.manager.BackupsApi;
@@ -36,6 +39,16 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
 
   public boolean offers(Action action, int vmid) {
     return permits(action, vmid) && obstacle(action).isEmpty();
+  }
+
+  /** True if the guest only has differences that an apply reports, but doesn't change. */
+  public boolean isLeftAlone(int vmid) {
+    return view.report().changes().stream()
+        .filter(change -> Objects.equals(change.vmid(), vmid))
+        .map(Change::action)
+        .distinct()
+        .toList()
+        .equals(List.of(ChangeAction.REPORT));
   }
 
   /** True if the user has the action's privilege on the guest itself. */
