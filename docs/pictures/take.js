@@ -17,16 +17,14 @@ async function logIn(page) {
   await page.fill("#u", "root@pam");
   await page.fill("#p", "simulated");
   await page.click("button.main");
-  await page.waitForSelector(".recent");
-  await open(page, "/run");
-  await page.waitForSelector("form[action='/stop']", { state: "detached" });
+  await page.waitForSelector(".recent:has-text('Last run'):has-text('web-3')");
 }
 
 async function manual(page) {
   await logIn(page);
   for (const [name, path, ready, height] of [
     ["map", "/", ".recent", 880],
-    ["plan", "/plan", "text=More memory for reports", 1000],
+    ["plan", "/plan", "text=More memory for reports", 890],
     ["guest", "/guests/100", "text=More memory", 1100],
   ]) {
     await open(page, path);

@@ -108,7 +108,7 @@ final class DemoCluster {
         .change(cluster -> {
           for (int vmid : WEB) {
             guest(cluster, vmid).system().install("nginx");
-            guest(cluster, vmid).system().warmUp(Duration.ofSeconds(9));
+            guest(cluster, vmid).system().warmUp(Duration.ofSeconds(4));
           }
           cluster.storages().get("ceph").space("pve-1").occupy(1700 * Sizes.GIB);
           cluster.storages().get("shared").space("pve-1").occupy(2600 * Sizes.GIB);

@@ -35,11 +35,11 @@ final class DemoStage {
   static final String NODES = ".nodes";
 
   /** The {@linkplain #pace pace} at which a user can watch a run without having to wait for it. */
-  static final double BRISK = 0.15;
+  static final double BRISK = 0.25;
 
   private static final Pattern CONFIRM = Pattern.compile("--confirm ([0-9a-f]+)");
 
-  private static final Duration READING = Duration.ofMillis(3500);
+  private static final Duration READING = Duration.ofSeconds(4);
 
   private final CommandEnvironment shell;
   private final Path folder;

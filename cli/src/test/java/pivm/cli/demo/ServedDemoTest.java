@@ -81,6 +81,8 @@ class ServedDemoTest {
     assertThat(demo.open(demo.open("/proposals").link("Move the wiki")).text())
         .contains("Consequences", "no longer backed up");
 
+    assertThat(demo.open("/guests/100").controls()).doesNotHaveDuplicates();
+
     var merge = List.of("git", "-C", repository.toString(), "merge", "pivm/registry");
     pressAll("/proposals");
     assertThat(CommandRunner.local(null).run(merge).exitCode()).isZero();
@@ -190,7 +192,7 @@ class ServedDemoTest {
   }
 
   private static boolean hasEnded(DemoPage run) {
-    return !run.html().contains("action=\"/stop\"");
+    return !run.text().contains("The run continues");
   }
 
   private DemoPage current(String path) throws Exception {

@@ -160,12 +160,21 @@ final class StepTimeline {
         : step.isFailed() ? "failed" : step.isLeftOut() ? "waits" : "done";
   }
 
+  /** Returns a label, and then ever fewer of its words. */
+  private static Stream<String> shortenings(String label) {
+    return Stream.concat(
+        Stream.of(label),
+        Stream.iterate(
+                label.lastIndexOf(' '), end -> end > 0, end -> label.lastIndexOf(' ', end - 1))
+            .map(end -> label.substring(0, end) + "…"));
+  }
+
   private Html bar(StepView step, int y) {
     long x = x(step.begin());
     long wide = Math.max(2, x(end(step)) - x - 2);
     String fullLabel = step.name() + " " + step.action();
     String shown =
-        (byGuest ? Stream.of(step.action()) : Stream.of(fullLabel, step.name()))
+        (byGuest ? shortenings(step.action()) : Stream.of(fullLabel, step.name()))
             .filter(text -> text.length() * LETTER + 8 <= wide)
             .findFirst()
             .orElse("");
