@@ -2,8 +2,8 @@ package pivm.cli.objects;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
@@ -67,7 +67,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
       ResourceKind<?> kind, ObjectListing listing, String id) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     fields.put("id", id);
-    SortedMap<String, String> values = listing.existing().getOrDefault(id, new TreeMap<>());
+    Map<String, String> values = listing.existing().getOrDefault(id, new TreeMap<>());
     kind.format().fields().names().stream()
         .filter(values::containsKey)
         .forEach(name -> fields.put(name, ""));
