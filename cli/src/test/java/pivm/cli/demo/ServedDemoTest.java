@@ -112,7 +112,11 @@ class ServedDemoTest {
 
   private void pressAll(String path) throws Exception {
     while (true) {
-      List<Control> controls = current(path).controls();
+      List<Control> controls = new ArrayList<>(current(path).controls());
+      if (controls.stream().anyMatch(one -> one.address().contains("do=delete-snapshot"))) {
+        // A safety rail rightly blocks the deletion of a disk that a snapshot needs.
+        controls.removeIf(one -> one.kind().endsWith("do=delete-volume"));
+      }
       Control next =
           controls.stream()
               .filter(one -> TAKES_BACK.matcher(one.address()).matches())
