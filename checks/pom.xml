@@ -116,6 +116,7 @@
                 <root>${project.parent.basedir}/cli/src/main/java</root>
                 <root>${project.parent.basedir}/cli/src/test/java</root>
                 <root>${project.parent.basedir}/benchmarks/src/main/java</root>
+                <root>${project.parent.basedir}/benchmarks/src/test/java</root>
               </compileSourceRoots>
               <testIncludes>${checks.files}</testIncludes>
               <!-- Sources and tests have one each; the compiler finds the first by itself. -->

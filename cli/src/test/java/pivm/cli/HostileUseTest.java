@@ -174,7 +174,8 @@ class HostileUseTest {
     InProcess.Result applied = check(here(), ExitCode.PARTLY_DONE, "apply", "--yes");
     assertThat(applied.out())
         .contains(
-            "offline  lxc 211  proxy-211", "Not checked: lxc 211 proxy-211. Nothing else in this plan differs.");
+            "offline  lxc 211  proxy-211",
+            "Not checked: lxc 211 proxy-211. Nothing else in this plan differs.");
     assertThat(exists(210)).isTrue();
     assertThat(exists(211)).isFalse();
     assertThat(check(here(), ExitCode.DONE, "status").out())

@@ -1,6 +1,5 @@
 package pivm.server;
 
-import pivm.simulator.state.Pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
@@ -22,6 +21,7 @@ import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.workspace.Workspace;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.state.Pool;
 
 /** The backups page, and objects of collections on the plan's page. */
 class BackupsPageTest {

@@ -76,7 +76,7 @@ public record RepositorySettings(
             path(settings, GitKeys.HOSTS, keys.resolve("known_hosts")),
             secret(workspace, GitKeys.TOKEN)),
         Objects.requireNonNullElse(settings.text(GitKeys.BRANCH), "main"),
-        below.replaceAll("^/+|/+$", ""),
+        below.replaceAll("^(\\.?/)+|^\\.$|/+$", ""),
         new AllowedSigners(path(settings, GitKeys.SIGNERS), path(settings, GitKeys.KEYRING)),
         settings.duration(GitKeys.INTERVAL),
         ManagedClusters.folder(workspace).resolve(TextDigest.of(url, DIGITS)));

@@ -99,11 +99,7 @@ record DeclarationForms(ClusterService service) {
               form.text("kind") + "/" + form.text("id").strip());
       case "job" ->
           new EntryEditRequest(
-              Kind.JOIN_JOB,
-              0,
-              List.of("backup_job=" + form.text("job")),
-              title,
-              form.text("of"));
+              Kind.JOIN_JOB, 0, List.of("backup_job=" + form.text("job")), title, form.text("of"));
       case "add" -> new EntryEditRequest(Kind.ADD, vmid, added(form), title);
       case "place" ->
           new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);
