@@ -151,12 +151,12 @@ class ImagesTest {
         "",
         found(", \"node\": \"pve-1\""),
         "{\"os\": \"gone\", \"url\": \"http://127.0.0.1:1/gone.iso\", \"node\": \"pve-1\"}");
-    assertThat(here().run("status").out()).contains("Images      2 declared, not checked yet");
+    assertThat(here().run("status").out()).containsPattern("Images +2 declared, not checked yet");
     here().run("images", "sync", "--yes");
     int asked = mirror.requests().size();
     InProcess.Result status = here().run("status");
     assertThat(status.out())
-        .contains("Images      2 declared; ", " ago, 1 present, 1 unknown, first gone: ");
+        .containsPattern("Images +2 declared; ", " ago, 1 present, 1 unknown, first gone: ");
     assertThat(here().run("status", "--json").out()).contains("\"images\":{\"declared\":2,");
     assertThat(mirror.requests()).hasSize(asked);
   }

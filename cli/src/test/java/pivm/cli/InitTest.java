@@ -118,7 +118,7 @@ class InitTest {
     Path schema = Files.writeString(folder.resolve("schemas/guest.json"), "{}");
     Path settings = Files.writeString(folder.resolve(".vscode/settings.json"), "// mine");
     assertThat(pivm.run("init", "--no-git").err()).contains("pivm schema --write");
-    assertThat(pivm.run("validate").err()).contains("pivm schema --write");
+    assertThat(pivm.onScreen().run("validate").err()).contains("pivm schema --write");
 
     assertThat(pivm.run("schema", "--write").out()).contains("Updated 1 file");
     assertThat(schema).content().contains("\"allowComments\": true");

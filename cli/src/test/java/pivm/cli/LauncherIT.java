@@ -161,20 +161,24 @@ class LauncherIT {
       try {
         assertThat(Files.readString(Path.of("/proc/" + standby.pid() + "/environ")))
             .doesNotContain("PIVM_TOKEN");
-        // Java can't start with this option.
-        Launched warm = pivm.with("JAVA_TOOL_OPTIONS", "-Xnonsense");
+        // With this variable, Java prints its state when it starts.
+        Launched warm = pivm.with("_JAVA_LAUNCHER_DEBUG", "1");
         Launched.Ended third = warm.run(Launched.launcher(), "storages");
-        for (int i = 0; i < 20 && third.code() != 0; i++) {
+        for (int i = 0; i < 20 && !third.equals(first); i++) {
           third = warm.run(Launched.launcher(), "storages");
         }
         assertThat(third).isEqualTo(first);
         assertThat(warm.with("PIVM_TOKEN", "a@pve!b=c").run(Launched.launcher(), "storages").said())
             .as("each command has its own token")
             .contains("a@pve!b");
-        for (Launched other : List.of(warm.with("PIVM_STANDBY", "Off"), warm.with("HOME", "/"))) {
-          assertThat(other.run(Launched.launcher(), "storages").said()).contains("-Xnonsense");
+        for (Launched other :
+            List.of(
+                warm.with("PIVM_STANDBY", "Off"),
+                warm.with("HOME", "/"),
+                warm.with("JAVA_TOOL_OPTIONS", "-Duser.timezone=Asia/Tokyo"))) {
+          assertThat(other.run(Launched.launcher(), "storages").said()).contains("Launcher state");
         }
-        assertThat(warm.run(Launched.launcher(), "apply").said()).contains("-Xnonsense");
+        assertThat(warm.run(Launched.launcher(), "apply").said()).contains("Launcher state");
         assertThat(standbys(runtime)).containsExactly(standby);
 
         TemporaryFolders.delete(runtime);

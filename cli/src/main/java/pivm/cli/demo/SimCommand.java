@@ -171,7 +171,7 @@ public final class SimCommand implements Command {
           .out()
           .println("  export PATH=" + NodeCommand.quoted(bin.toString()) + ":\"$PATH\"");
       output.line("");
-      output.line("The last line adds qm, pct, pvesh, pvesm and pvecm of the first node.");
+      output.line("The last line adds the first node's qm, pct, pvesh, pvesm, pvecm.");
       output.line("The password of root@pam is \"" + Simulation.PASSWORD + "\".");
       output.line("To inject faults: pivm sim fault --help");
       if (root == null) {

@@ -52,7 +52,10 @@ public final class ValidateCommand implements Command {
       output.line((wrong ? "Not valid: " : "Valid: ") + declared(call, all.manifests()));
       Path folder = call.shell().tree();
       if (folder != null) {
-        EditorFiles.noteOutdated(call, folder);
+        // Scripts and cron jobs take any remark for a problem.
+        if (call.shell().terminal().err()) {
+          EditorFiles.noteOutdated(call, folder);
+        }
       }
     }
     return wrong ? ExitCode.BAD_MANIFEST : ExitCode.DONE;
