@@ -156,7 +156,8 @@ class ImagesTest {
     int asked = mirror.requests().size();
     InProcess.Result status = here().run("status");
     assertThat(status.out())
-        .containsPattern("Images +2 declared; ", " ago, 1 present, 1 unknown, first gone: ");
+        .containsPattern("Images +2 declared; ")
+        .contains(" ago, 1 present, 1 unknown, first gone: ");
     assertThat(here().run("status", "--json").out()).contains("\"images\":{\"declared\":2,");
     assertThat(mirror.requests()).hasSize(asked);
   }
