@@ -66,7 +66,11 @@ flags=(-Xlog:disable -Xlog:all=error:stderr '-Xlog:aot*=off:stderr' -XX:+UseSeri
   "-Dpivm.columns=$columns")
 # Java would complain at each start about a cache that could not be made, or that it can't use.
 [[ -z $cached || ! -s $dist/$cache.aot ]] || flags+=("-XX:AOTCache=$dist/$cache.aot")
-quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true)
+# Compiling is a third of a plan's CPU time, and less with little inlining. Huge pages save page faults,
+# where Linux offers them.
+quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
+  -XX:C1MaxInlineSize=8 -XX:Tier3BackEdgeThreshold=5000 -XX:-LogEvents)
+[[ $cache != pivm || ! -d /sys/kernel/mm/transparent_hugepage ]] || quick+=(-XX:+UseTransparentHugePages)
 case "$* " in
   # These run for months. Garbage would fill whatever heap they start with, a 64th of the machine's
   # memory by default, and the C library would keep what the second compiler has freed.

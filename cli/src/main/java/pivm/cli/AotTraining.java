@@ -16,6 +16,7 @@ import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.https.TlsConnector;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -40,6 +41,7 @@ final class AotTraining {
         run(folder, Map.of(), QUICK);
       } else {
         Main.warmUp();
+        TlsConnector.warmUp();
         run(folder, Map.of(), PLAIN);
         withCluster(
             folder,

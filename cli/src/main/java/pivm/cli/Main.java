@@ -1,8 +1,10 @@
 package pivm.cli;
 
 import java.math.BigDecimal;
+import java.util.List;
 import pivm.cli.plan.InterruptHandler;
 import pivm.cli.terminal.CommandEnvironment;
+import pivm.proxmox.https.TlsConnector;
 
 /** The program's main class. */
 public final class Main {
@@ -10,6 +12,9 @@ public final class Main {
   public static void main(String[] args) {
     if (readsFiles(args)) {
       warmUp();
+    }
+    if (mayConnect(args)) {
+      TlsConnector.warmUp();
     }
     int code = new CommandLineInterface(CommandEnvironment.ofProcess()).run(args).code();
     InterruptHandler.commandEnded();
@@ -23,6 +28,14 @@ public final class Main {
     var jsonWarmUp = new JsonWarmUp();
     jsonWarmUp.setDaemon(true);
     jsonWarmUp.start();
+  }
+
+  private static boolean mayConnect(String[] args) {
+    return switch (args.length == 0 ? "status" : args[0]) {
+      case "status", "plan", "apply", "drift", "guest", "nodes", "storages", "backups", "health" ->
+          !List.of(args).contains("--pmxcfs");
+      default -> false;
+    };
   }
 
   private static boolean readsFiles(String[] args) {

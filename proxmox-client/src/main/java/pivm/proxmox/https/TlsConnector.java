@@ -81,6 +81,26 @@ public final class TlsConnector {
     return socket;
   }
 
+  /**
+   * Initialises Java's TLS classes in the background, so that the first connection needn't wait.
+   */
+  public static void warmUp() {
+    var thread = new WarmUp();
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static final class WarmUp extends Thread {
+    @Override
+    public void run() {
+      try {
+        var _ = SSLContext.getInstance("TLS");
+      } catch (GeneralSecurityException broken) {
+        // The first connection reports it.
+      }
+    }
+  }
+
   /** Returns the certificate error that caused a failure; null if the failure has another cause. */
   static @Nullable NotTrusted refusal(@Nullable Throwable failure) {
     for (Throwable at = failure; at != null; at = at.getCause()) {
