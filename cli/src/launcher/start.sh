@@ -64,6 +64,12 @@ flags=(-Xlog:disable -Xlog:all=error:stderr '-Xlog:aot*=off:stderr' -XX:+UseSeri
   -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining
   "-Dpivm.home=$home" "-Dpivm.shipped=$shipped" "-Dpivm.terminals=$terminals"
   "-Dpivm.columns=$columns")
+# Java refuses to start with a second collector, which build servers often choose for all programs.
+for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+  for collector in G1 Parallel Z Shenandoah; do
+    [[ -z ${!name-} ]] || export "$name=${!name//-XX:+Use${collector}GC/}"
+  done
+done
 # Java would complain at each start about a cache that could not be made, or that it can't use.
 [[ -z $cached || ! -s $dist/$cache.aot ]] || flags+=("-XX:AOTCache=$dist/$cache.aot")
 # Compiling is a third of a plan's CPU time, and less with little inlining. Huge pages save page faults,

@@ -267,4 +267,14 @@ class LauncherIT {
     return Files.readString(Launched.ROOT.resolve("CHANGELOG.md"))
         .replaceFirst("(?s).*?\n## ([0-9.]+).*", "$1");
   }
+
+  @Test
+  void aCollectorThatTheEnvironmentChoosesDoesNotStopTheStart() throws Exception {
+    assertThat(
+            Launched.in(folder)
+                .with("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC")
+                .run(Launched.launcher(), "version")
+                .out())
+        .startsWith("PIVM ");
+  }
 }

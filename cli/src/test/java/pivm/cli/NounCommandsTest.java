@@ -240,4 +240,36 @@ class NounCommandsTest {
     done("apply --yes");
     assertThat(done("guest list ct100")).contains("running");
   }
+
+  @Test
+  void editingAPartOfAnUndeclaredValueKeepsItsOtherParts() {
+    done(
+        "guest set 101 scsi0.discard=on scsi1=local-lvm:4,backup=0 net0.firewall=1 state=stopped --direct --yes");
+    done("guest clone 101 500 name=big scsi0.size=80G vlan=30 --yes");
+    assertThat(value(500, "scsi0")).contains("vm-500-", "discard=on", "size=80G");
+    assertThat(value(500, "net0"))
+        .contains("firewall=1", "tag=30")
+        .doesNotContain(value(101, "net0").substring(0, 24));
+    done("guest resize big scsi1 +2G");
+    done("apply --yes");
+    assertThat(value(500, "scsi1")).contains("backup=0", "size=6G");
+    assertThat(done("guest clone 101 bare scsi1=local-lvm:8 --yes"))
+        .contains("without its source's scsi1.backup");
+    done("guest clone 105 600 name=plain --yes");
+    done("guest resize plain scsi0 +1G");
+    done("apply --yes");
+    assertThat(value(600, "scsi0")).contains("size=33G");
+  }
+
+  @Test
+  void aPlanShowsTheChangedWordOfALongTextAsText() {
+    String text =
+        "description=" + "Some words. ".repeat(20) + "Then %s it. " + "More words. ".repeat(20);
+    done("import 100");
+    as("human").run("guest", "set", "100", text.formatted("check").strip());
+    done("apply --yes");
+    as("human").run("guest", "set", "100", text.formatted("__erase__").strip());
+    assertThat(done("plan")).contains("…Then check it.… → …Then __erase__ it.…");
+    assertThat(done("plan --markdown")).contains("Then \\_\\_erase").doesNotContain("Some words");
+  }
 }

@@ -27,13 +27,15 @@ import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
@@ -116,12 +118,17 @@ public final class GuestAddCommand implements Command {
   private ExitCode propose(CommandCall call, List<String> guest, List<String> fields)
       throws IOException, InterruptedException {
     var edit = new EditFlow(call, followed);
-    SortedSet<Integer> vmids;
+    List<ManifestChange> changes;
     try (ClusterManager manager = edit.manager()) {
-      vmids = add ? new TreeSet<>(List.of(call.parsed().vmid(0))) : manager.guests(guest);
+      changes =
+          changes(
+              call,
+              manager.workspace(),
+              fields,
+              add ? new TreeSet<>(List.of(call.parsed().vmid(0))) : manager.guests(guest));
     }
     String title = guest.getFirst() + ": " + String.join(" ", fields);
-    return edit.save(List.of(change(fields, vmids)), add ? "Add guest " + title : title, "");
+    return edit.save(changes, add ? "Add guest " + title : title, "");
   }
 
   /** Returns the command that copies a guest's current settings to the manifest. */
@@ -131,9 +138,7 @@ public final class GuestAddCommand implements Command {
 
   private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
       throws IOException {
-    List<ManifestChange> changes = actualTags(call, fields, vmids);
-    changes.add(change(fields, vmids));
-    ManifestTexts.write(call.workspace(), changes);
+    ManifestTexts.write(call.workspace(), changes(call, call.workspace(), fields, vmids));
     int vmid = vmids.first();
     Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(vmid));
     call.output()
@@ -182,38 +187,41 @@ public final class GuestAddCommand implements Command {
     return fields;
   }
 
-  /** Declares the tags that guests have, so that adding one doesn't remove the others. */
-  private static List<ManifestChange> actualTags(
-      CommandCall call, List<String> fields, SortedSet<Integer> vmids) {
-    List<ManifestChange> changes = new ArrayList<>();
-    List<String> relative = fields.stream().filter(EntryFields::isRelative).toList();
-    if (relative.isEmpty()) {
+  /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
+  private List<ManifestChange> changes(
+      CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) {
+    List<ManifestChange> changes = new ArrayList<>(List.of(change(fields, vmids)));
+    if (add || fields.stream().noneMatch(CurrentValues::isPartial)) {
       return changes;
     }
     List<DesiredGuest> entries =
-        GuestManifests.of(call.workspace())
-            .read(NewerKeys.of(call.workspace()))
+        GuestManifests.of(workspace)
+            .read(NewerKeys.of(workspace))
             .value()
             .only(vmids)
             .guests()
             .stream()
-            .filter(entry -> EntryFields.needActualTags(entry, relative))
+            .filter(entry -> !CurrentValues.missing(entry, fields).isEmpty())
             .toList();
     if (entries.isEmpty()) {
       return changes;
     }
-    try (ClusterManager manager = call.manager()) {
+    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
       for (DesiredGuest entry : entries) {
         ObservedGuest seen = manager.connection().observer().guest(entry.vmid());
-        if (seen != null && !seen.tags().isEmpty()) {
-          changes.add(
+        GuestConfig config = seen == null ? null : seen.config();
+        if (config != null) {
+          changes.addFirst(
               new ManifestChange.SetFields(
-                  entry.vmid(), List.of("options.tags=" + String.join(";", seen.tags()))));
+                  entry.vmid(), CurrentValues.of(config, CurrentValues.missing(entry, fields))));
         }
       }
     } catch (PivmException | ProxmoxException unread) {
-      call.printReason(
-          "warning: the guest's tags can't be read, so the next apply removes any that its entry lacks.");
+      // Any other partial edit is refused without the current value.
+      if (fields.stream().anyMatch(field -> field.startsWith("options.tags="))) {
+        call.printReason(
+            "warning: the guest's tags can't be read, so the next apply removes any that its entry lacks.");
+      }
     }
     return changes;
   }

@@ -61,7 +61,7 @@ public final class GuestCommands {
             "pivm guest set 210 net0.tag=20",
             "one part of a field",
             "pivm guest set 210 pool=",
-            "remove a field",
+            "stop managing a field; pool=null also takes the guest out of its pool",
             "pivm guest set 310 --secret-refresh cloud_init.password",
             "after changing the secret",
             "pivm guest set 105 memory=1024 --direct",

@@ -36,6 +36,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NewGuestNotes;
+import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
@@ -52,6 +53,7 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
@@ -142,6 +144,11 @@ final class NewGuest {
         ObservedGuest cloned =
             NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place());
         type = cloned.type();
+        ObservedGuest read = manager.connection().observer().guest(cloned.vmid());
+        GuestConfig config = read == null ? null : read.config();
+        if (config != null) {
+          typed.addAll(0, CurrentValues.forClone(config, typed));
+        }
         if (byAssistant && !cloned.tags().isEmpty()) {
           copied.putIfAbsent("options.tags", String.join(";", cloned.tags()));
         }

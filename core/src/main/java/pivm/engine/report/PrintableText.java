@@ -40,7 +40,12 @@ public final class PrintableText {
         default -> shown.append(MARKDOWN.indexOf(one) < 0 ? "" : "\\").append(one);
       }
     }
-    return REFERENCE.matcher(shown).replaceAll("`$0`");
+    // Underscores only start emphasis at the beginning of a word.
+    String plain =
+        shown.indexOf("_") < 0
+            ? shown.toString()
+            : shown.toString().replaceAll("(?<![\\p{L}\\p{N}])_", "\\\\_");
+    return REFERENCE.matcher(plain).replaceAll("`$0`");
   }
 
   /** Escapes text for the content or an attribute of an HTML element. */

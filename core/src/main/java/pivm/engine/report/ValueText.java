@@ -102,7 +102,7 @@ public final class ValueText {
       return "to " + to;
     }
     String words = inFull(field);
-    return words.length() <= LONGEST
+    return words.length() <= (field.isLongText() ? 2 * LONGEST : LONGEST)
         ? words
         : field.path() + (to == null ? " removed" : " changes");
   }

@@ -60,7 +60,7 @@ public final class CollectionEditor {
     }
     if (row.secrets.containsKey(name)) {
       throw new IllegalArgumentException(
-          name + " is a secret; a person has to add it to " + row.manifest());
+          name + " is a secret; a person has to edit it in " + row.manifest());
     }
     if (value.isEmpty()) {
       return Json.Null.NULL;

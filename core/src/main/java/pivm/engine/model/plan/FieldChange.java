@@ -1,5 +1,6 @@
 package pivm.engine.model.plan;
 
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.MemoryKeys;
@@ -48,6 +49,9 @@ public record FieldChange(
 
   /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
   public String values() {
+    if (from != null && to != null && isLongText()) {
+      return excerpts(from, to);
+    }
     Long before = from == null ? null : bytes(from);
     Long after = to == null ? null : bytes(to);
     return before != null && after != null
@@ -63,6 +67,34 @@ public record FieldChange(
     return path.equals("backup") && from == null && to != null && to.startsWith("to ")
         ? "backup " + to
         : withPath(values());
+  }
+
+  /** True if {@link #values} only shows where the two values differ. */
+  public boolean isLongText() {
+    return from != null && to != null && Math.min(from.length(), to.length()) > 2 * LONGEST;
+  }
+
+  /** Shortens two long texts to the words that differ, with one more on each side. */
+  private static String excerpts(String from, String to) {
+    List<String> before = List.of(from.strip().split("(?<=\\s)"));
+    List<String> after = List.of(to.strip().split("(?<=\\s)"));
+    int shorter = Math.min(before.size(), after.size());
+    int start = 0;
+    while (start < shorter && before.get(start).equals(after.get(start))) {
+      start++;
+    }
+    int end = 0;
+    while (start + end < shorter && before.reversed().get(end).equals(after.reversed().get(end))) {
+      end++;
+    }
+    return excerpt(before, start - 1, end - 1) + " → " + excerpt(after, start - 1, end - 1);
+  }
+
+  private static String excerpt(List<String> words, int skipFirst, int skipLast) {
+    String kept =
+        String.join(
+            "", words.subList(Math.max(0, skipFirst), words.size() - Math.max(0, skipLast)));
+    return (skipFirst > 0 ? "…" : "") + kept.strip() + (skipLast > 0 ? "…" : "");
   }
 
   /** Returns null if the value isn't a size. */

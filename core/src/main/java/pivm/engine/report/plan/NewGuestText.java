@@ -55,11 +55,15 @@ record NewGuestText(String storage, List<Card> cards) {
       return NONE;
     }
     List<String> storage = new ArrayList<>();
+    List<String> dropped = new ArrayList<>();
     // A clone only has fields for the parts in which it differs from its source.
     Map<String, Map<String, String>> devices = new LinkedHashMap<>();
     for (FieldChange field : change.fields()) {
       String to = field.to();
       if (to == null) {
+        if (field.from() != null) {
+          dropped.add(field.path());
+        }
         continue;
       }
       String[] path = field.path().replaceFirst("^ipconfig", "net").split("\\.", 2);
@@ -79,6 +83,7 @@ record NewGuestText(String storage, List<Card> cards) {
         storage.add(disk(parts));
       }
     });
+    storage.add(dropped.isEmpty() ? "" : "without its source's " + String.join(", ", dropped));
     storage.removeIf(String::isEmpty);
     cards.remove(card(Map.of()));
     return new NewGuestText(LossText.sentence(String.join(", ", storage)), cards);

@@ -37,7 +37,10 @@ public final class EntryFields {
     String edited = text;
     for (String field : fields) {
       int equals = field.indexOf('=');
-      if (equals < 1 || field.endsWith("=") || vmids.size() == 1 || FieldPart.isPart(field)) {
+      if (equals < 1
+          || field.endsWith("=")
+          || vmids.size() == 1
+          || FieldPart.dependsOnEntry(field)) {
         for (int vmid : vmids) {
           edited = set(edited, vmid, List.of(field));
         }
@@ -101,13 +104,6 @@ public final class EntryFields {
               : String.join(".", addition.path()) + "=" + addition.sum(guest, actual).asText());
     }
     return absolute;
-  }
-
-  /** True if the fields add or remove tags, but only the cluster knows which ones the guest has. */
-  public static boolean needActualTags(DesiredGuest guest, List<String> fields) {
-    return fields.stream()
-        .map(EntryFields::addition)
-        .anyMatch(one -> one != null && one.addsFirstTags(guest));
   }
 
   /** Returns true if a field is a relative amount. */

@@ -32,10 +32,12 @@ final class FieldPart {
   private static final List<String> STORAGE = List.of("storage");
 
   /** True if the field's full form depends on what a guest declares. */
-  static boolean isPart(String field) {
-    return PART.matcher(field).matches()
-        || DISK_SIZE.matcher(field).matches()
-        || CLOUD_INIT.matcher(field).matches();
+  static boolean dependsOnEntry(String field) {
+    return hasPart(field) || CLOUD_INIT.matcher(field).matches();
+  }
+
+  static boolean hasPart(String field) {
+    return PART.matcher(field).matches() || DISK_SIZE.matcher(field).matches();
   }
 
   /**
@@ -78,7 +80,9 @@ final class FieldPart {
               + name
               + "; write the whole value: "
               + name
-              + (DiskSetting.isDisk(guest.type(), keyName) ? "=STORAGE:SIZE" : "=PART=VALUE,…"));
+              + (DiskSetting.isDisk(guest.type(), keyName)
+                  ? "=STORAGE:SIZE,… with all its options"
+                  : "=PART=VALUE,…"));
     }
     String value = part.group(3);
     boolean placed =
