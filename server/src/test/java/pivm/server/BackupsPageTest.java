@@ -108,7 +108,10 @@ class BackupsPageTest {
               "&lt;b&gt;damaged",
               "Job nightly");
 
-      assertThat(all).contains("href=\"/backups/107\"");
+      assertThat(all)
+          .contains("href=\"/backups/107\"")
+          .containsPattern(">ct106</span><svg.*\"started\" width=\"1000\".*>6 min 0 s<")
+          .containsPattern(">ct100</span><svg.*\"started\" width=\"333\".*>2 min 0 s<");
       assertThat(site.root().get("/backups/107").body())
           .contains(
               "&lt;b&gt;damaged",

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +22,11 @@ import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
+import pivm.server.page.HistoryPage;
+import pivm.server.service.HistorySearch;
+import pivm.server.service.HistoryView;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunLine.Result;
 import pivm.simulator.state.Access;
 
 /** What was done, by whom, with PIVM or without. */
@@ -128,5 +138,40 @@ class HistoryPageTest {
     Visitor root = site.root();
     assertThat(root.post("/assistants", root.form("/") + "&do=resume").statusCode()).isEqualTo(303);
     assertThat(root.get("/").body()).doesNotContain("All are stopped");
+  }
+
+  @Test
+  void repeatedRowsAreFoldedButAFailureAmongThemIsNot() {
+    List<RunLine> runs =
+        Stream.of(Result.DONE, Result.DONE, Result.DONE, Result.FAILED, Result.DONE, Result.DONE)
+            .map(result ->
+                new RunLine("run", Instant.EPOCH, List.of("timer"), result, "web restarted", 1, ""))
+            .toList();
+    String page =
+        HistoryPage.of(
+                new HistoryView(
+                    new HistorySearch("", "", 0),
+                    List.of(),
+                    runs,
+                    Map.of(),
+                    List.of(),
+                    false,
+                    List.of(),
+                    List.of()))
+            .markup();
+    assertThat(
+            Pattern.compile(">done<|>failed<|The same \\d+ more times|</details>")
+                .matcher(page)
+                .results()
+                .map(MatchResult::group))
+        .containsExactly(
+            ">done<",
+            "The same 2 more times",
+            ">done<",
+            ">done<",
+            "</details>",
+            ">failed<",
+            ">done<",
+            ">done<");
   }
 }

@@ -387,4 +387,34 @@ class ProposalPageTest {
                 .body())
         .contains("exclude 100,101 → 101", "Open proposal");
   }
+
+  @Test
+  void aGuestThatJoinsASecondJobStaysInTheOneThatItsEntryNames() throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster ->
+            Map.of("nightly", "100", "weekly", "101", "undeclared", "101")
+                .forEach((id, vmid) ->
+                    cluster
+                        .backupJobs()
+                        .put(id, new TreeMap<>(Map.of("schedule", "02:00", "vmid", vmid)))));
+    for (String copy : List.of("", "work/")) {
+      site.write(copy + MANIFEST, "[" + RUNNING.replace("}", ", \"backup_job\": \"nightly\"}]\n"));
+      site.write(
+          copy + "cluster/backup-jobs.json",
+          "{\"backup_jobs\": [{\"id\": \"weekly\", \"vmid\": [101]}]}\n");
+    }
+    git("add", "-A");
+    git("commit", "-q", "-m", "Jobs");
+    follow();
+    Visitor root = site.root();
+    String form = root.form("/backups") + "&what=job&of=100&job=";
+    assertThat(root.post("/guests/selected", form + "undeclared").body())
+        .contains("names another backup_job")
+        .doesNotContain("Open proposal");
+    assertThat(root.post("/guests/selected", form + "weekly").body())
+        .contains("vmid 101 → 100,101");
+    assertProposes(root.post("/propose", form + "weekly"));
+    assertThat(proposed()).contains("\"backup_job\": \"nightly\"");
+  }
 }

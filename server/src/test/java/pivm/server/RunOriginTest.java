@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.rails.Actor;
 import pivm.engine.run.progress.RunEvent;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
@@ -304,6 +305,25 @@ class RunOriginTest {
       assertThat(site.root().get("/guests/100").body())
           .contains("href=\"/plan\">Review</a>")
           .doesNotContain("Update git");
+    }
+  }
+
+  @Test
+  void theHistoryNamesARunByItsCommitForThoseWhoMaySeeEverything() throws Exception {
+    Path repository = folder.resolve("work");
+    String entry = ENTRY.formatted(640, "running");
+    String commit = merge(repository, entry);
+    try (var site = new Site(Files.createDirectories(folder.resolve(commit)), entry)) {
+      site.ranBefore(new Actor.Commit(commit.substring(0, 7)), "change lxc 100 ct100: cores 2 → 1");
+      site.follow(repository, commit);
+      Visitor root = site.root();
+      // This fetches the repository.
+      root.get("/proposals");
+      site.await(() -> root.get("/history").body().contains("“More for reports”</a> by priya"));
+      assertThat(root.get("/history?q=reports+priya").body()).contains("href=\"/run/");
+      Visitor mara = site.user("mara", "/vms/100", "PVEAuditor");
+      assertThat(mara.get("/history").body()).contains("href=\"/run/").doesNotContain("reports");
+      assertThat(mara.get("/history?q=reports").body()).contains("Nothing fits");
     }
   }
 }

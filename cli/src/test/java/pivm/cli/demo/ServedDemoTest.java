@@ -31,11 +31,12 @@ class ServedDemoTest {
           "/guests", "nextcloud",
           "/plan", "postgres.*Try on copies",
           "/proposals", "Add a registry",
-          "/images", "alpine.*registry_3",
+          "/images", "registry_3.*alpine",
           "/networks", "mtu 1400 → 1500",
-          "/updates", "new kernel.*updated successfully.*packages waiting",
+          "/updates",
+              "new kernel.*updated successfully.*3 packages waiting.* more.*2 packages waiting",
           "/backups", "came back.*nightly",
-          "/history", "grafana rehearsed.*downloaded");
+          "/history", "grafana rehearsed.*downloaded.*3 × vmbr0.30");
 
   /** The pages that ask for details before something is done. */
   private static final String FORMS = ".*/(edit|new|empty|back|selected)";

@@ -24,7 +24,8 @@ public final class PastChanges {
     changes.forEach(change ->
         alike.computeIfAbsent(effect(change), _ -> new ArrayList<>()).add(change.about().name()));
     List<String> words = new ArrayList<>();
-    alike.forEach((effect, names) -> words.add(words(effect, NameList.some(names, MOST_NAMES))));
+    alike.forEach(
+        (effect, names) -> words.add(words(effect, NameList.some(counted(names), MOST_NAMES))));
     return String.join("; ", words).replace(LineWrapper.TIE, ' ');
   }
 
@@ -40,6 +41,18 @@ public final class PastChanges {
   public static boolean concerns(ChangeSummary change, String guest) {
     return change.vmid() != 0
         && (change.about().name().equals(guest) || guest.equals("" + change.vmid()));
+  }
+
+  /** Objects on different nodes may share a name: {@code 3 × vmbr1}. */
+  private static List<String> counted(List<String> names) {
+    SequencedMap<String, Integer> counts = new LinkedHashMap<>();
+    names.forEach(name -> counts.merge(name, 1, Integer::sum));
+    // A list that gets shortened needs all of its names to count the rest.
+    return counts.size() > MOST_NAMES
+        ? names
+        : counts.entrySet().stream()
+            .map(one -> (one.getValue() == 1 ? "" : one.getValue() + " × ") + one.getKey())
+            .toList();
   }
 
   private static Effect effect(ChangeSummary change) {

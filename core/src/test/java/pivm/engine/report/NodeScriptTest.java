@@ -48,6 +48,12 @@ class NodeScriptTest {
                     .toList()))
         .isEqualTo("jenkins-old destroyed; web-01 to web-03: cores 2 → 4; db-01 restarted");
     assertThat(
+            PastChanges.of(
+                Stream.of("restart vm 203 db", "restart vm 204 db")
+                    .map(EarlierNames::change)
+                    .toList()))
+        .isEqualTo("2 × db restarted");
+    assertThat(
             PastChanges.concerns(
                 EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "web-01"))
         .isTrue();

@@ -125,7 +125,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.finder = new ClusterSearch(cache, index.side(), images, proposals);
     this.networks = new NetworkApi(managers, cache, time);
     this.updates = new UpdateApi(cache, time);
-    this.history = new HistoryApi(cache, time);
+    this.history = new HistoryApi(cache, index.commits(), time);
     this.assistants = new AssistantPlans(managers);
   }
 

@@ -1,7 +1,6 @@
 package pivm.server.page;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
@@ -20,9 +19,8 @@ import pivm.server.service.PageRequest;
 public final class BackupsPage {
   private static final int SHOWN = 5;
   private static final int MOST_BARS = 100;
-  private static final int WIDTH = 1200;
-  private static final int FLOOR = 172;
-  private static final int HEIGHT = 144;
+  private static final int SHOWN_BARS = 8;
+  private static final int WIDTH = 1000;
 
   public static Html of(BackupsView seen, PageFrame frame) {
     return Html.of(
@@ -67,35 +65,14 @@ public final class BackupsPage {
       return Html.NONE;
     }
     List<BackupsView.Bar> bars = all.subList(0, Math.min(all.size(), MOST_BARS));
-    Duration slowest = took(bars.getFirst());
-    long step = Math.ceilDiv(Math.max(1, slowest.toSeconds()), 3);
-    step = step > 30 ? Math.ceilDiv(step, 60) * 60 : step;
-    List<Html> marks = new ArrayList<>();
-    for (int line = 1; line <= 3; line++) {
-      int y = FLOOR - line * HEIGHT / 3;
-      marks.add(
-          Html.of(
-              "<path class=\"wall\" d=\"M0 {}H{}\"/><text class=\"tick\" x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>",
-              y,
-              WIDTH,
-              WIDTH,
-              y - 4,
-              step > 30 ? step * line / 60 + " min" : step * line + " s"));
-    }
-    int pitch = Math.min(48, (WIDTH - 60) / bars.size());
-    for (int i = 0; i < bars.size(); i++) {
-      marks.add(bar(bars.get(i), i * pitch, pitch * 4 / 5, HEIGHT / (3000.0 * step)));
-    }
+    double scale = (double) WIDTH / Math.max(1, took(bars.getFirst()).toMillis());
     return Html.of(
         """
-        <h2 class="later">Time to come back</h2><section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time needed to recover each guest; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
+        <section class="later narrow"><h2>Time to come back{}</h2>{}</section>
         <p class="legend"><span>{}restored</span><span>{}started, until its health check passed</span></p>
         """,
-        WIDTH,
-        bars.getFirst().name(),
-        SpelledNumbers.took(slowest),
-        Html.all(marks),
-        bars.getFirst().name(),
+        bars.size() < all.size() ? ": the slowest " + bars.size() : "",
+        FoldedList.of("durations", bars.stream().map(bar -> bar(bar, scale)).toList(), SHOWN_BARS),
         swatch("g"),
         swatch("started"));
   }
@@ -107,21 +84,16 @@ public final class BackupsPage {
   /**
    * @param scale pixels for each millisecond
    */
-  private static Html bar(BackupsView.Bar bar, int x, int width, double scale) {
-    long restoring = Math.max(1, Math.round(bar.restoring().toMillis() * scale));
-    long starting = Math.max(1, Math.round(bar.starting().toMillis() * scale) - 1);
+  private static Html bar(BackupsView.Bar bar, double scale) {
     return Html.of(
-        "<g><title>{}, {}</title><rect class=\"g\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"/><rect class=\"started\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"/></g>",
+        """
+        <li><span class="cut">{}</span><svg viewBox="0 0 {} 1" preserveAspectRatio="none" aria-hidden="true"><rect class="started" width="{}" height="1"/><rect class="g" width="{}" height="1"/></svg><span>{}</span></li>
+        """,
         bar.name(),
-        SpelledNumbers.took(took(bar)),
-        x,
-        FLOOR - restoring,
-        width,
-        restoring,
-        x,
-        FLOOR - restoring - starting - 1,
-        width,
-        starting);
+        WIDTH,
+        Math.round(took(bar).toMillis() * scale),
+        Math.round(bar.restoring().toMillis() * scale),
+        SpelledNumbers.took(took(bar)));
   }
 
   private static Html swatch(String style) {

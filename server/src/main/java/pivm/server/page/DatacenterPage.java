@@ -57,6 +57,13 @@ public final class DatacenterPage {
   }
 
   private static Html page(List<ObjectList> lists, String kinds) {
+    if (lists.size() == 1) {
+      return Html.of(
+          "<header class=\"lead side\"><h1>{}</h1>{}</header><section class=\"objects\">{}</section>",
+          DatacenterHeadline.of(lists),
+          addButton(lists.getFirst()),
+          objects(lists.getFirst()));
+    }
     return Html.of(
         "<header class=\"lead\"><h1>{}</h1></header>{}",
         lists.isEmpty()
@@ -67,12 +74,22 @@ public final class DatacenterPage {
 
   private static Html list(ObjectList list) {
     return Html.of(
-        "<section class=\"part objects\"><div class=\"side slim\"><h2>{} <span>{}</span></h2>{}</div>{}<ul class=\"list\">{}</ul></section>",
+        "<section class=\"part objects\"><div class=\"side slim\"><h2>{} <span>{}</span></h2>{}</div>{}</section>",
         heading(list.noun()),
         list.problem().isEmpty() ? list.objects().size() : "",
-        Html.when(
-            list.mayAdd(),
-            Html.of("<a class=\"button\" href=\"{}\">Add a {}</a>", editor(list, ""), list.noun())),
+        addButton(list),
+        objects(list));
+  }
+
+  private static Html addButton(ObjectList list) {
+    return Html.when(
+        list.mayAdd(),
+        Html.of("<a class=\"button\" href=\"{}\">Add a {}</a>", editor(list, ""), list.noun()));
+  }
+
+  private static Html objects(ObjectList list) {
+    return Html.of(
+        "{}<ul class=\"list\">{}</ul>",
         Html.when(!list.problem().isEmpty(), Html.of("<p class=\"soft\">{}</p>", list.problem())),
         Html.all(list.objects().stream().map(one -> line(list, one)).toList()));
   }
@@ -142,7 +159,7 @@ public final class DatacenterPage {
             .limit(MOST_FIELDS)
             .map(field ->
                 field.name() + " " + values.getOrDefault(field.name(), "").replace(",", ", "))
-            .collect(Collectors.joining(" · ")),
+            .collect(Collectors.joining("; ")),
         contents(object),
         Html.when(
             object.mayChange(),

@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.server.service.CommitLine;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.HistoryView.Manual;
@@ -29,7 +31,11 @@ public final class HistoryPage {
     List<Line> lines = new ArrayList<>();
     seen.runs()
         .forEach(run ->
-            lines.add(new Line(run.at(), List.of(run.what(), run.by(), run.result()), run(run))));
+            lines.add(
+                new Line(
+                    run.at(),
+                    List.of(run.what(), run.by(), run.result()),
+                    run(run, seen.commits().get(run.commit())))));
     seen.manual()
         .forEach(one ->
             lines.add(
@@ -131,18 +137,22 @@ public final class HistoryPage {
         text);
   }
 
-  private static Html run(RunLine run) {
+  private static Html run(RunLine run, @Nullable CommitLine commit) {
+    String what = run.what().isEmpty() ? "Nothing changed" : run.what();
     boolean failed = failed(run);
     boolean left = run.result() != Result.DONE;
     return Html.of(
         "<li class=\"event\"><span class=\"soft\">{}</span>{}<div><a"
-            + " href=\"/run/{}\">{}</a></div><span>{}</span><span class=\"soft\">{}</span></li>",
+            + " href=\"/run/{}\">{}</a>{}</div><span>{}</span><span class=\"soft\">{}</span></li>",
         MomentText.clock(run.at()),
         failed
             ? Icons.icon("no", "loss")
             : left ? Icons.icon("wait", "stir") : Icons.icon("ok", "calm"),
         run.id(),
-        run.what().isEmpty() ? "Nothing changed" : run.what(),
+        commit == null ? what : "“" + commit.title() + "”",
+        commit == null
+            ? Html.NONE
+            : Html.of(" by {}<p class=\"small soft\">{}</p>", commit.by(), what),
         run.by(),
         run.result().text());
   }

@@ -2,6 +2,7 @@ package pivm.server.page;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,21 +34,29 @@ public final class ImagesPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>Declared in <code>{}</code>. Sources were checked {} ago.</p></header>
-        <section class="slide" tabindex="0" aria-label="Images"><table class="images"><thead>{}<tr><th scope="col">Image</th><th scope="col">Version</th><th scope="col">Newest</th>{}<th scope="col" class="num">Size</th><th scope="col">Used by</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table></section>
+        <section class="slide" tabindex="0" aria-label="Images"><table class="images"><thead>{}<tr><th scope="col">Image</th><th scope="col">Version</th>{}<th scope="col" class="num">Size</th><th scope="col">Used by</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table></section>
         <p class="legend wide"><span>{} present</span><span>{} missing</span><span>{} unknown</span></p>
-        <div class="halves later"><section><h2>Obsolete</h2>{}</section>{}</div>
+        <div class="halves later">{}{}</div>
         """,
         title(seen),
         ResourceKinds.IMAGES.path(),
         SpelledNumbers.passed(Duration.ofSeconds(seen.asked())),
         storages(seen.places()),
         Html.all(seen.places().stream().map(ImagesPage::place).toList()),
-        Html.all(seen.images().stream().map(image -> row(image, seen.places())).toList()),
+        Html.all(
+            seen.images().stream()
+                .sorted(Comparator.comparing(ImagesPage::isPresent))
+                .map(image -> row(image, seen.places()))
+                .toList()),
         Icons.icon("ok", "calm"),
         Icons.icon("add", "stir"),
         Icons.icon("wait", ""),
-        obsolete(seen.obsolete()),
-        fetch(seen.missing()));
+        fetch(seen.missing()),
+        obsolete(seen.obsolete()));
+  }
+
+  private static boolean isPresent(Image image) {
+    return image.spots().stream().allMatch(spot -> spot.state() == State.PRESENT);
   }
 
   private static String title(ImagesView seen) {
@@ -71,25 +80,24 @@ public final class ImagesPage {
     List<Html> heads = new ArrayList<>();
     widths.forEach((storage, width) ->
         heads.add(Html.of("<th colspan=\"{}\" class=\"span\">{}</th>", width, storage)));
-    return Html.of("<tr><th colspan=\"3\"></th>{}<th colspan=\"3\"></th></tr>", Html.all(heads));
+    return Html.of("<tr><th colspan=\"2\"></th>{}<th colspan=\"3\"></th></tr>", Html.all(heads));
   }
 
   private static Html place(ImagePlace place) {
-    return Html.of(
-        "<th scope=\"col\" class=\"at\">{}</th>", place.shared() ? "shared" : place.node());
+    return Html.of("<th scope=\"col\" class=\"at\">{}</th>", place.shared() ? "all" : place.node());
   }
 
   private static Html row(Image image, List<ImagePlace> places) {
     return Html.of(
         """
-        <tr><td><strong>{}</strong><small class="soft cut">{}</small></td><td>{}</td><td>{}</td>{}<td class="num">{}</td><td class="soft">{}</td><td>{}<small class="soft">{}</small></td></tr>
+        <tr><td><strong>{}</strong><small class="soft cut">{}</small></td><td>{}{}</td>{}<td class="num">{}</td><td class="soft">{}</td><td>{}<small class="soft">{}</small></td></tr>
         """,
         image.name(),
         image.file(),
         image.version(),
         image.newest().equals(image.version()) || image.newest().isEmpty()
             ? Html.NONE
-            : Html.of("<strong>{}</strong>", image.newest()),
+            : Html.of("<small>newest: <strong>{}</strong></small>", image.newest()),
         Html.all(places.stream().map(place -> cell(image, place)).toList()),
         image.size() == 0 ? "" : SpelledNumbers.roughly(image.size()),
         String.join(", ", image.usedBy()),
@@ -144,8 +152,10 @@ public final class ImagesPage {
                     image.note()))
             .toList();
     return lines.isEmpty()
-        ? new Html("<p class=\"soft\">none</p>")
-        : Html.of("<ul class=\"list tight\">{}</ul>", Html.all(lines));
+        ? Html.NONE
+        : Html.of(
+            "<section><h2>Obsolete</h2><ul class=\"list tight\">{}</ul></section>",
+            Html.all(lines));
   }
 
   private static Html fetch(long missing) {

@@ -28,7 +28,7 @@ public final class NetworksPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        <div class="halves uneven"><section><h2>Nodes</h2><table class="nets"><thead><tr><th scope="col">Node</th><th scope="col">Interfaces</th><th scope="col">Addresses</th><th scope="col">State</th><th scope="col">To do</th></tr></thead><tbody>{}</tbody></table>
+        <div class="halves uneven"><section><h2>Nodes</h2><table class="nets"><thead><tr><th scope="col">Node</th><th scope="col">Interfaces</th><th scope="col">Addresses</th><th scope="col">State</th><th scope="col" class="do">Actions</th></tr></thead><tbody>{}</tbody></table>
         {}</section>{}</div>
         """,
         title(seen, differ),

@@ -21,11 +21,18 @@ final class StepTimeline {
   private static final int FEW_GUESTS = 6;
   private static final double WIDE = 1444;
   private static final double NARROW = 800;
+  private static final double PHONE = 280;
+
+  /** A run with more steps isn't drawn a second time for phones, and scrolls there. */
+  private static final int MOST_ON_PHONES = 200;
+
+  private static final int NOW_WIDTH = 40;
   private static final int TOP = 24;
   private static final int LANE = 18;
   private static final int GAP = 14;
   private static final double LETTER = 5.7;
   private static final int TICKS = 7;
+  private static final int TICK_WIDTH = 80;
   private static final long[] STEPS = {
     1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200, 86_400
   };
@@ -48,7 +55,7 @@ final class StepTimeline {
     from = steps.stream().mapToLong(StepView::begin).min().orElse(0);
     long last = steps.stream().mapToLong(StepView::end).max().orElse(0);
     to = Math.max(run.running() ? Math.max(run.millis(), last) : last, from + 1000);
-    scale = width * (run.running() ? .94 : 1) / (to - from);
+    scale = (run.running() ? width - NOW_WIDTH : width) / (to - from);
   }
 
   static Html of(RunView run) {
@@ -66,9 +73,16 @@ final class StepTimeline {
             .filter(step -> !step.node().isEmpty())
             .sorted(Comparator.comparingLong(StepView::begin))
             .toList();
-    return begun.isEmpty()
-        ? Html.NONE
-        : new StepTimeline(run, begun, width).drawn(begun, run.running());
+    if (begun.isEmpty()) {
+      return Html.NONE;
+    }
+    boolean few = begun.size() <= MOST_ON_PHONES;
+    return Html.of(
+        "<section class=\"slide\" tabindex=\"0\" aria-label=\"Steps over time\">{}{}</section>",
+        new StepTimeline(run, begun, width).drawn(begun, run.running(), few ? "time wide" : "time"),
+        few
+            ? new StepTimeline(run, begun, PHONE).drawn(begun, run.running(), "phone-time")
+            : Html.NONE);
   }
 
   /** Returns the guest or node in whose lanes a step is drawn. */
@@ -80,7 +94,7 @@ final class StepTimeline {
     return Math.round(left + (millis - from) * scale);
   }
 
-  private Html drawn(List<StepView> steps, boolean running) {
+  private Html drawn(List<StepView> steps, boolean running, String style) {
     Map<String, List<StepView>> owners = new TreeMap<>();
     steps.forEach(step -> owners.computeIfAbsent(owner(step), _ -> new ArrayList<>()).add(step));
     List<Html> drawn = new ArrayList<>(ticks());
@@ -111,8 +125,8 @@ final class StepTimeline {
               x(to) + 8));
     }
     return Html.of(
-        "<section class=\"slide\" tabindex=\"0\" aria-label=\"Steps over time\"><svg class=\"time\""
-            + " viewBox=\"0 0 {} {}\">{}</svg></section>",
+        "<svg class=\"{}\" viewBox=\"0 0 {} {}\">{}</svg>",
+        style,
         Math.round(left + width),
         top,
         Html.all(drawn));
@@ -122,7 +136,7 @@ final class StepTimeline {
     long seconds = (to - from) / 1000;
     long step = STEPS[STEPS.length - 1];
     for (int i = STEPS.length - 1; i >= 0; i--) {
-      step = seconds / STEPS[i] <= TICKS ? STEPS[i] : step;
+      step = seconds / STEPS[i] <= Math.min(TICKS, (int) width / TICK_WIDTH) ? STEPS[i] : step;
     }
     List<Html> ticks = new ArrayList<>();
     for (long at = 0; at <= seconds; at += step) {

@@ -1,6 +1,7 @@
 package pivm.server.page;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
@@ -14,6 +15,7 @@ import pivm.server.service.UpdatesView;
 /** Updates of nodes and containers. */
 public final class UpdatesPage {
   private static final int SHOWN = 8;
+  private static final int SHOWN_GUESTS = 5;
 
   public static Html of(UpdatesView seen) {
     if (seen.nodes().isEmpty()) {
@@ -44,7 +46,11 @@ public final class UpdatesPage {
                 PageRequestForm.address(new PageRequest(Action.UPDATE_NODES, "", "")))),
         seen.guests().isEmpty()
             ? "Guests"
-            : "Guests: " + good + " of " + seen.guests().size() + " updated successfully",
+            : "Last guest updates: "
+                + good
+                + " of "
+                + seen.guests().size()
+                + " updated successfully",
         results(seen.guests()),
         Html.when(
             seen.containersToo(),
@@ -94,7 +100,7 @@ public final class UpdatesPage {
         which.isEmpty() ? Html.NONE : Html.of("<p class=\"small soft\">{}</p>", which),
         node.at() == null
             ? "Never updated by PIVM"
-            : "Last " + MomentText.past(node.at()) + ": " + node.last());
+            : "Last update " + MomentText.past(node.at()) + ": " + node.last());
   }
 
   private static Html results(List<LastUpdate> all) {
@@ -130,19 +136,25 @@ public final class UpdatesPage {
       return new Html("<p>Asking the guests …</p>");
     }
     long unknown = guests.stream().filter(one -> !one.unknown().isEmpty()).count();
-    List<WaitingUpdates> behind = guests.stream().filter(one -> one.packages() > 0).toList();
+    List<WaitingUpdates> behind =
+        guests.stream()
+            .filter(one -> one.packages() > 0)
+            .sorted(Comparator.comparingInt(WaitingUpdates::packages).reversed())
+            .toList();
     return Html.of(
-        "{}<p class=\"soft\">{} up to date by their own package lists, {} not counted</p>",
-        Html.all(
+        "{}<p class=\"soft\">{} up to date by their own package lists{}</p>",
+        FoldedList.of(
+            "",
             behind.stream()
                 .map(one ->
                     Html.of(
-                        "<p><a href=\"/guests/{}\">{}</a>: {}</p>",
+                        "<li><a href=\"/guests/{}\">{}</a>: {}</li>",
                         one.vmid(),
                         one.name(),
                         one.words()))
-                .toList()),
+                .toList(),
+            SHOWN_GUESTS),
         guests.size() - behind.size() - unknown,
-        unknown);
+        unknown == 0 ? "" : ", " + unknown + " not counted");
   }
 }

@@ -2,12 +2,14 @@ package pivm.server.service;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The history of a cluster.
  *
  * @param people all users and programs that made changes
  * @param runs matching runs of PIVM, newest first
+ * @param commits the commits that are known, by {@link RunLine#commit}
  * @param manual matching changes that were made without PIVM, newest first
  * @param reading true while the manual changes are still being read
  * @param gaps parts of the history that are not available
@@ -17,6 +19,7 @@ public record HistoryView(
     HistorySearch search,
     List<String> people,
     List<RunLine> runs,
+    Map<String, CommitLine> commits,
     List<Manual> manual,
     boolean reading,
     List<String> gaps,

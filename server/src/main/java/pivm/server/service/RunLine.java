@@ -9,9 +9,16 @@ import java.util.List;
  * @param people a user, or {@code commit 9c41e7a}, {@code timer pivm-guests}, {@code assistant
  *     gemini}; for merged proposals the requester and the commit
  * @param guests number of guests that it worked on
+ * @param commit the commit that it applied; empty if it was started in another way
  */
 public record RunLine(
-    String id, Instant at, List<String> people, Result result, String what, int guests) {
+    String id,
+    Instant at,
+    List<String> people,
+    Result result,
+    String what,
+    int guests,
+    String commit) {
 
   /** The result of a run. */
   public enum Result {

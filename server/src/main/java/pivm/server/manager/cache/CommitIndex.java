@@ -21,11 +21,13 @@ import pivm.gitops.reason.ReasonFinder;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.UserPlan;
 import pivm.server.service.CommitLine;
+import pivm.server.service.RunLine;
 
 /** Describes commits for pages. Commits never change, so each commit is only read once. */
 public final class CommitIndex {
   private static final int SHORT = 7;
   private static final int MOST = 200;
+  private static final int MOST_APPLIED = 100;
 
   /** Looking up the commit for one guest requires several git commands. */
   private static final int MOST_GUESTS = 20;
@@ -63,6 +65,42 @@ public final class CommitIndex {
         Objects.requireNonNullElse(origin.mergedBy(), ""),
         origin.at(),
         page(origin.id()));
+  }
+
+  /**
+   * Describes the commits of the newest runs, by {@link RunLine#commit}. They are read in the
+   * background, and omitted until then.
+   */
+  public Map<String, CommitLine> applied(
+      ClusterCache.View view, List<RunLine> runs, PlanFilter filter) {
+    // Titles are hidden from other users, whose runs would also replace the shared reading.
+    if (repository == null || !filter.seesAll()) {
+      return Map.of();
+    }
+    List<String> ids =
+        runs.stream()
+            .map(RunLine::commit)
+            .filter(id -> !id.isEmpty())
+            .distinct()
+            .limit(MOST_APPLIED)
+            .toList();
+    Map<String, Origin> found = side.last(view, "applied commits", ids, _ -> origins(ids));
+    Map<String, CommitLine> lines = new TreeMap<>();
+    if (found != null) {
+      found.forEach((id, origin) -> lines.put(id, line(origin, filter)));
+    }
+    return lines;
+  }
+
+  private Map<String, Origin> origins(List<String> ids) {
+    Map<String, Origin> found = new TreeMap<>();
+    for (String id : ids) {
+      Origin origin = origin(id);
+      if (origin != null) {
+        found.put(id, origin);
+      }
+    }
+    return found;
   }
 
   /** True if a commit contains an earlier one. */

@@ -104,13 +104,15 @@ public record RunIndex(List<Entry> entries) {
 
   private static RunLine run(
       Run run, JournalRecord.RunStarted start, List<ChangeSummary> changes, Set<Integer> vmids) {
+    Actor actor = Actor.parse(start.actor());
     return new RunLine(
         run.id(),
         start.at(),
-        Actor.parse(start.actor()).people(),
+        actor.people(),
         result(run, changes),
         summary(run, changes),
-        (int) vmids.stream().filter(vmid -> vmid != 0).count());
+        (int) vmids.stream().filter(vmid -> vmid != 0).count(),
+        actor instanceof Actor.Commit commit ? commit.id() : "");
   }
 
   /**

@@ -25,8 +25,10 @@ import pivm.engine.run.activity.ClusterActivity;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.GuestOverview;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.CommitIndex;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanFilter;
+import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
@@ -46,10 +48,12 @@ public final class HistoryApi {
   private static final int MOST_WINDOWS = 40;
 
   private final ClusterCache cache;
+  private final CommitIndex commits;
   private final TimeSource time;
 
-  public HistoryApi(ClusterCache cache, TimeSource time) {
+  public HistoryApi(ClusterCache cache, CommitIndex commits, TimeSource time) {
     this.cache = cache;
+    this.commits = commits;
     this.time = time;
   }
 
@@ -68,6 +72,8 @@ public final class HistoryApi {
                     manager.context().shell(),
                     seen));
     List<RunLine> runs = runIndex.seenBy(rights);
+    Map<String, CommitLine> applied =
+        commits.applied(overview.view(), runs, new PlanFilter(overview.view().planned(), rights));
     List<Manual> manual =
         withUnrecorded(
             activity == null ? List.of() : manual(activity, runIndex, rights, overview.view()),
@@ -82,8 +88,10 @@ public final class HistoryApi {
         search,
         List.copyOf(people),
         runs.stream()
-            .filter(run -> filter.fits(run.at(), run.people(), run.what() + " " + run.id()))
+            .filter(
+                run -> filter.fits(run.at(), run.people(), words(run, applied.get(run.commit()))))
             .toList(),
+        applied,
         manual.stream()
             .filter(one -> filter.fits(one.at(), List.of(one.by()), one.what()))
             .limit(MOST_MANUAL)
@@ -91,6 +99,14 @@ public final class HistoryApi {
         activity == null,
         activity == null || !rights.everything() ? List.of() : activity.gaps(),
         windows(overview.view().planned().request().policy().maintenanceWindow(), now));
+  }
+
+  /** Returns the text in which a search looks for a run. */
+  private static String words(RunLine run, @Nullable CommitLine commit) {
+    return run.what()
+        + " "
+        + run.id()
+        + (commit == null ? "" : " " + commit.title() + " " + commit.by());
   }
 
   /** Proxmox keeps no task for most edits, so PIVM only knows them as differences from git. */
