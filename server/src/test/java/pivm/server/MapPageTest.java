@@ -76,6 +76,7 @@ class MapPageTest {
           .containsOnlyOnce("Updates</a>:")
           .contains("href=\"/datacenter\">Storages</a>: 1 of 2 in sync")
           .doesNotContain("Images</a>:", "Networks</a>:", "Pools</a>:");
+      site.await(() -> root.get("/guests").body().contains(">disk full</b>"));
       Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/").body()).doesNotContain("ct100", "Outages", "Also managed");

@@ -153,9 +153,8 @@ final class ClusterSearch {
                 line.vmid(),
                 Math.round(100 * cpu),
                 SpelledNumbers.percent(guest.usedMemory(), guest.maxMemory()),
-                slow == null
-                    ? ""
-                    : Objects.toString(new LoadText(view.dates()).shortage(slow), "")));
+                slow == null ? "" : Objects.toString(new LoadText(view.dates()).shortage(slow), ""),
+                guest.diskFull()));
       }
     }
     return loads;

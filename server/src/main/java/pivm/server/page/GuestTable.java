@@ -52,9 +52,11 @@ final class GuestTable {
                 "<span>{} %</span><span>{} %</span>{}",
                 load.cpu(),
                 load.memory(),
-                Html.when(
-                    !load.shortage().isEmpty(),
-                    Html.of(" <b class=\"stir\" title=\"{}\">slow</b>", load.shortage()))));
+                load.diskFull()
+                    ? new Html(" <b class=\"loss\">disk full</b>")
+                    : Html.when(
+                        !load.shortage().isEmpty(),
+                        Html.of(" <b class=\"stir\" title=\"{}\">slow</b>", load.shortage()))));
   }
 
   private static Html row(GuestLine guest, Html id, Html load) {

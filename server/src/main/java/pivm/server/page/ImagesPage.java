@@ -84,7 +84,8 @@ public final class ImagesPage {
   }
 
   private static Html place(ImagePlace place) {
-    return Html.of("<th scope=\"col\" class=\"at\">{}</th>", place.shared() ? "all" : place.node());
+    return Html.of(
+        "<th scope=\"col\" class=\"at\">{}</th>", place.shared() ? "shared" : place.node());
   }
 
   private static Html row(Image image, List<ImagePlace> places) {

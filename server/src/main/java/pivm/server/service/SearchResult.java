@@ -52,5 +52,5 @@ public record SearchResult(
    *
    * @param shortage what makes it slow; empty if nothing is known to
    */
-  public record Load(int vmid, long cpu, long memory, String shortage) {}
+  public record Load(int vmid, long cpu, long memory, String shortage, boolean diskFull) {}
 }

@@ -40,7 +40,9 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
     for (String part : values.split(", ", -1)) {
       Matcher field = FIELD.matcher(part);
       if (!field.matches()) {
-        parts.add(part);
+        parts.add(
+            part.replace("packages as installed → upgraded", "packages upgraded")
+                .replace("packages as installed → ", ""));
       } else if (!field.group(1).equals("power")
           || !(switches || field.group(2).equals(field.group(3)))) {
         parts.add(
