@@ -25,7 +25,7 @@ async function manual(page) {
   for (const [name, path, ready, height] of [
     ["map", "/", ".recent", 1010],
     ["plan", "/plan", "text=More memory for reports", 890],
-    ["guest", "/guests/100", "text=More memory", 1100],
+    ["guest", "/guests/100", "text=More memory", 1090],
   ]) {
     await open(page, path);
     await page.waitForSelector(ready, { state: "attached" });

@@ -41,7 +41,7 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
       Matcher field = FIELD.matcher(part);
       if (!field.matches()) {
         parts.add(
-            part.replace("packages as installed → upgraded", "packages upgraded")
+            part.replace("packages as installed → upgraded", "package upgrades")
                 .replace("packages as installed → ", ""));
       } else if (!field.group(1).equals("power")
           || !(switches || field.group(2).equals(field.group(3)))) {

@@ -42,7 +42,7 @@ class SizeTextTest {
         "change lxc 203 db: swap 1024 MiB → none | swap 1 GiB → none",
         "change vm 203 db: power stopped → running | power stopped → running",
         "change vm 203 db: snapshot none → test | new snapshot test",
-        "change lxc 203 db: packages as installed → upgraded | packages upgraded",
+        "change lxc 203 db: packages as installed → upgraded | package upgrades",
         "change lxc 203 db: packages as installed → 2 upgrades | 2 upgrades",
         "restart vm 203 db: power running → running | restarted"
       })
