@@ -91,7 +91,7 @@ final class CommandParser {
         line.getCommandSpec().options().stream()
             .filter(one -> !one.hidden())
             .map(OptionSpec::longestName)
-            .collect(Collectors.joining(" "));
+            .collect(Collectors.joining(", "));
     if (cause != null && !known.isEmpty()) {
       lines.add(2, "Options: " + known);
     }

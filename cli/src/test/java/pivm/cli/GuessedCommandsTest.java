@@ -81,6 +81,7 @@ class GuessedCommandsTest {
           terraform taint web | pivm guest recreate
           pct create 150 --rootfs ceph:32 --storage ceph | are the same field
           guest set 100 memory=512 --dry-run | saved at once
+          pool add prod ct102 | pivm guest set GUEST pool=prod
           plan -out=x | --save FILE
           guest migrate 101 --target pve-2 | Example: pivm guest migrate build-06 pve-2
           guest set 101 --memory | memory=VALUE

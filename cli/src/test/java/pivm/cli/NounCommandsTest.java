@@ -107,6 +107,7 @@ class NounCommandsTest {
   @Test
   void anImageIsDeclaredByItsName() throws IOException {
     Path manifest = folder.resolve(ResourceKinds.IMAGES.path());
+    assertThat(as("human").onScreen().run("storages", "ceph").err()).contains("TiB free");
     assertThat(done("image list")).contains("local:vztmpl/debian-13");
     done("image add alpine keep=2");
     done("image set alpine keep=3");
@@ -253,7 +254,7 @@ class NounCommandsTest {
     done("guest resize big scsi1 +2G");
     done("apply --yes");
     assertThat(value(500, "scsi1")).contains("backup=0", "size=6G");
-    assertThat(done("guest clone 101 bare scsi1=local-lvm:8 --yes"))
+    assertThat(done("clone 101 --name bare scsi1=local-lvm:8 --yes"))
         .contains("without its source's scsi1.backup");
     done("guest clone 105 600 name=plain --yes");
     done("guest resize plain scsi0 +1G");

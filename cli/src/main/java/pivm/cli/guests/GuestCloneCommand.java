@@ -33,7 +33,15 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       fields.add("template=" + manager.guest(words.getFirst()));
     }
-    fields.addAll(GuestAddCommand.fields(call).subList(1, words.size() - 1));
-    return new NewGuest(call, followed.proposals(call), words.get(1), fields).make();
+    List<String> rest = new ArrayList<>(GuestAddCommand.fields(call));
+    String name =
+        rest.stream()
+            .filter(word -> !word.contains("=") || word.startsWith("hostname="))
+            .findFirst()
+            .orElseThrow(() -> call.parsed().usage("the new guest's name is missing"));
+    rest.remove(name);
+    fields.addAll(rest);
+    return new NewGuest(call, followed.proposals(call), name.replace("hostname=", ""), fields)
+        .make();
   }
 }

@@ -25,6 +25,7 @@ public final class FmtCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException {
+    call.workspace().requireSetUp();
     return ManifestEditLock.withLock(call.workspace(), () -> format(call));
   }
 

@@ -27,6 +27,7 @@ public final class ValidateCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException {
+    call.workspace().requireSetUp();
     AllManifests all = AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
     var findings = new ArrayList<>(all.findings());
     all.manifests().forEach(one -> findings.addAll(one.read().doubts()));

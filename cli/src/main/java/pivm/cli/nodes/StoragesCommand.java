@@ -35,7 +35,15 @@ public final class StoragesCommand implements Command {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       if (!named.isEmpty()) {
-        return content(call, ClusterQueries.storage(connection.observer(), seen, named.getFirst()));
+        ExitCode exit =
+            content(call, ClusterQueries.storage(connection.observer(), seen, named.getFirst()));
+        if (call.output().terminal()) {
+          printUse(
+              call,
+              connection.observer().details(seen, PlanningNeeds.room(seen.nodes().keySet())),
+              named.getFirst());
+        }
+        return exit;
       }
       places(call, connection.observer().details(seen, PlanningNeeds.room(seen.nodes().keySet())));
       return ExitCode.DONE;
@@ -146,5 +154,22 @@ public final class StoragesCommand implements Command {
       call.printProgress("warning: " + content.gap());
     }
     return content.gap().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  private static void printUse(CommandCall call, Inventory seen, String name) {
+    for (StoragePlace place : StoragePlace.of(seen)) {
+      Storage.Use use = place.use();
+      if (place.storage().id().equals(name) && use != null && use.active()) {
+        call.printProgress(
+            name
+                + " ("
+                + where(place)
+                + "): "
+                + DisplayUnits.roughly(use.available())
+                + " of "
+                + DisplayUnits.roughly(use.total())
+                + " free.");
+      }
+    }
   }
 }

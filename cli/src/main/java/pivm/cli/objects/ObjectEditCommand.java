@@ -21,6 +21,7 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
@@ -52,11 +53,12 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     var asked = new Edit(verb, kind.entry(), words.getFirst(), words.subList(1, words.size()));
     for (String field : asked.set()) {
       if (field.indexOf('=') < 1) {
-        throw call.parsed()
-            .usage(
-                field
-                    + " is not FIELD=VALUE; the id comes first, and a type is written as type=TYPE");
+        throw call.parsed().usage(field + " is not FIELD=VALUE; " + advice(words.getFirst()));
       }
+    }
+    if (followed.proposals(call) == null) {
+      // Fails outside a manifest folder.
+      GuestManifests.of(call.workspace()).main();
     }
     var flow = new EditFlow(call, followed);
     ManifestChange change;
@@ -132,5 +134,16 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
             "The " + kind.noun() + " " + id + " " + reason + ". Nothing was changed.",
             purpose + ": pivm " + kind.command() + " set " + id + " " + field),
         null);
+  }
+
+  private String advice(String id) {
+    return switch (kind.entry()) {
+      case "pool", "backup_job" ->
+          "leave guests out, and add them afterwards: pivm guest set GUEST "
+              + kind.entry()
+              + "="
+              + id;
+      default -> "the id comes first, and a type is written as type=TYPE";
+    };
   }
 }

@@ -47,6 +47,7 @@ public final class SelectedResources {
    */
   private static Request.Reconcile named(
       CommandCall call, ClusterManager manager, Collection<ResourceKind<?>> otherwise) {
+    manager.workspace().requireSetUp();
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new ArrayList<String>();
     for (String word : call.parsed().parameters()) {

@@ -135,7 +135,7 @@ public final class Prompt {
    * would be destroyed.
    */
   private Answer confirm(Question question, ReviewRequest request) {
-    String typed = ask(words(question, request));
+    String typed = ask(words(question, request, call.parsed().has(BACKUP_FIRST)));
     declined |= "no".equals(typed);
     return question.isApprovedBy(typed)
         ? Answer.typed(question, Answer.When.NOW, typed).withBackup(backupFirst(question, request))
@@ -206,12 +206,14 @@ public final class Prompt {
     return typed == null || !typed.toLowerCase(Locale.ROOT).startsWith("n");
   }
 
-  private static String words(Question question, ReviewRequest request) {
+  private static String words(Question question, ReviewRequest request, boolean backedUp) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
     return question.question()
-        + (offer == null || offer.possible()
+        + (offer == null
             ? ""
-            : "\nIt can't be backed up first: " + offer.refusal() + ".")
+            : offer.possible()
+                ? (backedUp ? "\nIt is backed up first." : "")
+                : "\nIt can't be backed up first: " + offer.refusal() + ".")
         + "\nType "
         + question.word()
         + " to approve, or press Enter to decline: ";

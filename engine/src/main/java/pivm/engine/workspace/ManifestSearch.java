@@ -75,7 +75,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
     String general =
         workspace.option(OPTION) == null ? workspace.settings().text(SettingKeys.MANIFEST) : null;
     if (general == null) {
-      return in(workspace.manifests());
+      return workspace.isNotSetUp() ? List.of() : in(workspace.manifests());
     }
     Path place = workspace.directory().resolve(general);
     if (!Files.isDirectory(place)) {
@@ -106,7 +106,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
     return file;
   }
 
-  private static PivmException missing(Path place) {
+  static PivmException missing(Path place) {
     return new PivmException(
         ExitCode.BAD_MANIFEST,
         List.of(

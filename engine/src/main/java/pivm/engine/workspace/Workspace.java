@@ -188,7 +188,7 @@ public final class Workspace {
    * a manifest folder.
    */
   public boolean borrowsSources() {
-    return home.equals(shipped)
+    return (home.equals(shipped) || isNotSetUp())
         && !directory.startsWith(home)
         && settings().text(SettingKeys.MANIFEST) == null
         && manifests().equals(home);
@@ -234,5 +234,22 @@ public final class Workspace {
    */
   public Path trusted(Path file) {
     return new FoundFiles(this, home.equals(shipped)).trusted(file);
+  }
+
+  /**
+   * True outside any manifest folder, if the package is installed but has no folder of its own yet.
+   */
+  public boolean isNotSetUp() {
+    return !Files.exists(home)
+        && option("--manifest") == null
+        && settings().text(SettingKeys.MANIFEST) == null
+        && manifests().equals(home);
+  }
+
+  /** Fails a command that is about manifests if {@link #isNotSetUp}. */
+  public void requireSetUp() {
+    if (isNotSetUp()) {
+      throw ManifestSearch.missing(home);
+    }
   }
 }

@@ -114,7 +114,10 @@ public record MaintenanceForecast(
                 : " can be out of service in ")
         + time()
         + "."
-        + (costs.isEmpty() ? "" : " " + String.join(", ", costs) + ".");
+        + (costs.isEmpty() ? "" : " " + String.join(", ", costs) + ".")
+        + (returns || guests.of(MoveMethod.UNDECIDED).isEmpty()
+            ? ""
+            : " That needs your decision first.");
   }
 
   /** The estimate in words: {@code about 9 minutes}. */
