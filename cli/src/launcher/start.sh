@@ -8,6 +8,8 @@
 # This is paid at every start, so it hardly forks. It runs under bash 3.2 and without GNU tools.
 
 # Java reads and writes file names in the locale's character set; in plain C only ASCII would do.
+# It also falls back to that if a locale isn't installed, as is common over ssh.
+[[ ! -d /usr/lib/locale/C.utf8 && ! -d /usr/lib/locale/C.UTF-8 ]] || export LC_ALL=C.UTF-8
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
   *[Uu][Tt][Ff]8 | *[Uu][Tt][Ff]-8) ;;
   *) [[ $OSTYPE == darwin* ]] && export LC_ALL=en_US.UTF-8 || export LC_ALL=C.UTF-8 ;;

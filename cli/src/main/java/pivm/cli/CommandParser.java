@@ -45,6 +45,14 @@ final class CommandParser {
    * @throws PivmException if the arguments are wrong
    */
   ParsedArguments parse(List<String> args) {
+    for (String word : args) {
+      // Java puts this character in place of bytes that it can't decode.
+      if (word.indexOf('\ufffd') >= 0) {
+        throw usage(
+            "an argument isn't valid text; set your terminal and an installed locale to UTF-8",
+            null);
+      }
+    }
     ParsedArguments parsed;
     try {
       parsed =

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 
 class CommandLineInterfaceTest {
   @TempDir Path folder;
@@ -189,5 +191,20 @@ class CommandLineInterfaceTest {
 
     assertThat(everyCommand())
         .allSatisfy(entry -> assertThat(script).contains(entry.name().split(" ")[0]));
+  }
+
+  @Test
+  void textThatWasNotDecodedIsRefused() {
+    assertThat(InProcess.in(folder).run("guest", "set", "100", "description=B\ufffdro").err())
+        .contains("isn't valid text");
+  }
+
+  @Test
+  void schemasOnlyUsePatternsThatEditorsUnderstand() {
+    for (ResourceKind<?> kind : ResourceKinds.ALL) {
+      assertThat(InProcess.in(folder).run("schema", kind.format().schemaName()).out())
+          .contains("\"type\"")
+          .doesNotContainPattern("\\\\\\\\[pPAzZhRQ]|\\(\\?[a-z>]|[*+?}]\\+");
+    }
   }
 }

@@ -277,4 +277,14 @@ class LauncherIT {
                 .out())
         .startsWith("PIVM ");
   }
+
+  @Test
+  void aLocaleThatIsNotInstalledDoesNotGarbleArguments() throws Exception {
+    Launched.Ended ended =
+        Launched.in(folder)
+            .with("LC_ALL", "")
+            .with("LANG", "xx_XX.UTF-8")
+            .run("sh", "-c", "\"$0\" \"$(printf 'B\\303\\274ro')\"", Launched.launcher());
+    assertThat(ended.said()).contains("There is no command Büro");
+  }
 }

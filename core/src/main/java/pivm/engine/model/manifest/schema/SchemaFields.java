@@ -98,7 +98,7 @@ public final class SchemaFields {
           .add("agent", new FieldShape.Flag(), VM, "true: the guest agent must respond")
           .add(
               "command",
-              new FieldShape.Pattern("[^\\p{Cntrl}]{1,500}", "a line for /bin/sh"),
+              new FieldShape.Pattern("[^\\x00-\\x1f\\x7f]{1,500}", "a line for /bin/sh"),
               BOTH,
               "Command to run in the guest; the check passes if it exits with 0")
           .add(

@@ -4,9 +4,10 @@ import java.util.List;
 
 /** The fields of the manifests for container and host updates. */
 public final class UpdateFields {
-  private static final FieldShape TEXT = new FieldShape.Pattern("(?s).*\\S.*", "a text");
+  private static final FieldShape TEXT = new FieldShape.Pattern("\\s*\\S[\\s\\S]*", "a text");
   private static final FieldShape CALENDAR =
-      new FieldShape.Pattern("(?s).*\\S.*", "a systemd calendar expression, such as Sun 01:00");
+      new FieldShape.Pattern(
+          "\\s*\\S[\\s\\S]*", "a systemd calendar expression, such as Sun 01:00");
 
   public static final SchemaFields CONTAINERS =
       new SchemaFields()
