@@ -47,6 +47,8 @@ class GuessedCommandsTest {
           image list | images list
           pvesm status | storages
           terraform state rm web-1 | guest forget web-1
+          tag add web-1 prod | guest set web-1 tags=+prod
+          tag web-1 prod | guest set web-1 tags=+prod
           diff | plan
           logs | history
           events web-1 | changes web-1
@@ -82,6 +84,8 @@ class GuessedCommandsTest {
           pct create 150 --rootfs ceph:32 --storage ceph | are the same field
           guest set 100 memory=512 --dry-run | saved at once
           pool add prod ct102 | pivm guest set GUEST pool=prod
+          resize 101 scsi0 40G --yes | only edits the manifest
+          tasks --errors | pivm history
           plan -out=x | --save FILE
           guest migrate 101 --target pve-2 | Example: pivm guest migrate build-06 pve-2
           guest set 101 --memory | memory=VALUE
