@@ -36,6 +36,9 @@ class InfrastructureTest {
               + " \"alpine-3.22-default_.*\", \"node\": \"pve-1\"}]");
       Visitor root = site.root();
       assertThat(root.get("/images").body()).contains("1 file to fetch", "alpine", "missing");
+      assertThat(root.get("/datacenter").body()).contains("<h1>1 image is missing</h1>");
+      assertThat(site.user("viewer", "/vms", "PVEAuditor").get("/datacenter").body())
+          .doesNotContain("is missing");
       String plan = "/plan?do=fetch-images";
       assertThat(root.get(plan).body()).contains("Fetch images", "alpine-3.22-default");
       assertThat(root.post("/apply", root.answers(plan)).statusCode()).isEqualTo(303);
@@ -51,6 +54,8 @@ class InfrastructureTest {
       site.write(NETWORK, VMBR5);
       site.lookAnew();
       assertThat(root.get("/networks").body()).contains("1 network differs from git", "vmbr5");
+      assertThat(root.get("/datacenter").body())
+          .contains("<h1>1 network differs from git</h1>", "Networks</a>: 1 network differs");
       String plan = "/plan?do=apply-network";
       HttpResponse<String> begun = root.post("/apply", root.answers(plan));
       assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);

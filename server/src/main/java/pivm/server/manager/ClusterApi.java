@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -36,6 +37,7 @@ import pivm.server.service.BackupsView;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
+import pivm.server.service.DatacenterOverview;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.GuestService;
 import pivm.server.service.HistorySearch;
@@ -434,6 +436,24 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public DatacenterView datacenter(LoggedInUser visitor) {
     return new DatacenterApi(cache).all(visitors.rights(visitor), proposals.followed());
+  }
+
+  @Override
+  public DatacenterOverview datacenterOverview(LoggedInUser visitor) {
+    AccessRights rights = visitors.rights(visitor);
+    return new DatacenterOverview(
+        datacenter(visitor),
+        ifReadable(() -> networks.networks(rights)),
+        ifReadable(() -> images.shortly(rights)));
+  }
+
+  /** Returns null after an error, which the part's own page shows. */
+  private static <T> @Nullable T ifReadable(Supplier<@Nullable T> part) {
+    try {
+      return part.get();
+    } catch (AccessRefused | ServiceUnavailable | ProxmoxException | PivmException unread) {
+      return null;
+    }
   }
 
   @Override

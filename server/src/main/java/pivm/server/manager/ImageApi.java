@@ -95,7 +95,17 @@ final class ImageApi implements ManagedKinds.Source {
 
   ImagesView images(AccessRights rights) {
     var inventory = cache.view().planned().inventory();
-    CachedStates cachedStates = cache.get("images", FRESH, manager -> seen(manager, inventory));
+    return view(cache.get("images", FRESH, manager -> seen(manager, inventory)), rights);
+  }
+
+  /** Like {@link #images}, but returns null instead of waiting for slow download sources. */
+  @Nullable ImagesView shortly(AccessRights rights) {
+    var inventory = cache.view().planned().inventory();
+    CachedStates known = cache.shortly("images", FRESH, manager -> seen(manager, inventory));
+    return known == null ? null : view(known, rights);
+  }
+
+  private ImagesView view(CachedStates cachedStates, AccessRights rights) {
     var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();

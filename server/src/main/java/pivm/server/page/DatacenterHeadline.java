@@ -10,6 +10,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DatacenterView.Space;
+import pivm.server.service.Overview.Fact;
 
 /** The worst that can be said of some datacenter objects, or else their numbers. */
 final class DatacenterHeadline {
@@ -29,7 +30,7 @@ final class DatacenterHeadline {
     }
   }
 
-  static String of(List<ObjectList> lists) {
+  static String of(List<ObjectList> lists, List<Fact> concerns) {
     List<Usage> usages =
         lists.stream()
             .flatMap(list -> list.objects().stream())
@@ -41,6 +42,7 @@ final class DatacenterHeadline {
         .or(() -> usages.stream().filter(one -> one.space().total() == 0).findFirst())
         .map(Usage::sentence)
         .or(() -> lists.stream().flatMap(DatacenterHeadline::differing).findFirst())
+        .or(() -> concerns.stream().map(Fact::sentence).findFirst())
         .orElseGet(
             () -> SpelledNumbers.list(lists.stream().map(DatacenterHeadline::count).toList()));
   }

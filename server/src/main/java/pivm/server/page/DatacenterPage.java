@@ -11,12 +11,14 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.DatacenterOverview;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.DatacenterView.Members;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DatacenterView.Space;
+import pivm.server.service.Overview.Fact;
 
 /** The page that lists storages, pools, backup jobs and other datacenter objects. */
 public final class DatacenterPage {
@@ -37,12 +39,13 @@ public final class DatacenterPage {
   }
 
   /** The overview, which leaves out the kinds that have no objects. */
-  public static Html of(DatacenterView seen) {
+  public static Html of(DatacenterOverview seen) {
     return page(
-        seen.lists().stream()
+        seen.objects().lists().stream()
             .filter(one -> !one.objects().isEmpty() || !one.problem().isEmpty())
             .toList(),
-        "storages, pools or backup jobs");
+        "storages, pools or backup jobs",
+        DatacenterConcerns.of(seen));
   }
 
   /** The section of one kind. */
@@ -53,22 +56,24 @@ public final class DatacenterPage {
     }
     return page(
         seen.lists().stream().filter(one -> one.word().equals(kind)).toList(),
-        row.kind().noun() + "s");
+        row.kind().noun() + "s",
+        List.of());
   }
 
-  private static Html page(List<ObjectList> lists, String kinds) {
-    if (lists.size() == 1) {
+  private static Html page(List<ObjectList> lists, String kinds, List<Fact> concerns) {
+    if (lists.size() == 1 && concerns.isEmpty()) {
       return Html.of(
           "<header class=\"lead side\"><h1>{}</h1>{}</header><section class=\"objects\">{}</section>",
-          DatacenterHeadline.of(lists),
+          DatacenterHeadline.of(lists, concerns),
           addButton(lists.getFirst()),
           objects(lists.getFirst()));
     }
     return Html.of(
-        "<header class=\"lead\"><h1>{}</h1></header>{}",
-        lists.isEmpty()
+        "<header class=\"lead\"><h1>{}</h1>{}</header>{}",
+        lists.isEmpty() && concerns.isEmpty()
             ? "You don’t have permission to see any " + kinds
-            : DatacenterHeadline.of(lists),
+            : DatacenterHeadline.of(lists, concerns),
+        DatacenterConcerns.list(concerns),
         Html.all(lists.stream().map(DatacenterPage::list).toList()));
   }
 

@@ -109,6 +109,9 @@ public interface ClusterService {
   /** Returns the storages, pools, backup jobs and other datacenter objects. */
   DatacenterView datacenter(LoggedInUser visitor);
 
+  /** Like {@link #datacenter}, with the networks and images. */
+  DatacenterOverview datacenterOverview(LoggedInUser visitor);
+
   /** Returns the volumes on a storage. */
   StorageView storage(LoggedInUser visitor, String name);
 

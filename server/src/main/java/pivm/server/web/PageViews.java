@@ -134,7 +134,9 @@ record PageViews(ClusterService service) {
                       RehearsalPage.of(on.service.rehearsal(on.visitor, number(on.id, 0))))),
           route(
               DatacenterPage.PATH,
-              on -> on.page("Datacenter", DatacenterPage.of(on.service.datacenter(on.visitor)))),
+              on ->
+                  on.page(
+                      "Datacenter", DatacenterPage.of(on.service.datacenterOverview(on.visitor)))),
           route(
               DatacenterPage.EDIT,
               on ->
