@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.ScheduleNotes;
@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.RedactedValue;
@@ -63,8 +64,14 @@ record InfrastructureTool(ToolContext context) {
     Set<String> declared =
         context.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
     List<String> lines = new ArrayList<>();
-    for (Json.Obj listed : context.manager().connection().proxmox().call(row.listing()).objects()) {
-      String name = row.id(listed);
+    var connection = context.manager().connection();
+    for (var object :
+        new CollectionReading(connection.proxmox(), connection.observer())
+            .objects(row)
+            .objects()
+            .entrySet()) {
+      Json.Obj listed = object.getValue();
+      String name = object.getKey();
       if ((id.isEmpty() || id.equals(name)) && !row.rules().isOwn(name)) {
         String shown = name.matches("[\\w./-]{1,64}") ? name : UntrustedText.name(name);
         Json.Builder fields = Json.object();

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.BackupJobMembers;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.order.Order;

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 
 /**
  * Whatever passes {@code validate} is in sync after one apply, both when it is created and when it
@@ -26,7 +26,7 @@ import pivm.engine.kinds.collection.CollectionReader;
  */
 @Tag("long")
 class CollectionConvergenceTest extends CollectionsFixture {
-  static final List<ClusterCollection> ALL = ClusterCollections.ALL;
+  static final List<ClusterCollection> ALL = ClusterCollections.BASIC;
 
   private static final long USUAL_SEED = 1;
   private static final long SEED = Long.getLong("pivm.seed", USUAL_SEED);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.simulator.SimulatedCluster;
 
 /** A commit changes the fields that it touches, in its own name, and asks once. */
@@ -115,7 +116,7 @@ class CommitFieldsTest extends FollowedScene {
     String jobs =
         "{'backup_jobs': [{'id': 'nightly', 'schedule': '%s', 'storage': 'local', 'comment': 'a',"
             + " 'vmid': [%s]}]}";
-    String file = pivm.engine.kinds.collection.ClusterCollections.BACKUP_JOBS.manifest();
+    String file = BackupRows.BACKUP_JOBS.manifest();
     git.write(file, jobs.formatted("02:00", "100").replace('\'', '"'));
     begin(memory(100, 512));
     simulation

@@ -15,12 +15,15 @@ import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Commands treat the manifests of all kinds the same way. */
 class EveryKindTest {
-  static final List<ResourceKind<?>> ALL = ResourceKinds.ALL;
+  static final List<ResourceKind<?>> ALL = ResourceKinds.manifests();
   static final List<ResourceKind<?>> PLANNED = ResourceKinds.planned();
   private static final String WRONG = "{\"no_such_field\": 1}";
   private static Simulation simulation;
@@ -94,11 +97,12 @@ class EveryKindTest {
   @ParameterizedTest
   @FieldSource("PLANNED")
   void itCanBePlannedAlone(ResourceKind<?> kind) throws IOException {
-    Files.createDirectories(tree.resolve(kind.path()).resolveSibling(""));
-    Files.copy(
-        Path.of("..").resolve(kind.path()),
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    SafeFile.write(
         tree.resolve(kind.path()),
-        java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        row == null
+            ? Files.readString(Path.of("..").resolve(kind.path()))
+            : CollectionImport.empty(row));
     InProcess.Result plan = pivm("plan", kind.word());
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(ExitCode.DONE);
   }

@@ -1,20 +1,30 @@
 package pivm.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
@@ -33,31 +43,29 @@ import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
-/** Takes an object of each collection through its life, with an empty plan after each stage. */
+/**
+ * Takes an object of each collection through its life, with an empty plan after each stage.
+ *
+ * <p>A collection's sample is the resource {@code WORD.json}. It has the {@code id}, the {@code
+ * first} and the {@code changed} fields, and in {@code needs} the collections whose samples must
+ * exist first. {@code NODE} stands for a node's name. {@code -Dpivm.collections=PATTERN} selects
+ * collections.
+ */
 abstract class CollectionContract {
-  static final List<ClusterCollection> ALL = ClusterCollections.ALL;
+  static final List<ClusterCollection> ALL =
+      ClusterCollections.ALL.stream()
+          .filter(row -> row.word().matches(System.getProperty("pivm.collections", ".*")))
+          .toList();
 
-  /** By collection, an entry and the same entry after a change. None of them affects a guest. */
-  private static final Map<String, List<String>> ENTRIES =
-      Map.of(
-          "storages",
-          List.of(
-              "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': ['iso', 'backup'], 'prune-backups': {'keep-weekly': 2, 'keep-last': 3}, 'max-protected-backups': 4, 'create-subdirs': true",
-              "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': 'snippets;backup', 'prune-backups': null, 'shared': true, 'disable': false, 'bwlimit': 'restore=100,default=200'"),
-          "metric-servers",
-          List.of(
-              "'type': 'graphite', 'server': 'localhost', 'port': 2003, 'disable': true, 'path': 'pve'",
-              "'type': 'graphite', 'server': 'localhost', 'port': 2003, 'disable': true, 'path': null, 'mtu': 1400"),
-          "pools",
-          List.of("'comment': 'Für den Test: a & b, 100%'", "'comment': null"),
-          "backup-jobs",
-          List.of(
-              "'schedule': 'sat 02:00', 'all': true, 'enabled': false, 'comment': 'Für den Test: a & b', 'exclude-path': ['/tmp/?*', '/var/my cache'], 'prune-backups': 'keep-last=3,keep-daily=7', 'fleecing': 'no', 'mode': 'stop'",
-              "'schedule': '03:30', 'all': true, 'enabled': false, 'comment': null, 'exclude-path': ['/srv'], 'performance': {'max-workers': 2}, 'compress': 'zstd', 'repeat-missed': true, 'mode': null"));
+  /** What returns the cluster to its first state, last step first. */
+  private final Deque<Executable> cleanups = new ArrayDeque<>();
 
   @TempDir Path folder;
 
@@ -66,34 +74,101 @@ abstract class CollectionContract {
 
   @ParameterizedTest
   @FieldSource("ALL")
-  void anObjectIsCreatedChangedImportedAndRemoved(ClusterCollection row) throws Exception {
-    List<String> entries =
-        Objects.requireNonNull(ENTRIES.get(row.word()), "add two entries for " + row);
+  void anObjectIsCreatedChangedImportedRemovedAndBroughtBack(ClusterCollection row)
+      throws Exception {
     SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
-    try {
-      apply(row, entries.getFirst(), ChangeAction.CREATE);
-      apply(row, entries.getLast(), ChangeAction.CHANGE);
-
-      Files.delete(folder.resolve(row.manifest()));
-      try (ClusterManager manager = manager()) {
-        ManifestTexts.write(
-            manager.workspace(), ObjectAdoption.of(manager, List.of(row), List.of()).changes());
-      }
-      assertThat(folder.resolve(row.manifest())).content().contains("pivm-contract");
-      assertThat(plan(row).changes()).isEmpty();
-    } catch (Exception | AssertionError failure) {
-      try {
-        remove(row);
-      } catch (Exception | AssertionError also) {
-        failure.addSuppressed(also);
-      }
-      throw failure;
+    Json.Obj sample = sample(row);
+    create(row);
+    Map<String, String> first = values(row);
+    undo(apply(row, sample.get("changed"), ChangeAction.CHANGE));
+    assertThat(values(row)).isEqualTo(first);
+    String change = apply(row, sample.get("changed"), ChangeAction.CHANGE);
+    if (row.isSingle()) {
+      cleanups.push(() -> undo(change));
     }
-    remove(row);
+
+    Files.delete(folder.resolve(row.manifest()));
+    try (ClusterManager manager = manager()) {
+      ObjectAdoption found = ObjectAdoption.of(manager, List.of(row), List.of());
+      assertThat(found.leftOut()).isEmpty();
+      ManifestTexts.write(manager.workspace(), found.changes());
+    }
+    assertThat(folder.resolve(row.manifest()))
+        .content()
+        .contains(row.isOnly() ? row.list() : sample.text("id", ""));
+    assertThat(plan(row).changes()).isEmpty();
+
+    if (!row.isSingle()) {
+      Map<String, String> changed = values(row);
+      String removal = remove(row);
+      assertThat(values(row)).isNull();
+      undo(removal);
+      assertThat(values(row)).isEqualTo(changed);
+    }
   }
 
-  private void remove(ClusterCollection row) throws IOException, InterruptedException {
-    apply(row, "'state': 'absent'", ChangeAction.DESTROY);
+  @AfterEach
+  void cleanUp() {
+    assertAll(cleanups);
+  }
+
+  private Json.Obj sample(ClusterCollection row) throws IOException {
+    try (InputStream sample = CollectionContract.class.getResourceAsStream(row.word() + ".json")) {
+      String text =
+          new String(
+              Objects.requireNonNull(sample, "add a sample for " + row).readAllBytes(),
+              StandardCharsets.UTF_8);
+      if (text.contains("NODE")) {
+        try (ClusterManager manager = manager()) {
+          text = text.replace("NODE", reader(manager).inventory().nodes().firstKey());
+        }
+      }
+      return JsonText.read(text).asObject();
+    }
+  }
+
+  private void create(ClusterCollection row) throws IOException, InterruptedException {
+    for (Json needed : sample(row).list("needs")) {
+      create(ClusterCollections.get(String.valueOf(needed.asText())));
+    }
+    if (row.isSingle()) {
+      declare(row, sample(row).get("first"));
+      String run = run(Request.Reconcile.of(ResourceKinds.of(row)));
+      cleanups.push(() -> undo(run));
+      assertThat(plan(row).changes()).isEmpty();
+    } else {
+      cleanups.push(() -> {
+        if (values(row) != null) {
+          remove(row);
+        }
+      });
+      apply(row, sample(row).get("first"), ChangeAction.CREATE);
+    }
+  }
+
+  private String remove(ClusterCollection row) throws IOException, InterruptedException {
+    return apply(row, Json.object().put("state", "absent").build(), ChangeAction.DESTROY);
+  }
+
+  private void undo(String run) throws IOException, InterruptedException {
+    run(new Request.Undo(run, new TreeSet<>()));
+  }
+
+  private static ObjectReader reader(ClusterManager manager) {
+    return new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
+  }
+
+  /** Returns the sample's fields in Proxmox, except those that have their default value. */
+  private @Nullable Map<String, String> values(ClusterCollection row) throws IOException {
+    try (ClusterManager manager = manager()) {
+      Json.Obj object = reader(manager).object(row, sample(row).text("id", ""));
+      if (object == null) {
+        return null;
+      }
+      Map<String, String> values = row.values(object);
+      values.entrySet().removeIf(one -> one.getValue().equals(row.field(one.getKey()).unset()));
+      return values;
+    }
   }
 
   private ClusterManager manager() {
@@ -113,22 +188,42 @@ abstract class CollectionContract {
     }
   }
 
-  private void apply(ClusterCollection row, String fields, ChangeAction expected)
-      throws IOException, InterruptedException {
+  private void declare(ClusterCollection row, Json fields) throws IOException {
+    Json entries =
+        row.isOnly()
+            ? fields
+            : Json.array(List.of(fields.asObject().with("id", sample(row).get("id"))));
     SafeFile.write(
         folder.resolve(row.manifest()),
-        ("{'" + row.list() + "': [{'id': 'pivm-contract', " + fields + "}]}").replace('\'', '"'));
-    assertThat(plan(row).changes()).extracting(Change::action).containsExactly(expected);
+        JsonText.write(Json.object().put(row.list(), entries).build()));
+  }
+
+  private String apply(ClusterCollection row, Json fields, ChangeAction expected)
+      throws IOException, InterruptedException {
+    declare(row, fields);
+    assertThat(plan(row).changes())
+        .filteredOn(change -> change.kind().equals(row.kind()))
+        .extracting(Change::action)
+        .containsExactly(expected);
+    String run = run(Request.Reconcile.of(ResourceKinds.of(row)));
+    assertThat(plan(row).changes()).isEmpty();
+    return run;
+  }
+
+  /** Returns the run's id. */
+  private String run(Request request) throws IOException, InterruptedException {
     try (ClusterManager manager = manager()) {
-      Request request = Request.Reconcile.of(ResourceKinds.of(row));
       PreparedPlan prepared = manager.plan(request);
+      assertThat(prepared.planned().plan().obstacles()).isEmpty();
       manager.approvals().keep(prepared);
       List<String> answers =
           prepared.planned().reviewed().openConfirmations().stream().map(Question::id).toList();
-      RunResult run = Objects.requireNonNull(manager.apply(request, answers, new Silent()).run());
+      RunResult run =
+          Objects.requireNonNull(
+              manager.apply(request, answers, new Silent()).run(), "nothing ran");
       assertThat(run.steps()).allMatch(step -> step.status() == StepStatus.DONE);
+      return run.run();
     }
-    assertThat(plan(row).changes()).isEmpty();
   }
 
   private record Silent() implements ApplyClient, ApplyClient.ProgressListener {

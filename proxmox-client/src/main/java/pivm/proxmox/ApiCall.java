@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import pivm.proxmox.schema.ApiTable;
 
 /**
  * A Proxmox VE API call, independent of the transport (HTTPS, or a command on a node).
@@ -65,19 +66,14 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   }
 
   /**
-   * Returns true if the parameter is a list in Proxmox's schema. The value of such a parameter has
-   * one element per line.
+   * Returns the values to send for a parameter. If it is a list in Proxmox's schema, its value has
+   * one element per line, and the parameter is repeated for each.
    */
-  public static boolean isRepeated(String name) {
-    return name.equals("exclude-path");
-  }
-
-  /**
-   * Splits a parameter's value into the individual values to send. The parameter is repeated once
-   * for each value.
-   */
-  public static List<String> elements(String name, String value) {
-    return isRepeated(name) ? value.lines().toList() : List.of(value);
+  public List<String> elements(String name) {
+    String value = parameters.getOrDefault(name, "");
+    ApiTable.Call known = value.indexOf('\n') < 0 ? null : ApiTable.find(method, path);
+    ApiTable.Parameter parameter = known == null ? null : known.find(name);
+    return parameter != null && parameter.repeated() ? value.lines().toList() : List.of(value);
   }
 
   /** Returns true if the call only reads, so that it can safely be repeated. */

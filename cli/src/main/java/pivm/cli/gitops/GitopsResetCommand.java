@@ -11,7 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;

@@ -19,7 +19,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.collection.BackupJobMembers;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;

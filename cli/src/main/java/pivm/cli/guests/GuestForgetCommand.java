@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.BackupJobMembers;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.manifest.edit.ManifestChange;
 

@@ -24,7 +24,7 @@ public final class EditorFiles {
 
   static List<ManifestTree.Item> items() {
     List<ManifestTree.Item> items = new ArrayList<>();
-    for (ResourceKind<?> kind : ResourceKinds.ALL) {
+    for (ResourceKind<?> kind : ResourceKinds.manifests()) {
       items.add(new ManifestTree.Item(path(kind), schema(kind), false));
     }
     items.add(new ManifestTree.Item(SETTINGS, settings(), false));
@@ -59,7 +59,7 @@ public final class EditorFiles {
 
   /** Tells the user if the folder has schemas that aren't this version's. */
   public static void noteOutdated(CommandCall call, Path folder) throws IOException {
-    for (ResourceKind<?> kind : ResourceKinds.ALL) {
+    for (ResourceKind<?> kind : ResourceKinds.manifests()) {
       Path file = folder.resolve(path(kind));
       if (Files.isRegularFile(file) && Files.isReadable(file) && differs(file, schema(kind))) {
         call.printProgress(
@@ -79,7 +79,7 @@ public final class EditorFiles {
   /** Assigns schemas by file name, since a manifest that is a plain list can't name its own. */
   private static String settings() {
     List<Json> schemas = new ArrayList<>();
-    for (ResourceKind<?> kind : ResourceKinds.ALL) {
+    for (ResourceKind<?> kind : ResourceKinds.manifests()) {
       schemas.add(matching(patterns(kind)).put("url", "./" + path(kind)).build());
     }
     schemas.add(
@@ -97,7 +97,7 @@ public final class EditorFiles {
     }
     String folder = kind.location().folder();
     List<String> patterns = new ArrayList<>(List.of("/" + folder + "/*.json"));
-    for (ResourceKind<?> other : ResourceKinds.ALL) {
+    for (ResourceKind<?> other : ResourceKinds.manifests()) {
       if (!other.equals(kind) && other.location().folder().equals(folder)) {
         patterns.add("!/" + other.path());
       }

@@ -35,6 +35,7 @@ public final class FmtCommand implements Command {
     List<Path> files =
         ManifestFile.all(call.workspace()).stream()
             .flatMap(manifest -> manifest.files().stream())
+            .distinct()
             .toList();
     for (Path file : files) {
       String text = Files.readString(ManifestSize.checked(call.workspace(), file));

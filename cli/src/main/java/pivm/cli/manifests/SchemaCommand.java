@@ -30,7 +30,7 @@ public final class SchemaCommand implements Command {
       return write(call);
     }
     String kind = call.parsed().parameters().getFirst();
-    for (ResourceKind<?> one : ResourceKinds.ALL) {
+    for (ResourceKind<?> one : ResourceKinds.manifests()) {
       if (one.format().schemaName().equals(kind)) {
         call.output().text(EditorFiles.schema(one));
         return ExitCode.DONE;
@@ -64,6 +64,9 @@ public final class SchemaCommand implements Command {
   }
 
   private static List<String> names() {
-    return ResourceKinds.ALL.stream().map(kind -> kind.format().schemaName()).sorted().toList();
+    return ResourceKinds.manifests().stream()
+        .map(kind -> kind.format().schemaName())
+        .sorted()
+        .toList();
   }
 }

@@ -6,7 +6,7 @@ import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.order.Edit;
 
 /** Gives each kind of resource the usual verbs. */

@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -35,8 +35,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
       ObjectListing listing = ObjectListing.read(manager, kind);
       requireKnown(call, kind, listing, id);
       call.output().fields(fields(kind, listing, id));
-      if (kind.word().equals(ClusterCollections.STORAGES.word())
-          && listing.existing().containsKey(id)) {
+      if (kind.word().equals(StorageRows.STORAGES.word()) && listing.existing().containsKey(id)) {
         call.printProgress("\nTo list its contents: pivm storages " + id);
       }
       return call.printUnread(listing.unread());

@@ -11,6 +11,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
@@ -41,10 +43,7 @@ public final class SelectedResources {
     return named(call, manager, ResourceKinds.applied());
   }
 
-  /**
-   * Any word that doesn't name a resource kind is treated as a guest's name. If a guest has the
-   * same name as a kind, the word refers to the kind.
-   */
+  /** Any word that doesn't name a resource kind is treated as a guest's name. */
   private static Request.Reconcile named(
       CommandCall call, ClusterManager manager, Collection<ResourceKind<?>> otherwise) {
     manager.workspace().requireSetUp();
@@ -52,10 +51,17 @@ public final class SelectedResources {
     var guests = new ArrayList<String>();
     for (String word : call.parsed().parameters()) {
       ResourceKind<?> resource = ResourceKinds.planned(word);
-      if (resource == null) {
-        guests.add(word);
-      } else {
+      List<ClusterCollection> rows =
+          ClusterCollections.selected(
+              word,
+              name ->
+                  manager.declared().guests().guests().stream()
+                      .anyMatch(guest -> guest.asSubject().name().equalsIgnoreCase(name)));
+      rows.forEach(row -> resources.add(ResourceKinds.of(row)));
+      if (resource != null && !ResourceKinds.COLLECTIONS.contains(resource)) {
         resources.add(resource);
+      } else if (rows.isEmpty()) {
+        guests.add(word);
       }
     }
     if (!guests.isEmpty()) {

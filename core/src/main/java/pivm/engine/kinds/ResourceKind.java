@@ -1,5 +1,6 @@
 package pivm.engine.kinds;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
 
@@ -72,6 +73,11 @@ public record ResourceKind<T>(
   /** The default file in a manifest folder. */
   public String path() {
     return location.path();
+  }
+
+  /** True if the same manifest declares both kinds. */
+  public boolean sharesManifest(@Nullable ResourceKind<?> other) {
+    return other != null && path().equals(other.path());
   }
 
   /** True if plans compare it. */

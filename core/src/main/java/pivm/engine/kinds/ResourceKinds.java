@@ -1,16 +1,20 @@
 package pivm.engine.kinds;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.collection.CollectionSchema;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -144,13 +148,19 @@ public final class ResourceKinds {
   public static final List<ResourceKind<DesiredObjects>> COLLECTIONS =
       ClusterCollections.ALL.stream().map(ResourceKinds::of).toList();
 
-  public static final ResourceKind<DesiredObjects> BACKUP_JOBS = of(ClusterCollections.BACKUP_JOBS);
+  public static final ResourceKind<DesiredObjects> BACKUP_JOBS = of(BackupRows.BACKUP_JOBS);
 
   public static final List<ResourceKind<?>> ALL =
       Stream.<ResourceKind<?>>concat(
               Stream.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES),
               COLLECTIONS.stream())
           .toList();
+
+  /** Returns one kind for each manifest, since the rows of a family share theirs. */
+  public static List<ResourceKind<?>> manifests() {
+    var paths = new HashSet<String>();
+    return ALL.stream().filter(kind -> paths.add(kind.path())).toList();
+  }
 
   /** Returns the resource kind that corresponds to a collection. */
   public static ResourceKind<DesiredObjects> of(ClusterCollection row) {
@@ -161,12 +171,12 @@ public final class ResourceKinds {
             ManifestFormat.single((file, text) -> CollectionReader.read(row, file, text)),
             () -> DesiredObjects.NONE,
             () -> CollectionSchema.fields(row),
-            row.word(),
-            () -> CollectionSchema.text(row),
+            row.family().word(),
+            () -> CollectionSchema.text(row.family()),
             row.list(),
             "",
             declared -> declared.objects().size()),
-        "docs/datacenter.md",
+        row.family().docs(),
         row.toSee(),
         ResourceKind.Apply.ALWAYS);
   }
@@ -234,8 +244,11 @@ public final class ResourceKinds {
   public static @Nullable ResourceKind<?> recognize(String stem, String text) {
     try {
       JsonTree tree = JsonTreeReader.read(text);
-      for (ResourceKind<?> kind : ALL) {
-        if (isOf(kind.format(), tree)) {
+      // Several manifests have lists with the same name, so the file's name goes first.
+      List<ResourceKind<?>> kinds = new ArrayList<>(ALL);
+      kinds.sort(Comparator.comparing(kind -> !kind.location().stem().equals(stem)));
+      for (ResourceKind<?> kind : kinds) {
+        if (isOf(kind.format(), tree) && hasOnlyListsOf(kind, tree)) {
           return kind;
         }
       }
@@ -248,6 +261,18 @@ public final class ResourceKinds {
       }
     }
     return null;
+  }
+
+  private static boolean hasOnlyListsOf(ResourceKind<?> kind, JsonTree tree) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    return row == null
+        || ClusterCollections.BASIC.contains(row)
+        || (tree instanceof JsonTree.Obj top
+            && top.members().stream()
+                .allMatch(one ->
+                    one.comment()
+                        || one.name().matches("\\$schema|defaults|others")
+                        || row.family().lists().contains(one.name())));
   }
 
   private static boolean isOf(ManifestFormat<?> format, JsonTree tree) {

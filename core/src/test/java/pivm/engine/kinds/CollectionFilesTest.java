@@ -5,9 +5,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.CollectionSchema;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 
 /** The files that come from the rows are up to date; {@code -Dpivm.docs.write=true} writes them. */
 class CollectionFilesTest {
@@ -16,7 +16,10 @@ class CollectionFilesTest {
   @ParameterizedTest
   @FieldSource("ALL")
   void itsManifestAndSchemaAreShipped(ClusterCollection row) throws IOException {
-    GeneratedFile.expect(row.manifest(), CollectionImport.empty(row));
-    GeneratedFile.expect("schemas/" + row.word() + ".json", CollectionSchema.text(row));
+    if (ClusterCollections.BASIC.contains(row)) {
+      GeneratedFile.expect(row.manifest(), CollectionImport.empty(row));
+    }
+    GeneratedFile.expect(
+        "schemas/" + row.family().word() + ".json", CollectionSchema.text(row.family()));
   }
 }

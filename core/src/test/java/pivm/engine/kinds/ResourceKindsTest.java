@@ -10,6 +10,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -35,7 +38,9 @@ class ResourceKindsTest {
   @ParameterizedTest
   @FieldSource("ALL")
   void theShippedManifestIsValid(ResourceKind<?> kind) throws IOException {
-    String text = Files.readString(ROOT.resolve(kind.path()));
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    String text =
+        row == null ? Files.readString(ROOT.resolve(kind.path())) : CollectionImport.empty(row);
     assertThat(read(kind, text).all()).isEmpty();
     assertThat(ResourceKinds.recognize(kind.location().stem(), text)).isEqualTo(kind);
   }
@@ -80,14 +85,12 @@ class ResourceKindsTest {
   @Test
   void noTwoKindsShareAName() {
     List<Function<ResourceKind<?>, String>> names =
-        List.of(
-            ResourceKind::word,
-            ResourceKind::entry,
-            ResourceKind::path,
-            kind -> kind.location().stem(),
-            kind -> kind.format().schemaName());
+        List.of(kind -> kind.location().stem(), kind -> kind.format().schemaName());
+
+    assertThat(ALL.stream().map(ResourceKind::word)).doesNotHaveDuplicates();
+    assertThat(ALL.stream().map(ResourceKind::entry)).doesNotHaveDuplicates();
     for (var name : names) {
-      assertThat(ALL.stream().map(name)).doesNotHaveDuplicates();
+      assertThat(ResourceKinds.manifests().stream().map(name)).doesNotHaveDuplicates();
     }
   }
 }

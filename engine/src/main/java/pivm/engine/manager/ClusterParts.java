@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -127,12 +126,9 @@ final class ClusterParts {
     this.collections =
         new CollectionParts(workspace, connection.proxmox(), secrets(workspace, store));
     this.kinds =
-        Stream.concat(
-                Stream.of(
-                    new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
-                    new PlannedKind(ResourceKinds.NETWORK, networks::observer, network)),
-                collections.kinds().stream())
-            .toList();
+        List.of(
+            new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
+            new PlannedKind(ResourceKinds.NETWORK, networks::observer, network));
     GuestUnlocker unlocker = connection.unlocker();
     var workers =
         new HashMap<ObjectKind, OperationWorker>(
@@ -177,6 +173,7 @@ final class ClusterParts {
                 : new NodeMaintenance.OwnNode(
                     node.node(),
                     UpdateParts.continuation(workspace, List.of("node", "reboot", node.node())))));
+    workers.putAll(collections.workers());
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.context =
         new PipelineContext(
@@ -256,14 +253,13 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the planners and workers for all kinds of resources other than guests.
+   * Returns the planners and workers for all kinds of resources other than guests and collections.
    *
    * @throws IllegalArgumentException if a kind can't be planned
    */
   List<PlannedKind> kinds(Collection<ResourceKind<?>> wanted) {
     for (ResourceKind<?> one : wanted) {
-      if (!one.equals(ResourceKinds.GUESTS)
-          && kinds.stream().noneMatch(kind -> kind.kind().equals(one))) {
+      if (!one.planned()) {
         throw new IllegalArgumentException(one + " can't be planned");
       }
     }

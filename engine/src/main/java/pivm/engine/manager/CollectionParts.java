@@ -1,16 +1,26 @@
 package pivm.engine.manager;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.KindObserver;
+import pivm.engine.run.work.OperationWorker;
 import pivm.engine.workers.collection.CollectionKind;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.collection.ObjectWorker;
@@ -26,62 +36,47 @@ import pivm.proxmox.Proxmox;
 record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secrets) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
-  List<PlannedKind> kinds() {
-    return ClusterCollections.ALL.stream()
-        .map(row ->
-            new PlannedKind(
-                ResourceKinds.of(row),
-                (request, declared) -> observer(row, request, declared),
-                new ObjectWorker(row, secrets)))
-        .toList();
+  Map<ObjectKind, OperationWorker> workers() {
+    var workers = new HashMap<ObjectKind, OperationWorker>();
+    ClusterCollections.ALL.forEach(row -> workers.put(row.kind(), new ObjectWorker(row, secrets)));
+    return workers;
   }
 
-  /** Returns null if nothing is declared, so that the collection isn't read. */
-  private @Nullable KindObserver observer(
-      ClusterCollection row, Request.Reconcile request, DeclaredResources declared) {
-    DesiredObjects objects = declared.of(ResourceKinds.of(row));
-    return row.equals(ClusterCollections.BACKUP_JOBS)
-        ? jobs(objects, declared.guests(), request, declared)
-        : objects.isEmpty() ? null : kind(row, objects, NO_GUESTS, request);
-  }
-
-  /**
-   * Compares only the backup jobs that are named in the entries of the requested guests. This
-   * comparison is used when a request covers guests but not backup jobs. Returns null if the
-   * guests' entries don't name any backup jobs.
-   */
-  @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
-    boolean withoutJobs =
-        request.resources().contains(ResourceKinds.GUESTS)
-            && !request.resources().contains(ResourceKinds.BACKUP_JOBS);
-    return withoutJobs
-        ? jobs(DesiredObjects.NONE, declared.guests().only(request.guests()), request, declared)
-        : null;
-  }
-
-  private @Nullable KindObserver jobs(
-      DesiredObjects jobs,
-      DesiredState guests,
-      Request.Reconcile request,
-      DeclaredResources declared) {
-    if (jobs.isEmpty() && BackupJobMembers.named(guests).isEmpty()) {
-      return null;
+  /** Returns the comparisons for one plan, which share what they read. */
+  List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared) {
+    var shared = new AtomicReference<@Nullable ObjectReader>();
+    Function<Inventory, ObjectReader> reading =
+        inventory -> {
+          shared.compareAndSet(null, new CollectionReading(proxmox, inventory));
+          return Objects.requireNonNull(shared.get());
+        };
+    List<KindObserver> observers = new ArrayList<>();
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
+      boolean requested = request.resources().contains(kind);
+      DesiredObjects objects = requested ? declared.of(kind) : DesiredObjects.NONE;
+      // A request for guests also covers what their entries say about a collection.
+      DesiredState guests =
+          requested
+              ? declared.guests()
+              : request.resources().contains(ResourceKinds.GUESTS)
+                  ? declared.guests().only(request.guests())
+                  : NO_GUESTS;
+      boolean named = row.rules().isNamedByAny(guests);
+      if (named) {
+        ManifestFile.check(workspace, row.rules().contradictions(guests, declared.of(kind)));
+      }
+      if (named || !objects.isEmpty()) {
+        observers.add(
+            new CollectionKind(
+                row,
+                reading,
+                objects,
+                guests,
+                new SecretComparison(row, secrets, workspace::remark),
+                request.requested()));
+      }
     }
-    ManifestFile.check(
-        workspace, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
-    return kind(ClusterCollections.BACKUP_JOBS, jobs, guests, request);
-  }
-
-  private CollectionKind kind(
-      ClusterCollection row,
-      DesiredObjects objects,
-      DesiredState guests,
-      Request.Reconcile request) {
-    return new CollectionKind(
-        new CollectionReading(row, proxmox),
-        objects,
-        guests,
-        new SecretComparison(row, secrets, workspace::remark),
-        request.requested());
+    return observers;
   }
 }

@@ -129,10 +129,7 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
-    KindObserver jobs = parts.collections().jobsOfGuests(request, declared);
-    if (jobs != null) {
-      kinds.add(jobs);
-    }
+    kinds.addAll(parts.collections().observers(request, declared));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline.plan(

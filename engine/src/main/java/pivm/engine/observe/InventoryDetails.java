@@ -101,7 +101,8 @@ final class InventoryDetails {
         inventory.rights(),
         unknown.stream().distinct().toList(),
         inventory.uses(),
-        inventory.hosting());
+        inventory.hosting(),
+        inventory.objects());
   }
 
   private List<Integer> withSnapshots(Collection<Integer> vmids) {

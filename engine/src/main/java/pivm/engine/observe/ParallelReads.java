@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Runs reads in parallel, but only opens additional connections if they make the reads faster. */
-final class ParallelReads {
+public final class ParallelReads {
 
   /** Beyond this number of connections, a Proxmox node doesn't process quick reads any faster. */
   static final int QUICK = 4;
@@ -32,7 +32,7 @@ final class ParallelReads {
    * Applies a function to all items in parallel and preserves their order. After the first failure,
    * no further items are started and the exception is rethrown.
    */
-  static <T, R> List<R> map(List<T> items, Function<T, R> function) {
+  public static <T, R> List<R> map(List<T> items, Function<T, R> function) {
     return map(items, Math.min(QUICK, 1 + items.size() / WORTH_A_CONNECTION), function);
   }
 

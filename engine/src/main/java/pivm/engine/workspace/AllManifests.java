@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.BackupJobMembers;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -62,8 +62,13 @@ public record AllManifests(List<Manifest<?>> manifests) {
   public List<Finding> findings() {
     return Stream.concat(
             manifests.stream().flatMap(one -> one.read().findings().stream()),
-            BackupJobMembers.faults(value(ResourceKinds.GUESTS), value(ResourceKinds.BACKUP_JOBS))
-                .stream())
+            ClusterCollections.ALL.stream()
+                .flatMap(row ->
+                    row
+                        .rules()
+                        .contradictions(value(ResourceKinds.GUESTS), value(ResourceKinds.of(row)))
+                        .stream()))
+        .distinct()
         .toList();
   }
 }

@@ -81,7 +81,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
     if (!Files.isDirectory(place)) {
       Path file = existing(place);
       ResourceKind<?> found = recognized(file);
-      if (guests ? found == null || kind.equals(found) : kind.equals(found)) {
+      if (guests ? found == null || kind.sharesManifest(found) : kind.sharesManifest(found)) {
         return List.of(file);
       }
     }
@@ -122,7 +122,9 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);
-    return found == null ? singleKind || kind.equals(ResourceKinds.GUESTS) : kind.equals(found);
+    return found == null
+        ? singleKind || kind.equals(ResourceKinds.GUESTS)
+        : kind.sharesManifest(found);
   }
 
   private @Nullable ResourceKind<?> recognized(Path file) {
@@ -158,6 +160,6 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
   /** A guest manifest may have a name that suggests another kind, such as {@code pools.json}. */
   private boolean isOf(ResourceKind<?> other, Path file) {
     return !ResourceKinds.COLLECTIONS.contains(other)
-        || other.equals(ResourceKinds.recognize("", ManifestFile.text(workspace, file)));
+        || other.sharesManifest(ResourceKinds.recognize("", ManifestFile.text(workspace, file)));
   }
 }

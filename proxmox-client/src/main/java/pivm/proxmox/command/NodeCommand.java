@@ -46,16 +46,18 @@ public final class NodeCommand {
   private static final Set<String> POWER =
       Set.of("start", "stop", "shutdown", "reboot", "reset", "suspend", "resume");
 
+  private final ApiCall call;
   private final List<String> arguments;
   private final List<String> printed;
   private final SortedMap<String, String> left;
   private final SortedMap<Integer, String> files = new TreeMap<>();
   private final StringBuilder input = new StringBuilder();
 
-  private NodeCommand(SortedMap<String, String> parameters, String... start) {
+  private NodeCommand(ApiCall call, String... start) {
+    this.call = call;
     arguments = new ArrayList<>(List.of(start));
     printed = new ArrayList<>(arguments);
-    left = parameters;
+    left = new TreeMap<>(call.parameters());
   }
 
   /** Returns the shortest command for a call. The command must be run on the call's target node. */
@@ -85,7 +87,7 @@ public final class NodeCommand {
           case PUT -> "set";
           case DELETE -> "delete";
         };
-    return new NodeCommand(new TreeMap<>(call.parameters()), "pvesh", verb, call.path())
+    return new NodeCommand(call, "pvesh", verb, call.path())
         .options()
         .word("--output-format")
         .word("json");
@@ -238,7 +240,7 @@ public final class NodeCommand {
   }
 
   private static NodeCommand command(ApiCall call, String name) {
-    return new NodeCommand(new TreeMap<>(call.parameters()), name);
+    return new NodeCommand(call, name);
   }
 
   private NodeCommand word(String word) {
@@ -254,18 +256,19 @@ public final class NodeCommand {
   }
 
   private NodeCommand options() {
-    left.forEach((name, all) ->
-        ApiCall.elements(name, all)
-            .forEach(value -> {
-              String option = "--" + name;
-              if (value.startsWith("-")) {
-                // A value that starts with a dash would be parsed as an option (pve-common,
-                // src/PVE/JSONSchema.pm get_options).
-                option(name, option + "=" + value);
-              } else {
-                option(name, option, value);
-              }
-            }));
+    left.keySet()
+        .forEach(name ->
+            call.elements(name)
+                .forEach(value -> {
+                  String option = "--" + name;
+                  if (value.startsWith("-")) {
+                    // A value that starts with a dash would be parsed as an option (pve-common,
+                    // src/PVE/JSONSchema.pm get_options).
+                    option(name, option + "=" + value);
+                  } else {
+                    option(name, option, value);
+                  }
+                }));
     return this;
   }
 

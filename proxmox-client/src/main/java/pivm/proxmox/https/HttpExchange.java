@@ -28,7 +28,7 @@ final class HttpExchange {
 
   static ClassicHttpRequest request(Endpoint endpoint, ApiCall call) {
     String path = "/api2/json" + UrlEncoding.path(call.path());
-    String form = UrlEncoding.form(call.parameters());
+    String form = UrlEncoding.form(call);
     // DELETE has no body: its parameters are sent in the query, as for GET.
     boolean body = call.method() == ApiCall.Method.POST || call.method() == ApiCall.Method.PUT;
     String target = body || form.isEmpty() ? path : path + "?" + form;

@@ -2,7 +2,6 @@ package pivm.proxmox.https;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Map;
 import pivm.proxmox.ApiCall;
 
 /** URL encoding of paths, queries and forms. */
@@ -24,16 +23,18 @@ final class UrlEncoding {
    * Encodes a form or query. Equals signs in values are escaped too, because the server would
    * otherwise misinterpret them.
    */
-  static String form(Map<String, String> parameters) {
+  static String form(ApiCall call) {
     var form = new StringBuilder();
-    parameters.forEach((name, all) ->
-        ApiCall.elements(name, all)
-            .forEach(value -> {
-              if (!form.isEmpty()) {
-                form.append('&');
-              }
-              form.append(encode(name, "-_.~")).append('=').append(encode(value, "-_.~"));
-            }));
+    call.parameters()
+        .keySet()
+        .forEach(name ->
+            call.elements(name)
+                .forEach(value -> {
+                  if (!form.isEmpty()) {
+                    form.append('&');
+                  }
+                  form.append(encode(name, "-_.~")).append('=').append(encode(value, "-_.~"));
+                }));
     return form.toString();
   }
 

@@ -17,13 +17,25 @@ public final class ApiTable {
    *
    * @param lastIndex highest number of a parameter {@code name[n]}, else -1
    * @param requires another parameter that must be present as well
+   * @param repeated true for a list, whose elements are sent as separate parameters
+   * @param parts the parts of a property string, or of each element of a list; empty for other
+   *     values
+   * @param unnamed true for the part of a property string that may be written without its name
    */
   public record Parameter(
       String name,
       ValueConstraint constraint,
       boolean required,
       int lastIndex,
-      @Nullable String requires) {}
+      @Nullable String requires,
+      boolean repeated,
+      Map<String, Parameter> parts,
+      boolean unnamed) {
+    /** Returns an optional parameter with a single value. */
+    public static Parameter of(String name, ValueConstraint constraint) {
+      return new Parameter(name, constraint, false, -1, null, false, Map.of(), false);
+    }
+  }
 
   /**
    * A method of an API path.
@@ -65,7 +77,7 @@ public final class ApiTable {
       GuestKey key = GuestKeys.of(type).find(name);
       return key == null || excludedKeys.contains(key.pattern())
           ? null
-          : new Parameter(name, key.constraint(), false, -1, null);
+          : Parameter.of(name, key.constraint());
     }
   }
 
@@ -195,10 +207,15 @@ public final class ApiTable {
   private static List<Call> read() {
     List<Call> calls = new ArrayList<>();
     Map<String, Parameter> parameters = new LinkedHashMap<>();
+    Map<String, Parameter> parts = new LinkedHashMap<>();
     for (String text : TableLine.lines("api-calls.tsv")) {
       var line = new TableLine(text);
-      if (text.charAt(0) == '\t') {
+      if (text.startsWith("\t\t")) {
+        Parameter part = parameter(new TableLine(text.substring(1)));
+        parts.put(part.name(), part);
+      } else if (text.charAt(0) == '\t') {
         Parameter parameter = parameter(line);
+        parts = parameter.parts();
         parameters.put(parameter.name(), parameter);
       } else {
         parameters = new LinkedHashMap<>();
@@ -227,6 +244,9 @@ public final class ApiTable {
         line.constraint(2),
         line.has("required"),
         index == null ? -1 : Integer.parseInt(index.substring(index.indexOf('-') + 1)),
-        line.attribute("requires"));
+        line.attribute("requires"),
+        line.has("repeated"),
+        new LinkedHashMap<>(),
+        line.has("default-key"));
   }
 }

@@ -12,15 +12,15 @@ import pivm.proxmox.json.Json;
 /** Makes {@code api-calls.tsv} from the recorded schema of the API. */
 final class ApiCallTable {
 
-  /** The part of the API that a manager of guests, images, host network and updates calls. */
+  /** The part of the API that PIVM calls. */
   private static final Pattern IN_USE =
       Pattern.compile(
           "/version|/pools.*|/storage.*|/nodes"
               + "|/access/(ticket|permissions|users.*|roles.*|acl)"
               + "|/cluster/(resources|status|nextid|options|tasks|backup.*|ha/.*|replication.*"
-              + "|config/(nodes|join)|log|mapping/.*|metrics/server.*)"
+              + "|config/(nodes|join)|log|mapping/.*|metrics/server.*|sdn.*|notifications/.*|acme/.*)"
               + "|/nodes/\\{node\\}/(status|version|tasks.*|storage.*|vzdump.*|network.*|dns|hosts"
-              + "|apt/(update|versions)|certificates/info|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"
+              + "|apt/(update|versions|repositories)|certificates/.*|ceph/pool.*|sdn/.*|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"
               + "|query-url-metadata|query-oci-repo-tags|aplinfo|capabilities/.*|hardware/.*)");
 
   private static final Pattern LEFT_OUT =
@@ -37,7 +37,7 @@ final class ApiCallTable {
         .sorted(
             Comparator.comparing((Json.Obj method) -> method.text("path", ""))
                 .thenComparing(method -> method.text("method", "")))
-        .forEach(method -> add(lines, method, guests));
+        .forEach(method -> add(lines, method, guests, schema.get("formats").asObject()));
     return String.join("\n", lines) + "\n";
   }
 
@@ -45,9 +45,9 @@ final class ApiCallTable {
     return IN_USE.matcher(path).matches() && !LEFT_OUT.matcher(path).matches();
   }
 
-  private static void add(List<String> lines, Json.Obj method, Json.Obj guests) {
+  private static void add(List<String> lines, Json.Obj method, Json.Obj guests, Json.Obj formats) {
     String path = method.text("path", "");
-    Json.Obj parameters = method.get("parameters").asObject().get("properties").asObject();
+    Json.Obj parameters = properties(method.get("parameters").asObject());
     boolean config =
         path.matches("/nodes/\\{node\\}/(qemu|lxc)(/\\{vmid\\}/config)?")
             && !"GET".equals(method.text("method"));
@@ -66,7 +66,7 @@ final class ApiCallTable {
     new TreeMap<>(parameters.members())
         .forEach((name, parameter) -> {
           if (!guestKeys.contains(name)) {
-            lines.add(parameter(name, parameter.asObject()));
+            addParameter(lines, name, parameter.asObject(), formats);
           }
         });
   }
@@ -78,10 +78,47 @@ final class ApiCallTable {
         .field(name)
         .field((kind == ValueKind.PROPERTY_STRING ? ValueKind.TEXT : kind).name())
         .flag(!parameter.flag("optional"), "required")
+        .flag(parameter.flag("repeated"), "repeated")
+        .flag(parameter.flag("default_key"), "default-key")
         .attribute("requires", parameter.text("requires"))
         .attribute(
             "index", index.isEmpty() ? null : index.get(0).asText() + "-" + index.get(1).asText())
         .constraint(parameter, kind, parameter.text("default"))
         .toString();
+  }
+
+  /** Merges the alternatives of a schema. What only one of them requires is optional. */
+  private static Json.Obj properties(Json.Obj schema) {
+    Json.Builder all = schema.get("properties").asObject().toBuilder();
+    schema.get("allOf").objects().forEach(part -> properties(part).members().forEach(all::put));
+    for (Json.Obj alternative : schema.get("oneOf").objects()) {
+      properties(alternative)
+          .members()
+          .forEach((name, one) -> all.put(name, optional(one.asObject())));
+    }
+    if (schema.has("type-property-schema")) {
+      all.put(schema.text("type-property", ""), schema.get("type-property-schema"));
+    }
+    return all.build();
+  }
+
+  private static Json.Obj optional(Json.Obj parameter) {
+    return parameter.with("optional", Json.of(true));
+  }
+
+  /** A list is described by its elements, and a property string is followed by its parts. */
+  private static void addParameter(
+      List<String> lines, String name, Json.Obj parameter, Json.Obj formats) {
+    Json.Builder merged = (parameter.has("oneOf") ? optional(parameter) : parameter).toBuilder();
+    merged.put("repeated", "array".equals(parameter.text("type")));
+    parameter.get("items").asObject().without("optional").members().forEach(merged::put);
+    lines.add(parameter(name, merged.build()));
+    var parts = new TreeMap<String, Json>();
+    for (Json.Obj one :
+        parameter.has("oneOf") ? parameter.get("oneOf").objects() : List.of(parameter)) {
+      String format = one.get("items").asObject().text("format", one.text("format", ""));
+      parts.putAll(properties(formats.get(format).asObject()).members());
+    }
+    parts.forEach((part, one) -> lines.add("\t" + parameter(part, one.asObject())));
   }
 }

@@ -54,6 +54,8 @@ final class LineWriter {
         ? null
         : perl.replace("(?^u:", "(?:")
             .replace("(?^:", "(?:")
+            .replace("(?^i:", "(?i:")
+            .replace("(?^ui:", "(?i:")
             .replace("{,", "{0,")
             .replace("\\0", "\\x00");
   }

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
@@ -73,7 +73,7 @@ public record BackupsApi(ClusterCache cache) {
   static boolean mayAddToJob(ClusterCache.View view, int vmid, AccessRights rights) {
     return view.planned().desired().guest(vmid) != null
         && ProposalApi.may(rights, vmid)
-        && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
+        && BackupRows.BACKUP_JOBS.toChange("").holds(rights);
   }
 
   /** A job for a pool can't take single guests. */
@@ -111,7 +111,7 @@ public record BackupsApi(ClusterCache cache) {
             .max(Comparator.comparingInt(job -> job.guests().size()))
             .map(job -> job.job().id())
             .orElse(""),
-        ClusterCollections.BACKUP_JOBS.toChange().holds(rights));
+        BackupRows.BACKUP_JOBS.toChange().holds(rights));
   }
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {

@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterQueries;
@@ -120,7 +122,7 @@ record DatacenterApi(ClusterCache cache) {
 
   /** Returns the fields of the backup jobs that the user may see, by id. */
   private SortedMap<String, Map<String, String>> jobs(AccessRights rights) {
-    ClusterCollection row = ClusterCollections.BACKUP_JOBS;
+    ClusterCollection row = BackupRows.BACKUP_JOBS;
     SortedMap<String, Map<String, String>> jobs = new TreeMap<>();
     if (new Visibility(rights).sees(row.asSubject().address())) {
       listing(row).objects().forEach((id, job) -> jobs.put(id, row.values(job)));
@@ -138,7 +140,7 @@ record DatacenterApi(ClusterCache cache) {
 
   /** Returns the edits that add guests to a backup job, if the user may change it. */
   List<ManifestChange> joining(AccessRights rights, String id, SortedSet<Integer> vmids) {
-    ClusterCollection row = ClusterCollections.BACKUP_JOBS;
+    ClusterCollection row = BackupRows.BACKUP_JOBS;
     if (!row.toChange(id).holds(rights) || !joinableJobs(rights).contains(id)) {
       throw new AccessRefused(
           false, "There is no such backup job, or you don't have permission to change it.");
@@ -179,7 +181,11 @@ record DatacenterApi(ClusterCache cache) {
     DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
     try {
       return new Listing(
-          declared, new CollectionReading(row, manager.connection().proxmox()).objects(), "");
+          declared,
+          new CollectionReading(manager.connection().proxmox(), manager.connection().observer())
+              .objects(row)
+              .objects(),
+          "");
     } catch (ProxmoxException refused) {
       if (refused.concernsAllCalls()) {
         throw refused;
@@ -237,7 +243,7 @@ record DatacenterApi(ClusterCache cache) {
         shown(row, entry == null ? Map.of() : Setting.values(entry.settings())),
         shown(row, object == null ? Map.of() : row.values(object)),
         row.toChange(id).holds(rights),
-        row.equals(ClusterCollections.STORAGES) ? contents.space(id) : List.of(),
+        row.equals(StorageRows.STORAGES) ? contents.space(id) : List.of(),
         object == null ? null : contents.members(row, id, row.values(object)));
   }
 

@@ -6,7 +6,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.BackupSelection;
@@ -58,10 +59,10 @@ record ObjectContents(ClusterCache.View view, AccessRights rights) {
 
   /** Returns null for a kind of object that has no guests. */
   @Nullable Members members(ClusterCollection row, String id, Map<String, String> fields) {
-    if (row.equals(ClusterCollections.POOLS)) {
+    if (row.equals(PoolRows.POOLS)) {
       return counted(guests(guest -> id.equals(guest.pool())), "pool:" + id);
     }
-    return row.equals(ClusterCollections.BACKUP_JOBS) ? counted(inJob(fields), "job:" + id) : null;
+    return row.equals(BackupRows.BACKUP_JOBS) ? counted(inJob(fields), "job:" + id) : null;
   }
 
   /** A disabled job keeps its members. */

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterOverview;
@@ -56,7 +56,7 @@ public final class DatacenterPage {
     }
     return page(
         seen.lists().stream().filter(one -> one.word().equals(kind)).toList(),
-        row.kind().noun() + "s",
+        row.kind().plural(),
         List.of());
   }
 

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.server.service.DraftView;

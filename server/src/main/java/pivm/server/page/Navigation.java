@@ -2,7 +2,7 @@ package pivm.server.page;
 
 import java.util.List;
 import java.util.stream.Stream;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 
 /**
  * The tabs of the page. Each kind of object other than guests is a section of the tab Datacenter,

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.server.page.AssistantPlanPage;
 import pivm.server.page.BackupsPage;
 import pivm.server.page.DatacenterPage;
@@ -154,7 +154,7 @@ record PageViews(ClusterService service) {
               StoragePage.PATH + "{storage}",
               on ->
                   on.frame.page(
-                      DatacenterPage.address(ClusterCollections.STORAGES.word()),
+                      DatacenterPage.address(StorageRows.STORAGES.word()),
                       "Storage " + on.id,
                       StoragePage.of(on.service.storage(on.visitor, on.id)))),
           route(

@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -15,32 +16,22 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ApiTable;
+import pivm.proxmox.schema.ValueConstraint;
+import pivm.proxmox.schema.ValueKind;
 
 /**
- * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
- * and removes. The fields and their types come from the parameters in {@code api-calls.tsv}; the
- * row adds the facts that the API's schema lacks. The setters for these facts are only called by
- * {@link ClusterCollections}.
+ * A collection of objects in Proxmox, as a row of the table in {@code kinds.datacenter}. The fields
+ * and their types come from the parameters in {@code api-calls.tsv}; the row adds the facts that
+ * the API's schema lacks. The setters for these facts are only called where the row is defined.
  */
 public final class ClusterCollection {
-
-  /** The ways in which an API call can identify an object. */
-  enum Addressing {
-    /**
-     * An object is created by a call to the collection's path, and changed or removed by a call to
-     * {@code COLLECTION/ID}.
-     */
-    PATH,
-    /** All calls go to {@code COLLECTION/ID}. */
-    PATH_ALWAYS,
-    /** All calls go to the collection, with the id as a parameter. */
-    PARAMETER
-  }
 
   /**
    * A field whose value is only referred to in manifests.
@@ -53,9 +44,13 @@ public final class ClusterCollection {
 
   private final ObjectKind kind;
   private final String path;
-  private final String idParameter;
-  private Addressing addressing = Addressing.PATH;
-  private boolean listedBriefly;
+  private final ObjectShape shape;
+  private ObjectScope scope = new ObjectScope.WholeCluster();
+  private @Nullable Family family;
+  private String list;
+  private String keys = "[A-Za-z0-9][A-Za-z0-9._:+-]*";
+  private String keysInWords = "a name made up of letters, digits, dots and dashes";
+  private String newIdsInWords = "a letter followed by letters, digits or dashes";
   private String example = "ID FIELD=VALUE";
   private String newIds = "[A-Za-z][A-Za-z0-9_-]+";
   private RequiredPrivileges toSee;
@@ -72,49 +67,121 @@ public final class ClusterCollection {
   final Map<String, ClusterCollection> references = new TreeMap<>();
   final Set<String> alwaysSet = new TreeSet<>();
   final Set<String> needed = new TreeSet<>();
-  final Set<String> leftOut = new TreeSet<>();
+  final Set<String> leftOut = new TreeSet<>(Set.of("delete", "digest", "lock-token"));
   final Set<String> onlyRoot = new TreeSet<>();
+
+  final Set<String> alwaysSent = new TreeSet<>();
+  final Set<String> fixed = new TreeSet<>();
+  final Set<String> computed = new TreeSet<>(Set.of("type", "digest"));
+  final Map<String, ApiTable.Parameter> ownFields = new TreeMap<>();
+  final Map<String, CollectionField.Form> forms = new TreeMap<>();
+  final Map<String, String> unset = new TreeMap<>();
+  boolean unicode;
 
   /**
    * @param noun the name of one object: {@code backup job}
-   * @param path the collection's path in the API
-   * @param idParameter the name of an object's id in the API; manifests always call it {@code id}
+   * @param path the collection's path in the API, with a variable for the objects' owner
    */
-  ClusterCollection(String noun, String path, String idParameter) {
+  public ClusterCollection(String noun, String path, ObjectShape shape) {
+    String plural = CountedNouns.plural(noun);
+    this.list = plural.toLowerCase(Locale.ROOT).replace(' ', '_');
     this.kind =
         new ObjectKind(
-            noun.replace(' ', '-') + "s",
+            list.replace('_', '-'),
             noun,
-            noun.replace(' ', '_'),
+            noun.toLowerCase(Locale.ROOT).replace(' ', '_'),
             ObjectKind.CreationVerb.CREATED,
             false);
     this.path = path;
-    this.idParameter = idParameter;
-    this.toSee = RequiredPrivileges.on("/", "see " + noun + "s", "Sys.Audit");
-    this.toChange = RequiredPrivileges.on("/", "change " + noun + "s", "Sys.Modify");
+    this.shape = shape;
+    this.toSee = RequiredPrivileges.on("/", "see " + plural, "Sys.Audit");
+    this.toChange = RequiredPrivileges.on("/", "change " + plural, "Sys.Modify");
   }
 
-  ClusterCollection addressed(Addressing mode) {
-    addressing = mode;
+  /** Gives each node its own objects, which need the usual privileges on that node. */
+  public ClusterCollection onEachNode() {
+    scope = new ObjectScope.EachNode();
+    return seenWith("/nodes/{owner}", "Sys.Audit").changedWith("/nodes/{owner}", "Sys.Modify");
+  }
+
+  /** Gives each object of another collection its own objects. */
+  public ClusterCollection under(ClusterCollection parent) {
+    scope = new ObjectScope.Under(parent);
     return this;
   }
 
-  /** Declares that Proxmox's list omits some fields, so each object must be read individually. */
-  ClusterCollection listedBriefly() {
-    listedBriefly = true;
+  /** Names the row's member in the family's manifest: {@code zones}. */
+  public ClusterCollection listedAs(String name) {
+    list = name;
     return this;
   }
 
   /**
-   * Sets the privileges needed to see an object (any one is enough); the path may end in {@code
-   * {id}}.
+   * Sets the pattern for all keys, new ones included. It must not let a key change which API path
+   * is called.
    */
-  ClusterCollection seenWith(String on, String... anyOf) {
+  public ClusterCollection keys(String pattern, String inWords) {
+    keys = pattern;
+    keysInWords = inWords;
+    return newIds(pattern, inWords);
+  }
+
+  /** Defines a field that the API's schema lacks or gets wrong. The row's shape sends it. */
+  public ClusterCollection ownField(
+      String name, ValueKind type, String description, String... choices) {
+    ownFields.put(
+        name,
+        ApiTable.Parameter.of(
+            name, new ValueConstraint(type, null, null, null, null, null, null, List.of(choices))));
+    return field(name, description);
+  }
+
+  /** Corrects the form that a field's parameter suggests. */
+  public ClusterCollection form(String name, CollectionField.Form form) {
+    forms.put(name, form);
+    return this;
+  }
+
+  /** Corrects the value that is in effect while a field isn't set. */
+  public ClusterCollection unsetMeans(String name, String value) {
+    unset.put(name, value);
+    return this;
+  }
+
+  /** Lists fields that each change has to send, because Proxmox would miss or remove them. */
+  public ClusterCollection alwaysSent(String... names) {
+    alwaysSent.addAll(List.of(names));
+    return this;
+  }
+
+  /** Lists fields that can't change, although the call for a change has them. */
+  public ClusterCollection fixed(String... names) {
+    fixed.addAll(List.of(names));
+    return this;
+  }
+
+  /** Lists members that Proxmox returns, but that aren't part of an object's configuration. */
+  public ClusterCollection computed(String... names) {
+    computed.addAll(List.of(names));
+    return without(names);
+  }
+
+  /** Declares that Proxmox stores any text as it is, unlike {@link StoredText}. */
+  public ClusterCollection unicode() {
+    unicode = true;
+    return this;
+  }
+
+  /**
+   * Sets the privileges needed to see an object (any one is enough); the path may contain {@code
+   * {id}} or {@code {owner}}.
+   */
+  public ClusterCollection seenWith(String on, String... anyOf) {
     toSee = RequiredPrivileges.on(on, toSee.what(), anyOf);
     return this;
   }
 
-  ClusterCollection changedWith(String on, String... anyOf) {
+  public ClusterCollection changedWith(String on, String... anyOf) {
     toChange = RequiredPrivileges.on(on, toChange.what(), anyOf);
     return this;
   }
@@ -123,21 +190,26 @@ public final class ClusterCollection {
    * Sets the pattern for the ids of new objects. Existing ids don't have to match the pattern,
    * because they may predate Proxmox's naming rule.
    */
-  ClusterCollection newIds(String pattern) {
+  public ClusterCollection newIds(String pattern) {
     newIds = pattern;
     return this;
+  }
+
+  public ClusterCollection newIds(String pattern, String inWords) {
+    newIdsInWords = inWords;
+    return newIds(pattern);
   }
 
   /**
    * Describes a field for users. Fields with a description are listed first, in the order of these
    * calls.
    */
-  ClusterCollection field(String name, String description) {
+  public ClusterCollection field(String name, String description) {
     descriptions.put(name, description);
     return this;
   }
 
-  ClusterCollection secret(
+  public ClusterCollection secret(
       String name, String description, Predicate<Json.Obj> used, String... sentWith) {
     secrets.put(name, new Secret(used, List.of(sentWith)));
     return field(name, description);
@@ -148,64 +220,64 @@ public final class ClusterCollection {
    *
    * @param first the part that may be written without its name; empty if there is none
    */
-  ClusterCollection parts(String name, String first) {
+  public ClusterCollection parts(String name, String first) {
     firstParts.put(name, first);
     return this;
   }
 
   /** Lists the values of {@code type} that Proxmox itself provides, with their fields. */
-  ClusterCollection types(List<ObjectType> known) {
+  public ClusterCollection types(List<ObjectType> known) {
     known.forEach(type -> types.put(type.name(), type));
     return this;
   }
 
   /** Sets the format of a field for which the API's schema names none. */
-  ClusterCollection format(String name, FieldFormat format) {
+  public ClusterCollection format(String name, FieldFormat format) {
     formats.put(name, format);
     return this;
   }
 
   /** Marks a field that Proxmox stores encoded, so that it can hold any text. */
-  ClusterCollection prose(String name, FieldFormat format) {
+  public ClusterCollection prose(String name, FieldFormat format) {
     prose.add(name);
     return format(name, format);
   }
 
   /** Lists fields that can't be unset. */
-  ClusterCollection alwaysSet(String... names) {
+  public ClusterCollection alwaysSet(String... names) {
     alwaysSet.addAll(List.of(names));
     return this;
   }
 
   /** Lists fields that a new object needs, although the schema marks them as optional. */
-  ClusterCollection needed(String... names) {
+  public ClusterCollection needed(String... names) {
     needed.addAll(List.of(names));
     return this;
   }
 
   /** Lists parameters that aren't fields, such as outdated spellings of other parameters. */
-  ClusterCollection without(String... names) {
+  public ClusterCollection without(String... names) {
     leftOut.addAll(List.of(names));
     return this;
   }
 
   /** Lists fields that only root@pam may set. They are compared, but never written. */
-  ClusterCollection onlyRoot(String... names) {
+  public ClusterCollection onlyRoot(String... names) {
     onlyRoot.addAll(List.of(names));
     return this;
   }
 
   /**
-   * Declares that a field holds the id of another object. That object is created first, and can't
-   * be removed while the field refers to it.
+   * Declares that a field holds the id of another object, or several. That object is created first,
+   * and can't be removed while the field refers to it.
    */
-  ClusterCollection refers(String name, ClusterCollection other) {
+  public ClusterCollection refers(String name, ClusterCollection other) {
     references.put(name, other);
     return this;
   }
 
   /** Sets the id and the fields of a typical object, for the help: {@code shop comment=Shop}. */
-  ClusterCollection example(String words) {
+  public ClusterCollection example(String words) {
     example = words;
     return this;
   }
@@ -214,7 +286,7 @@ public final class ClusterCollection {
     return example;
   }
 
-  ClusterCollection rules(CollectionRules own) {
+  public ClusterCollection rules(CollectionRules own) {
     rules = own;
     return this;
   }
@@ -223,21 +295,44 @@ public final class ClusterCollection {
     return kind;
   }
 
-  /**
-   * Returns the collection's name on the command line, which is also the name of its manifest:
-   * {@code backup-jobs}.
-   */
+  /** Returns the collection's name on the command line: {@code backup-jobs}. */
   public String word() {
     return kind.word();
   }
 
   /** The JSON key under which the manifest lists the objects, such as {@code backup_jobs}. */
   public String list() {
-    return kind.entry() + "s";
+    return list;
   }
 
   public String manifest() {
-    return "cluster/" + word() + ".json";
+    return family().manifest();
+  }
+
+  void join(Family own) {
+    family = own;
+  }
+
+  public Family family() {
+    return Objects.requireNonNull(family, word());
+  }
+
+  public ObjectScope scope() {
+    return scope;
+  }
+
+  public ObjectShape shape() {
+    return shape;
+  }
+
+  /** True if its objects always exist, so that they can only be changed. */
+  public boolean isSingle() {
+    return shape instanceof SingleShape;
+  }
+
+  /** True if the cluster has just one such object, so that its entry needs no id. */
+  public boolean isOnly() {
+    return isSingle() && scope instanceof ObjectScope.WholeCluster;
   }
 
   public String subject(String id) {
@@ -245,12 +340,12 @@ public final class ClusterCollection {
   }
 
   public Subject asSubject(String id) {
-    return Subject.of(kind.noun(), id);
+    return kind.subject(id);
   }
 
   /** Names all objects of the collection. */
   public Subject asSubject() {
-    return Subject.worded(Address.of(kind.word(), ""), kind.noun() + "s");
+    return Subject.worded(Address.of(kind.word(), ""), kind.plural());
   }
 
   /** True for the address of one of its objects, or of the whole collection. */
@@ -262,32 +357,34 @@ public final class ClusterCollection {
     return rules;
   }
 
-  public boolean isListedBriefly() {
-    return listedBriefly;
-  }
-
   /** Returns an object's type; null if it has none, or if another vendor's plugin provides it. */
   @Nullable ObjectType type(Map<String, String> values) {
     return types.get(values.getOrDefault("type", ""));
   }
 
-  /** True if the API returns a member that isn't part of an object's configuration. */
-  boolean isBookkeeping(String member) {
-    return member.equals(idParameter) || Set.of("type", "digest", "next-run").contains(member);
+  /** Returns the reason why a new object can't have this id; null if it can. */
+  @Nullable String newIdProblem(String id) {
+    return isSingle() || key(id).matches(newIds) ? null : "use " + newIdsInWords;
   }
 
-  boolean allowsNew(String id) {
-    return id.matches(newIds);
+  /** Returns the pattern that every id must match. */
+  public String ids() {
+    String own = isSingle() ? "" : "/(" + keys + ")";
+    return switch (scope) {
+      case ObjectScope.WholeCluster _ -> isSingle() ? ObjectKind.ONLY : keys;
+      case ObjectScope.EachNode _ -> "(\\*|" + SchemaFields.NODE_NAME + ")" + own;
+      case ObjectScope.Under(ClusterCollection parent) -> "(" + parent.ids() + ")" + own;
+    };
   }
 
-  /**
-   * Returns the pattern that every id must match. The pattern ensures that an id can't change which
-   * API path is called.
-   */
-  String ids() {
-    return addressing == Addressing.PARAMETER
-        ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"
-        : "[A-Za-z0-9][A-Za-z0-9._:+-]*";
+  public String idsInWords() {
+    String own = isSingle() ? "" : ", then a slash and " + keysInWords;
+    return switch (scope) {
+      case ObjectScope.WholeCluster _ -> isSingle() ? ObjectKind.ONLY : keysInWords;
+      case ObjectScope.EachNode _ -> "the name of a node, or * for every node" + own;
+      case ObjectScope.Under(ClusterCollection parent) ->
+          "the name of its " + parent.kind().noun() + own;
+    };
   }
 
   /** The privileges needed to see all objects. */
@@ -298,7 +395,7 @@ public final class ClusterCollection {
   /** Describes the gap in the list that someone without {@link #toSee()} gets. */
   public UnreadPart hidden() {
     return new UnreadPart(
-        kind.noun() + "s",
+        kind.plural(),
         "listing all of them requires "
             + toSee().privileges().getFirst()
             + " on "
@@ -306,7 +403,7 @@ public final class ClusterCollection {
   }
 
   public RequiredPrivileges toSee(String id) {
-    return on(toSee, "/" + id);
+    return on(toSee, id);
   }
 
   /** The privileges needed to change all objects. */
@@ -325,43 +422,83 @@ public final class ClusterCollection {
   }
 
   public RequiredPrivileges toChange(String id) {
-    return on(toChange, "/" + id);
+    return on(toChange, id);
   }
 
-  private static RequiredPrivileges on(RequiredPrivileges needed, String below) {
-    return new RequiredPrivileges(
-        List.of(needed.paths().getFirst().replace("/{id}", below)),
-        needed.privileges(),
-        needed.what());
+  private RequiredPrivileges on(RequiredPrivileges needed, String id) {
+    String on = needed.paths().getFirst();
+    int variable = on.indexOf("/{");
+    if (variable >= 0) {
+      on =
+          id.isEmpty() || isForEveryNode(id)
+              ? on.substring(0, variable)
+              : on.replace("{owner}", owner(id)).replace("{id}", id);
+    }
+    return new RequiredPrivileges(List.of(on), needed.privileges(), needed.what());
   }
 
-  public ApiCall listing() {
-    return ApiCall.get(path);
+  /** Returns the node or parent that an object belongs to; empty for the cluster. */
+  public String owner(String id) {
+    return scope instanceof ObjectScope.WholeCluster ? "" : id.split("/", 2)[0];
   }
 
-  public String id(Json.Obj listed) {
-    return listed.text(idParameter, "");
+  /** Returns an id without its owner. */
+  public String key(String id) {
+    return isSingle()
+        ? ""
+        : scope instanceof ObjectScope.WholeCluster ? id : id.substring(id.indexOf('/') + 1);
+  }
+
+  public String id(String owner, String key) {
+    return isOnly()
+        ? ObjectKind.ONLY
+        : owner.isEmpty() || key.isEmpty() ? owner + key : owner + "/" + key;
+  }
+
+  public boolean isForEveryNode(String id) {
+    return owner(id).equals(ObjectScope.EVERY_NODE);
+  }
+
+  /**
+   * Returns the id of the entry that declares such an object for every node; the id itself if there
+   * can be none.
+   */
+  public String forEveryNode(String id) {
+    return scope instanceof ObjectScope.EachNode ? id(ObjectScope.EVERY_NODE, key(id)) : id;
+  }
+
+  /** Returns the API path of one owner's objects. */
+  public String path(String owner) {
+    return owner.isEmpty()
+        ? path
+        : path.substring(0, path.indexOf('{')) + owner + path.substring(path.indexOf('}') + 1);
   }
 
   /** Returns an API call that addresses one object, without any of the object's fields. */
   public ApiCall call(ApiCall.Method method, String id) {
-    boolean inPath =
-        addressing == Addressing.PATH_ALWAYS
-            || (addressing == Addressing.PATH && method != ApiCall.Method.POST);
-    var call = new ApiCall(method, inPath ? path + "/" + id : path, new TreeMap<>());
-    return inPath ? call : call.with(idParameter, id);
+    return shape.call(method, path(owner(id)), key(id));
   }
 
-  /** Returns the API parameters for an HTTP method, except the object's id. */
-  public Map<String, ApiTable.Parameter> parameters(ApiCall.Method method) {
-    String at = call(method, "id").path();
-    var parameters =
-        new TreeMap<>(
-            Objects.requireNonNull(
-                    ApiTable.find(method, at), () -> "api-calls.tsv lacks " + method + " " + at)
-                .parameters());
-    parameters.remove(idParameter);
-    return parameters;
+  /** Returns the ids of the objects of another collection that an object needs. */
+  public Set<String> uses(ClusterCollection other, String id, Map<String, String> values) {
+    var ids = new TreeSet<String>();
+    if (isUnder(other)) {
+      ids.add(owner(id));
+    }
+    references.forEach((name, target) -> {
+      if (target.equals(other)) {
+        ids.addAll(CollectionField.words(values.get(name)));
+      }
+    });
+    return ids;
+  }
+
+  boolean isUnder(ClusterCollection other) {
+    return scope instanceof ObjectScope.Under(ClusterCollection parent) && parent.equals(other);
+  }
+
+  public boolean refersTo(ClusterCollection other) {
+    return isUnder(other) || references.containsValue(other);
   }
 
   /**
@@ -377,7 +514,7 @@ public final class ClusterCollection {
     return known;
   }
 
-  CollectionField field(String name) {
+  public CollectionField field(String name) {
     return Objects.requireNonNull(fields().get(name), name);
   }
 

@@ -1,12 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.text.JsonTree;
-import pivm.engine.text.JsonTreeReader;
-import pivm.engine.text.TextEdit;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
 
@@ -25,25 +20,18 @@ public final class CollectionEditor {
     if (!id.matches(row.ids())) {
       throw new IllegalArgumentException("a " + row.kind().noun() + " needs a valid id");
     }
-    String edited =
-        entry(row, text, id) == null
-            ? new TextEdit(text)
-                .append(list(row, text), List.of(Json.object().put("id", id).build()))
-            : text;
+    var edited = new CollectionText(row, text);
+    if (!edited.has(id)) {
+      edited.add(List.of(Json.object().put("id", id).build()));
+    }
     for (String field : fields) {
       String[] word = field.split("=", 2);
       if (word.length < 2) {
         throw new IllegalArgumentException(field + " is not FIELD=VALUE");
       }
-      Json value = value(row, word[0], word[1]);
-      JsonTree.Obj entry = Objects.requireNonNull(entry(row, edited, id));
-      JsonTree.Member member = entry.find(word[0]);
-      edited =
-          member == null
-              ? new TextEdit(edited).insert(entry, _ -> 0, word[0], value)
-              : new TextEdit(edited).replace(member, value);
+      edited.set(id, word[0], value(row, word[0], word[1]));
     }
-    return edited;
+    return edited.text();
   }
 
   /** An empty value becomes null, which declares that the field must not be set. */
@@ -73,27 +61,6 @@ public final class CollectionEditor {
     // An invalid value is passed on as typed, so that the manifest reader can explain what is wrong
     // with it.
     return field.problem(value) == null ? field.written(value) : Json.of(value);
-  }
-
-  private static JsonTree.@Nullable Obj entry(ClusterCollection row, String text, String id) {
-    for (JsonTree element : list(row, text).elements()) {
-      if (element instanceof JsonTree.Obj entry) {
-        JsonTree.Member name = entry.find("id");
-        if (name != null && id.equals(name.value().scalar())) {
-          return entry;
-        }
-      }
-    }
-    return null;
-  }
-
-  private static JsonTree.Arr list(ClusterCollection row, String text) {
-    JsonTree.Member member =
-        JsonTreeReader.parse(text) instanceof JsonTree.Obj top ? top.find(row.list()) : null;
-    if (member == null || !(member.value() instanceof JsonTree.Arr list)) {
-      throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
-    }
-    return list;
   }
 
   private CollectionEditor() {}

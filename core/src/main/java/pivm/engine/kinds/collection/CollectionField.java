@@ -1,5 +1,6 @@
 package pivm.engine.kinds.collection;
 
+import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,6 +33,9 @@ import pivm.proxmox.schema.ValueKind;
  * @param needed true if a new object must have it
  * @param requires another field that must be set with this one; null if there is none
  * @param description empty if the row has none
+ * @param knownParts the parts of a property string, or of each line; empty if the schema has none
+ * @param whenUnset the value in effect while it isn't set, if that isn't the schema's default
+ * @param unicode true if Proxmox stores any text as it is
  */
 public record CollectionField(
     String name,
@@ -43,7 +46,10 @@ public record CollectionField(
     boolean fixed,
     boolean needed,
     @Nullable String requires,
-    String description) {
+    String description,
+    Map<String, ApiTable.Parameter> knownParts,
+    @Nullable String whenUnset,
+    boolean unicode) {
 
   /** The types of values. */
   public enum Form {
@@ -67,9 +73,12 @@ public record CollectionField(
               (String word) -> word.matches("\\d+") ? word.length() : Integer.MAX_VALUE)
           .thenComparing(Comparator.naturalOrder());
 
-  static SequencedMap<String, CollectionField> of(ClusterCollection row) {
-    Map<String, ApiTable.Parameter> created = row.parameters(ApiCall.Method.POST);
-    Set<String> changed = row.parameters(ApiCall.Method.PUT).keySet();
+  public static SequencedMap<String, CollectionField> of(ClusterCollection row) {
+    var created = new TreeMap<>(row.shape().parameters(ApiCall.Method.POST, row.path("")));
+    var changed = new TreeSet<>(row.shape().parameters(ApiCall.Method.PUT, row.path("")).keySet());
+    created.putAll(row.ownFields);
+    changed.addAll(row.ownFields.keySet());
+    changed.removeAll(row.fixed);
     var names = new LinkedHashSet<>(row.descriptions.keySet());
     names.addAll(created.keySet());
     names.removeAll(row.leftOut);
@@ -80,14 +89,21 @@ public record CollectionField(
           name,
           new CollectionField(
               name,
-              form(row, parameter),
+              row.forms.getOrDefault(name, form(row, parameter)),
               parameter.constraint(),
               row.formats.getOrDefault(name, FieldFormat.named(parameter.constraint().format())),
-              row.firstParts.getOrDefault(name, ""),
+              parameter.parts().values().stream()
+                  .filter(ApiTable.Parameter::unnamed)
+                  .map(ApiTable.Parameter::name)
+                  .findFirst()
+                  .orElse(row.firstParts.getOrDefault(name, "")),
               !changed.contains(name),
               parameter.required() || row.needed.contains(name),
               parameter.requires(),
-              row.descriptions.getOrDefault(name, "")));
+              row.descriptions.getOrDefault(name, ""),
+              parameter.parts(),
+              row.unset.get(name),
+              row.unicode || row.prose.contains(name)));
     }
     return fields;
   }
@@ -98,10 +114,10 @@ public record CollectionField(
       return Form.SECRET;
     } else if (row.prose.contains(parameter.name())) {
       return Form.PROSE;
-    } else if (row.firstParts.containsKey(parameter.name())) {
-      return Form.PARTS;
-    } else if (ApiCall.isRepeated(parameter.name())) {
+    } else if (parameter.repeated()) {
       return Form.LINES;
+    } else if (!parameter.parts().isEmpty() || row.firstParts.containsKey(parameter.name())) {
+      return Form.PARTS;
     } else if (format != null && format.endsWith("-list")) {
       return Form.SET;
     }
@@ -112,42 +128,63 @@ public record CollectionField(
   }
 
   /** Returns the normalized form of a value, whether it comes from a manifest or from Proxmox. */
-  String normal(Json value) {
+  public String normal(Json value) {
     String text =
         items(value)
-            .map(one -> form == Form.PROSE ? one : StoredText.read(one))
+            .map(one -> unicode ? one : StoredText.read(one))
             .map(String::strip)
             .collect(Collectors.joining(form == Form.LINES ? "\n" : ","));
-    return switch (form) {
-      case FLAG -> flag(text);
-      case WHOLE -> text.replaceFirst("^(?:\\+|(-))?0*(?=\\d)", "$1").replaceFirst("^-0$", "0");
-      case TEXT, PROSE -> text;
-      case SECRET -> {
-        ShownSecret shown = ShownSecret.of(name);
-        yield shown == null ? "" : shown.mark(text);
-      }
-      case LINES ->
-          text.lines()
-              .map(String::strip)
-              .filter(line -> !line.isEmpty())
-              .collect(Collectors.joining("\n"));
-      case SET -> set(words(text));
-      case PARTS -> normalParts(text);
-    };
+    String normal =
+        switch (form) {
+          case FLAG -> flag(text);
+          case WHOLE -> whole(text);
+          case TEXT, PROSE -> constraint.kind() == ValueKind.NUMBER ? decimal(text) : text;
+          case SECRET -> {
+            ShownSecret shown = ShownSecret.of(name);
+            yield shown == null ? "" : shown.mark(text);
+          }
+          case LINES ->
+              text.lines()
+                  .map(String::strip)
+                  .filter(line -> !line.isEmpty())
+                  .map(line -> knownParts.isEmpty() ? line : normalParts(line))
+                  .collect(Collectors.joining("\n"));
+          case SET -> set(words(text));
+          case PARTS -> normalParts(text);
+        };
+    return normal.isEmpty() || form == Form.SECRET ? normal : format.normal().apply(normal);
+  }
+
+  private static String whole(String text) {
+    return text.replaceFirst("^(?:\\+|(-))?0*(?=\\d)", "$1").replaceFirst("^-0$", "0");
+  }
+
+  private static String decimal(String text) {
+    return text.matches("[+-]?(\\d{1,20}(\\.\\d{0,20})?|\\.\\d{1,20})")
+        ? new BigDecimal(text).stripTrailingZeros().toPlainString()
+        : text;
   }
 
   /** Proxmox returns some property strings and lists as objects; their members become parts. */
   private static Stream<String> items(Json value) {
-    if (value instanceof Json.Obj object) {
-      return object.members().entrySet().stream()
-          .map(one -> one.getKey() + "=" + one.getValue().asText());
-    }
-    List<Json> all = value instanceof Json.Arr list ? list.values() : List.of(value);
-    return all.stream().map(Json::asText).filter(Objects::nonNull);
+    return switch (value) {
+      case Json.Obj object ->
+          Stream.of(
+              object.members().entrySet().stream()
+                  .map(one ->
+                      one.getKey() + "=" + items(one.getValue()).collect(Collectors.joining(";")))
+                  .collect(Collectors.joining(",")));
+      case Json.Arr list -> list.values().stream().flatMap(CollectionField::items);
+      default -> Stream.ofNullable(value.asText());
+    };
   }
 
   /** Returns a normalized value as it is sent to Proxmox. */
-  String sent(String value) {
+  public String sent(String normal) {
+    String value = format.sent().apply(normal);
+    if (unicode) {
+      return value;
+    }
     return switch (form) {
       case PROSE -> value;
       case LINES -> value.lines().map(StoredText::stored).collect(Collectors.joining("\n"));
@@ -179,11 +216,14 @@ public record CollectionField(
     int equals = part.indexOf('=');
     String key = equals < 0 ? firstPart : part.substring(0, equals).strip();
     String value = part.substring(equals + 1).strip();
-    return key + "=" + (key.equals("enabled") || key.equals("keep-all") ? flag(value) : value);
+    ApiTable.Parameter known = knownParts.get(key);
+    return key
+        + "="
+        + (known != null && known.constraint().kind() == ValueKind.BOOLEAN ? flag(value) : value);
   }
 
   /** Splits a property string; a part without a name is stored under an empty key. */
-  static SortedMap<String, String> parts(String text) {
+  public static SortedMap<String, String> parts(String text) {
     var parts = new TreeMap<String, String>();
     for (String part : text.split(",", -1)) {
       int equals = part.indexOf('=');
@@ -196,19 +236,22 @@ public record CollectionField(
   }
 
   /** Splits a list of values in the same way as Proxmox (pve-common, {@code split_list}). */
-  static SortedSet<String> words(@Nullable String text) {
+  public static SortedSet<String> words(@Nullable String text) {
     var words = new TreeSet<>(WORDS);
     words.addAll(List.of(Objects.requireNonNullElse(text, "").split("[,;\\s]+")));
     words.remove("");
     return words;
   }
 
-  static String set(SortedSet<String> words) {
+  public static String set(SortedSet<String> words) {
     return String.join(",", words);
   }
 
   /** Returns the value in effect if the field isn't set; empty if unknown. */
-  String unset() {
+  public String unset() {
+    if (whenUnset != null) {
+      return whenUnset;
+    }
     String text = Objects.requireNonNullElse(constraint.defaultText(), "");
     return switch (form) {
       case FLAG -> BooleanText.isOn(text) ? "1" : "0";
@@ -222,7 +265,7 @@ public record CollectionField(
    * Returns the reason why a normalized value is invalid, or null if it is valid. The text is meant
    * to be appended to the field's name.
    */
-  @Nullable String problem(String value) {
+  public @Nullable String problem(String value) {
     if (value.indexOf('\n') >= 0 && !hasLines()) {
       return "must be one line";
     } else if (value.codePoints().anyMatch(this::isUnwritable)) {
@@ -236,12 +279,29 @@ public record CollectionField(
           case FLAG, TEXT, PROSE -> ValueCheck.problem(constraint, sent(value));
           case SET, LINES, SECRET -> null;
         };
-    return problem == null ? format.check().apply(value) : problem;
+    if (problem != null) {
+      return problem;
+    }
+    return form == Form.LINES
+        ? value.lines().map(this::lineProblem).filter(Objects::nonNull).findFirst().orElse(null)
+        : formatProblem(value);
   }
 
-  /** A job's comment, the only prose with a length limit, must be one line. */
+  private @Nullable String lineProblem(String line) {
+    String problem =
+        knownParts.isEmpty() ? ValueCheck.problem(constraint, line) : partsProblem(line);
+    return problem == null ? formatProblem(line) : problem;
+  }
+
+  private @Nullable String formatProblem(String value) {
+    String problem = format.check().apply(value);
+    return problem != null || knownParts.isEmpty()
+        ? problem
+        : PartCheck.problem(knownParts, parts(value));
+  }
+
   private boolean hasLines() {
-    return form == Form.LINES || (form == Form.PROSE && constraint.maxLength() == null);
+    return form == Form.LINES || form == Form.PROSE;
   }
 
   private boolean isUnwritable(int character) {
@@ -259,11 +319,14 @@ public record CollectionField(
   }
 
   /** Describes the valid values, to follow the word "write". */
-  String valid() {
+  public String valid() {
     if (!format.valid().isEmpty()) {
       return format.valid();
     } else if (!constraint.words().isEmpty()) {
       return "one of " + String.join(", ", constraint.words());
+    }
+    if (form == Form.PARTS && !knownParts.isEmpty()) {
+      return "NAME=VALUE,NAME=VALUE with the names " + String.join(", ", knownParts.keySet());
     }
     return switch (form) {
       case FLAG -> "true or false";
@@ -273,12 +336,12 @@ public record CollectionField(
     };
   }
 
-  boolean isVmids() {
+  public boolean isVmids() {
     return "pve-vmid-list".equals(constraint.format());
   }
 
   /** Returns a normalized value as it is written in manifests. */
-  Json written(String value) {
+  public Json written(String value) {
     return switch (form) {
       case FLAG -> Json.of(value.equals("1"));
       case WHOLE -> number(value);
@@ -303,7 +366,8 @@ public record CollectionField(
       case FLAG -> Boolean.toString(value.equals("1"));
       case SECRET -> value.equals(ShownSecret.SET) ? "set" : value.substring(0, 23);
       case PROSE -> value.replace("\n", "\\n");
-      case WHOLE, TEXT, SET, LINES, PARTS -> value.replace('\n', ',');
+      case WHOLE, TEXT, SET, LINES, PARTS ->
+          value.replace("\n", knownParts.isEmpty() ? "," : " | ");
     };
   }
 }

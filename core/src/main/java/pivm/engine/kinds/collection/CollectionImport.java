@@ -12,9 +12,6 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ReadManifest;
-import pivm.engine.text.JsonTree;
-import pivm.engine.text.JsonTreeReader;
-import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /**
@@ -25,11 +22,8 @@ public final class CollectionImport {
 
   /** Returns the text of a manifest that declares nothing. */
   public static String empty(ClusterCollection row) {
-    return "{\n  \"$schema\": \"../schemas/"
-        + row.word()
-        + ".json\",\n  \""
-        + row.list()
-        + "\": []\n}\n";
+    return "{\n  \"$schema\": \"../schemas/%s.json\",\n  \"%s\": %s\n}\n"
+        .formatted(row.family().word(), row.list(), row.isOnly() ? "{}" : "[]");
   }
 
   /**
@@ -49,7 +43,7 @@ public final class CollectionImport {
     seen.forEach((id, object) -> {
       if (!id.matches(row.ids())) {
         leftOut.accept(new UnreadPart(row.asSubject(id), "a manifest can't use this id"));
-      } else if (!row.rules().isOwn(id)) {
+      } else if (!row.rules().isOwn(id) && !row.rules().isBuiltIn(id, object)) {
         entries.add(
             entry(
                 row,
@@ -59,6 +53,7 @@ public final class CollectionImport {
                 reason -> leftOut.accept(new UnreadPart(row.asSubject(id), reason))));
       }
     });
+    entries.removeIf(entry -> row.isSingle() && entry.members().size() == 1);
     return entries;
   }
 
@@ -81,7 +76,7 @@ public final class CollectionImport {
     invalid.forEach((name, problem) -> leftOut.accept("its " + name + ", which " + problem));
     List<String> unknown =
         object.members().keySet().stream()
-            .filter(name -> !row.fields().containsKey(name) && !row.isBookkeeping(name))
+            .filter(name -> !row.fields().containsKey(name) && !row.computed.contains(name))
             .sorted()
             .toList();
     if (!unknown.isEmpty()) {
@@ -138,23 +133,18 @@ public final class CollectionImport {
     DesiredObjects declared = read(row, text);
     List<Json.Obj> added =
         entries.stream()
-            .filter(entry -> !declared.objects().containsKey(entry.text("id", "")))
+            .filter(entry -> declared.entry(row, entry.text("id", "")) == null)
             .toList();
-    String edited = added.isEmpty() ? text : new TextEdit(text).append(list(row, text), added);
-    if (!added.isEmpty() && declared.isEmpty() && top(edited).find("others") == null) {
-      edited =
-          new TextEdit(edited)
-              .insert(
-                  top(edited),
-                  List.of("$schema", "others", "defaults", row.list())::indexOf,
-                  "others",
-                  Json.of("report"));
+    var edited = new CollectionText(row, text);
+    edited.add(added);
+    if (!added.isEmpty() && declared.isEmpty()) {
+      edited.reportOthers();
     }
     // The manifest's defaults also apply to new entries, and may differ from the objects' actual
     // values.
-    DesiredObjects now = CollectionReader.read(row, row.manifest(), edited).value();
+    DesiredObjects now = CollectionReader.read(row, row.manifest(), edited.text()).value();
     for (Json.Obj entry : update ? entries : added) {
-      DesiredObject object = Objects.requireNonNull(now.objects().get(entry.text("id", "")));
+      DesiredObject object = Objects.requireNonNull(now.entry(row, entry.text("id", "")));
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
       for (var setting : object.settings().entrySet()) {
@@ -164,11 +154,14 @@ public final class CollectionImport {
               value == null || entry.has(setting.getKey())
                   ? entry.get(setting.getKey())
                   : row.field(setting.getKey()).written(value);
-          edited = set(row, edited, object.id(), setting.getKey(), written);
+          if (!edited.has(object.id())) {
+            edited.add(List.of(entry.only(List.of("id"))));
+          }
+          edited.set(object.id(), setting.getKey(), written);
         }
       }
     }
-    return edited;
+    return edited.text();
   }
 
   private static DesiredObjects read(ClusterCollection row, String text) {
@@ -177,28 +170,6 @@ public final class CollectionImport {
       throw new IllegalArgumentException(read.findings().getFirst().toString());
     }
     return read.value();
-  }
-
-  private static String set(
-      ClusterCollection row, String text, String id, String field, Json value) {
-    for (JsonTree element : list(row, text).elements()) {
-      if (element instanceof JsonTree.Obj entry
-          && id.equals(Objects.requireNonNull(entry.find("id")).value().scalar())) {
-        JsonTree.Member member = entry.find(field);
-        return member == null
-            ? new TextEdit(text).insert(entry, _ -> 0, field, value)
-            : new TextEdit(text).replace(member, value);
-      }
-    }
-    return text;
-  }
-
-  private static JsonTree.Obj top(String text) {
-    return (JsonTree.Obj) JsonTreeReader.parse(text);
-  }
-
-  private static JsonTree.Arr list(ClusterCollection row, String text) {
-    return (JsonTree.Arr) Objects.requireNonNull(top(text).find(row.list())).value();
   }
 
   private CollectionImport() {}

@@ -3,6 +3,8 @@ package pivm.engine.kinds.collection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,21 +32,38 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
+import pivm.proxmox.ApiCall;
 
-/**
- * Compares the declared objects of a collection with the objects in the cluster.
- *
- * @param guests the guests whose entries may name objects
- * @param seen the state of the collection
- * @param fields the fields that may be changed
- */
-public record CollectionPlanner(
-    ClusterCollection row,
-    DesiredObjects declared,
-    DesiredState guests,
-    ObjectFacts seen,
-    RequestedFields fields)
-    implements KindPlanner {
+/** Compares the declared objects of a collection with the objects in the cluster. */
+public final class CollectionPlanner implements KindPlanner {
+  private final ClusterCollection row;
+  private final DesiredObjects declared;
+  private final DesiredState guests;
+  private final ObjectReader reader;
+  private final RequestedFields fields;
+  private final FoundObjects found;
+  private final SortedMap<String, SortedMap<String, String>> seen;
+
+  /**
+   * Reads the collection.
+   *
+   * @param guests the guests whose entries may name objects
+   * @param fields the fields that may be changed
+   */
+  public CollectionPlanner(
+      ClusterCollection row,
+      DesiredObjects declared,
+      DesiredState guests,
+      ObjectReader reader,
+      RequestedFields fields) {
+    this.row = row;
+    this.declared = declared.onNodes(row, reader.inventory().nodes().keySet());
+    this.guests = guests;
+    this.reader = reader;
+    this.fields = fields;
+    this.found = reader.objects(row);
+    this.seen = found.values(row);
+  }
 
   @Override
   public ObjectKind kind() {
@@ -66,39 +85,34 @@ public record CollectionPlanner(
     return PlanningNeeds.nothing();
   }
 
-  /** Returns the differences that don't depend on other steps. */
-  public List<ObjectDifference> differences() {
-    return differences(seen);
-  }
-
   private SortedMap<String, DesiredObject> wanted(ObjectFacts facts) {
     return row.rules().complete(declared.objects(), guests, facts);
   }
 
   /** Returns the differences in the order of their steps: additions come before removals. */
   private List<ObjectDifference> differences(ObjectFacts facts) {
-    List<ObjectDifference> found = new ArrayList<>();
+    List<ObjectDifference> all = new ArrayList<>();
     for (DesiredObject object : wanted(facts).values()) {
       ObjectDifference difference = difference(object, facts);
       if (difference != null) {
-        found.add(difference);
+        all.add(difference);
       }
     }
     if (declared.others() == DesiredGuest.Others.REMOVE) {
       SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
       others.keySet().removeIf(id -> !requested().mayRemove(id));
       others.forEach((id, values) ->
-          found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
+          all.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
     // A nested object has a longer id than its parent.
-    found.sort(
+    all.sort(
         Comparator.comparing(ObjectDifference::action)
             .thenComparingInt(row.rules()::rank)
             .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
             .thenComparing(one ->
                 one.action() == ChangeAction.CHANGE
                     && !ObjectReview.of(row, one, facts).risks().isEmpty()));
-    return found;
+    return all;
   }
 
   private RequestedObjects requested() {
@@ -114,7 +128,7 @@ public record CollectionPlanner(
   /** Notes the manual changes that a request for some fields keeps or overwrites. */
   private void addManualChanges(List<Change> changes, ObjectFacts facts) {
     for (DesiredObject object : wanted(facts).values()) {
-      if (fields.of(kind(), object.id()).isEmpty() || isHidden(object.id())) {
+      if (requested().asked(object.id()).isEmpty() || isHidden(object.id())) {
         continue;
       }
       Subject subject = row.asSubject(object.id());
@@ -131,30 +145,41 @@ public record CollectionPlanner(
 
   /** Proxmox's list omits objects that the user isn't allowed to see. */
   private boolean isHidden(String id) {
-    return !seen.objects().containsKey(id) && !row.toSee(id).holds(seen.inventory().rights());
+    return !seen.containsKey(id)
+        && (isUnread(id) || !row.toSee(id).holds(reader.inventory().rights()));
+  }
+
+  private boolean isUnread(String id) {
+    return found.unread().containsKey(row.owner(id));
   }
 
   private SortedMap<String, SortedMap<String, String>> undeclared(ObjectFacts facts) {
     var others = new TreeMap<>(facts.objects());
     others.keySet().removeAll(wanted(facts).keySet());
-    others.keySet().removeIf(row.rules()::isOwn);
+    others
+        .keySet()
+        .removeIf(id ->
+            row.rules().isOwn(id)
+                || row.rules().isBuiltIn(id, Objects.requireNonNull(found.objects().get(id))));
     return others;
   }
 
   @Override
   public Inventory provide(Inventory inventory) {
     Inventory then = inventory;
+    var objects = new TreeMap<>(seen);
     for (Step step : among(inventory, List.of()).steps()) {
       if (step.operation() instanceof ObjectOperation write
           && write.action() != ChangeAction.DESTROY) {
-        SortedMap<String, String> before = seen.objects().getOrDefault(write.id(), new TreeMap<>());
+        SortedMap<String, String> before = seen.getOrDefault(write.id(), new TreeMap<>());
+        objects.put(write.id(), write.fields(before));
         then =
             row.rules()
                 .provide(
                     new ObjectDifference(write.id(), write.action(), before, write.values()), then);
       }
     }
-    return then;
+    return then.withObjects(then.objects().with(row.word(), objects));
   }
 
   @Override
@@ -178,22 +203,26 @@ public record CollectionPlanner(
         || write.action() == ChangeAction.DESTROY) {
       return false;
     }
-    if (other.operation() instanceof ObjectOperation user) {
-      return ClusterCollections.get(user.kind().word()).references.entrySet().stream()
-          .anyMatch(one ->
-              one.getValue().equals(row)
-                  && Setting.of(write.id()).equals(user.values().get(one.getKey())));
+    if (other.operation() instanceof ObjectOperation user
+        && user.action() != ChangeAction.DESTROY) {
+      for (ClusterCollection its : reader.rows()) {
+        if (its.kind().equals(user.kind())
+            && its.refersTo(row)
+            && its.uses(row, user.id(), Setting.values(user.values())).contains(write.id())) {
+          return true;
+        }
+      }
     }
     return row.rules().isNeededBy(write.id(), other.operation());
   }
 
   /** Plans the collection, taking the steps of other kinds into account. */
   public Fragment among(Inventory inventory, List<Step> others) {
-    var now = new ObjectFacts(inventory, seen.objects(), seen.answers(), seen.refusals(), others);
+    ObjectFacts now = new ObjectFacts(row, reader, inventory, others).having(seen);
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     List<Obstacle> obstacles = new ArrayList<>();
-    ObjectFacts then = now;
+    ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
     for (ObjectDifference difference : differences(now)) {
       ObjectReview review = ObjectReview.of(row, difference, then);
       keepIds(difference, then, review);
@@ -206,9 +235,9 @@ public record CollectionPlanner(
         // The review assumes that the earlier changes to this collection have been made.
         steps.forEach(earlier -> review.after().add(earlier.id()));
       }
-      steps.add(step(difference, review, inventory));
+      steps.add(step(difference, review, then));
       changes.add(change(difference));
-      then = then.after(difference);
+      then.assume(difference);
     }
     if (!fields.hasAll(kind())) {
       addManualChanges(changes, now);
@@ -273,12 +302,21 @@ public record CollectionPlanner(
 
   private List<UnreadPart> unknown(ObjectFacts facts) {
     List<UnreadPart> unknown = new ArrayList<>();
-    wanted(facts).keySet().stream()
-        .filter(this::isHidden)
+    Set<String> ids = wanted(facts).keySet();
+    found
+        .unread()
+        .forEach((owner, part) -> {
+          if (declared.others() != DesiredGuest.Others.IGNORE
+              || ids.stream().anyMatch(id -> row.owner(id).equals(owner))) {
+            unknown.add(part);
+          }
+        });
+    ids.stream()
+        .filter(id -> isHidden(id) && !isUnread(id))
         .forEach(id -> unknown.add(unseen(row.asSubject(id), row.toSee(id))));
     if (declared.others() != DesiredGuest.Others.IGNORE
-        && !row.toSee().holds(seen.inventory().rights())) {
-      unknown.add(unseen(Subject.plain("undeclared " + kind().noun() + "s"), row.toSee()));
+        && !row.toSee().holds(reader.inventory().rights())) {
+      unknown.add(unseen(Subject.plain("undeclared " + kind().plural()), row.toSee()));
     }
     return unknown;
   }
@@ -292,7 +330,9 @@ public record CollectionPlanner(
             + missing.paths().getFirst());
   }
 
-  private Step step(ObjectDifference difference, ObjectReview review, Inventory inventory) {
+  private Step step(ObjectDifference difference, ObjectReview review, ObjectFacts facts) {
+    Inventory inventory = facts.inventory();
+    List<ApiCall> calls = row.shape().calls(row, difference, facts);
     List<RequiredPrivileges> needs = new ArrayList<>(List.of(row.toChange(difference.id())));
     needs.addAll(row.rules().privileges(difference));
     var operation =
@@ -300,14 +340,17 @@ public record CollectionPlanner(
             kind(),
             difference.id(),
             difference.action(),
-            difference.call(row),
+            calls.getFirst(),
             difference.written(),
             difference.basis(),
             needs,
-            review.risks());
+            review.risks(),
+            calls.subList(1, calls.size()));
     String node =
-        inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
-    // Proxmox stores all objects of a collection in one file, so they share that file's digest.
+        row.scope() instanceof ObjectScope.EachNode
+            ? row.owner(difference.id())
+            : inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+    // The objects of a family may share a file, and so that file's digest.
     return new Step(
         row.word() + "/" + difference.id() + "/" + difference.action().word(),
         review.after(),
@@ -315,7 +358,7 @@ public record CollectionPlanner(
         node,
         ChangeEffect.NONE,
         0,
-        new TreeSet<>(List.of(row.word())));
+        new TreeSet<>(List.of(row.family().word())));
   }
 
   private Change change(ObjectDifference difference) {

@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.read.MemberCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.json.Json;
 
@@ -44,48 +45,80 @@ public final class CollectionReader {
     return ReadManifest.of(
         file,
         text,
-        List.of("{\"" + row.list() + "\": []}"),
+        List.of(form(row, "")),
         () -> DesiredObjects.NONE,
         (tree, found) -> new CollectionReader(row, found).top(tree));
   }
 
+  private static String form(ClusterCollection row, String content) {
+    ClusterCollection first = row.family().rows().getFirst();
+    return "{\"" + first.list() + "\": " + (first.isOnly() ? "{%s}}" : "[%s]}").formatted(content);
+  }
+
   private DesiredObjects top(JsonTree tree) {
-    String form = "{\"" + row.list() + "\": […]}";
+    String form = form(row, "…");
     if (!(tree instanceof JsonTree.Obj object)) {
       found.error(tree.start(), "the manifest is " + tree.describe() + "; write " + form);
       return DesiredObjects.NONE;
     }
-    List<String> known = List.of("$schema", "defaults", "others", row.list());
-    Map<String, JsonTree.Member> members =
-        check.read(
-            object,
-            name ->
-                known.contains(name)
-                    ? null
-                    : "unknown field " + name + NearestName.hint(name, known));
-    String others = new FieldReader(found, CollectionSchema.TOP, "").choice(members.get("others"));
+    Map<String, JsonTree.Member> members = members(object, "$schema", "defaults", "others");
+    JsonTree.Member wanted = members.get("others");
+    String others =
+        new FieldReader(found, CollectionSchema.top(row.family()), "")
+            .choice(
+                wanted != null && wanted.value() instanceof JsonTree.Obj ? own(wanted) : wanted);
+    JsonTree.Member defaults = own(members.get("defaults"));
     JsonTree.Member list = members.get(row.list());
-    if (list == null || !(list.value() instanceof JsonTree.Arr entries)) {
+    if (list == null && row.family().isShared()) {
+      return DesiredObjects.NONE;
+    }
+    if (list == null
+        || !(row.isOnly()
+            ? list.value() instanceof JsonTree.Obj
+            : list.value() instanceof JsonTree.Arr)) {
       found.error(
           list == null ? object.start() : list.value().start(),
           row.list()
               + " is "
               + (list == null ? "missing" : list.value().describe())
-              + "; write "
-              + form);
+              + "; write {\""
+              + row.list()
+              + (row.isOnly() ? "\": {…}}" : "\": […]}"));
       return DesiredObjects.NONE;
     }
-    if (!entries.elements().isEmpty() || members.containsKey("defaults")) {
-      entries(entries, members.get("defaults"));
+    List<JsonTree> entries =
+        list.value() instanceof JsonTree.Arr all ? all.elements() : List.of(list.value());
+    boolean empty =
+        list.value() instanceof JsonTree.Obj only ? only.members().isEmpty() : entries.isEmpty();
+    if (!empty || defaults != null) {
+      entries(entries, defaults);
     }
     return new DesiredObjects(
         objects,
-        others == null
+        others == null || row.isSingle()
             ? DesiredGuest.Others.IGNORE
             : DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT)));
   }
 
-  private void entries(JsonTree.Arr entries, JsonTree.@Nullable Member defaults) {
+  /** Reads an object whose members are named after the family's lists. */
+  private Map<String, JsonTree.Member> members(JsonTree.Obj object, String... further) {
+    List<String> known = Stream.concat(Stream.of(further), row.family().lists().stream()).toList();
+    return check.read(
+        object,
+        name ->
+            known.contains(name) ? null : "unknown field " + name + NearestName.hint(name, known));
+  }
+
+  /** In a manifest with several lists, a setting has a member for each list. */
+  private JsonTree.@Nullable Member own(JsonTree.@Nullable Member setting) {
+    return setting != null
+            && row.family().isShared()
+            && setting.value() instanceof JsonTree.Obj byList
+        ? members(byList).get(row.list())
+        : setting;
+  }
+
+  private void entries(List<JsonTree> entries, JsonTree.@Nullable Member defaults) {
     SchemaFields fields = CollectionSchema.fields(row);
     SortedMap<String, Setting> shared = new TreeMap<>();
     if (defaults != null && defaults.value() instanceof JsonTree.Obj object) {
@@ -101,7 +134,7 @@ public final class CollectionReader {
           defaults.value().start(),
           "defaults is " + defaults.value().describe() + "; it must be an object");
     }
-    for (JsonTree element : entries.elements()) {
+    for (JsonTree element : entries) {
       if (element instanceof JsonTree.Obj entry) {
         entry(entry, fields, shared);
         found.setSubject("");
@@ -114,7 +147,7 @@ public final class CollectionReader {
 
   private void entry(JsonTree.Obj entry, SchemaFields fields, SortedMap<String, Setting> defaults) {
     var reader = new FieldReader(found, fields, "");
-    String id = reader.text(entry.find("id"));
+    String id = row.isOnly() ? ObjectKind.ONLY : reader.text(entry.find("id"));
     found.setSubject(id == null ? Subject.plain("") : row.asSubject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
     var settings = new TreeMap<>(defaults);
@@ -122,7 +155,12 @@ public final class CollectionReader {
     boolean absent = "absent".equals(reader.choice(members.get("state")));
     if (id == null) {
       if (!members.containsKey("id")) {
-        found.error(entry.start(), "id is missing; set it to the name of the " + row.kind().noun());
+        found.error(
+            entry.start(),
+            "id is missing; set it to "
+                + (row.scope() instanceof ObjectScope.WholeCluster
+                    ? "the name of the " + row.kind().noun()
+                    : row.idsInWords()));
       }
       return;
     }
@@ -135,10 +173,8 @@ public final class CollectionReader {
     }
     row.rules().faults(object).forEach(fault -> found.error(entry.start(), fault));
     // Proxmox can't even read a storage or a metric server with another id.
-    if (!absent && !row.types.isEmpty() && !row.allowsNew(id)) {
-      found.error(
-          entry.start(),
-          "Proxmox doesn't accept this id; use a letter followed by letters, digits or dashes");
+    if (!absent && !row.types.isEmpty() && row.newIdProblem(id) != null) {
+      found.error(entry.start(), "Proxmox doesn't accept this id; " + row.newIdProblem(id));
     }
     EntryCheck.problems(row, id, object.settings(), Map.of())
         .forEach((name, problem) -> {
@@ -213,11 +249,14 @@ public final class CollectionReader {
     return switch (value) {
       case JsonTree.Arr list ->
           (field.form() == CollectionField.Form.SET || field.form() == CollectionField.Form.LINES)
-              && list.elements().stream().allMatch(one -> one.scalar() != null);
+              && list.elements().stream()
+                  .allMatch(one ->
+                      one.scalar() != null
+                          || (one instanceof JsonTree.Obj && !field.knownParts().isEmpty()));
       case JsonTree.Obj object ->
           (field.form() == CollectionField.Form.PARTS || field.name().equals("content-dirs"))
               && json(object).asObject().members().values().stream()
-                  .allMatch(one -> one.asText() != null);
+                  .allMatch(one -> one.asText() != null || one instanceof Json.Arr);
       case JsonTree.Flag _ -> field.form() == CollectionField.Form.FLAG;
       case JsonTree.Text _, JsonTree.Num _, JsonTree.Null _ -> true;
     };

@@ -6,9 +6,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
 
 /**
  * Custom logic for a collection, covering anything that can't be expressed as data in the
@@ -20,6 +21,14 @@ public interface CollectionRules {
    * True for an object that PIVM uses itself. It is never declared, reported, imported or removed.
    */
   default boolean isOwn(String id) {
+    return false;
+  }
+
+  /**
+   * True for an object that Proxmox provides itself. It may be declared, but is never imported, and
+   * never counts as undeclared.
+   */
+  default boolean isBuiltIn(String id, Json.Obj seen) {
     return false;
   }
 
@@ -76,11 +85,6 @@ public interface CollectionRules {
     return Set.of();
   }
 
-  /** Returns the API calls whose responses are needed by {@link #review}. */
-  default List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
-    return List.of();
-  }
-
   /** Checks a change, once during planning and again right before the change is made. */
   default void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {}
 
@@ -100,6 +104,22 @@ public interface CollectionRules {
   /** True if a step for a guest or an image needs the object. */
   default boolean isNeededBy(String id, Operation operation) {
     return false;
+  }
+
+  /**
+   * True if any guest's entry declares something about the collection, so that it has to be
+   * compared.
+   */
+  default boolean isNamedByAny(DesiredState guests) {
+    return false;
+  }
+
+  /**
+   * Returns an error for whatever is declared both in a guest's entry and in the collection's
+   * manifest.
+   */
+  default List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+    return List.of();
   }
 
   /** True if any guest's entry refers to the object. */

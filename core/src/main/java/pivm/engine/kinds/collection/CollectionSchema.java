@@ -10,37 +10,44 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ValueConstraint;
+import pivm.proxmox.schema.ValueKind;
 
 /**
  * Describes the fields of a collection's manifest, both for the assistant tools and as a JSON
  * Schema (2020-12).
  */
 public final class CollectionSchema {
-  static final SchemaFields TOP =
-      new SchemaFields()
-          .plain(
-              "others",
-              new FieldShape.Choice(List.of("ignore", "report", "remove")),
-              false,
-              "What to do with objects that aren't declared; default: ignore");
-
   private static final String SECRET_FORM = "(env|file|systemd):.+";
+
+  /** Returns the setting {@code others}, also under the name of each list. */
+  static SchemaFields top(Family family) {
+    var fields = new SchemaFields();
+    Stream.concat(Stream.of("others"), family.lists().stream())
+        .forEach(name ->
+            fields.plain(
+                name,
+                new FieldShape.Choice(List.of("ignore", "report", "remove")),
+                false,
+                "What to do with objects that aren't declared; default: ignore"));
+    return fields;
+  }
 
   /** Returns the fields of an entry. */
   public static SchemaFields fields(ClusterCollection row) {
-    var fields =
-        new SchemaFields()
-            .plain(
-                "id",
-                new FieldShape.Pattern(
-                    row.ids(), "a name made up of letters, digits, dots and dashes"),
-                false,
-                "Name of the " + row.kind().noun())
-            .plain(
-                "state",
-                new FieldShape.Choice(List.of("present", "absent")),
-                false,
-                "absent: remove it");
+    var fields = new SchemaFields();
+    if (!row.isOnly()) {
+      fields.plain(
+          "id",
+          new FieldShape.Pattern(row.ids(), row.idsInWords()),
+          false,
+          row.scope() instanceof ObjectScope.WholeCluster
+              ? "Name of the " + row.kind().noun()
+              : row.idsInWords().replaceFirst("the name", "Name"));
+    }
+    if (!row.isSingle()) {
+      fields.plain(
+          "state", new FieldShape.Choice(List.of("present", "absent")), false, "absent: remove it");
+    }
     for (CollectionField field : row.fields().values()) {
       fields.plain(field.name(), shape(field), isNullable(row, field), description(row, field));
     }
@@ -84,9 +91,7 @@ public final class CollectionSchema {
     return text == null ? otherwise : Long.parseLong(text);
   }
 
-  /** Returns the JSON Schema as the text of a file. */
-  public static String text(ClusterCollection row) {
-    var schemas = new GuestSchema(KnownKeys.builtIn());
+  private static Json.Obj entry(ClusterCollection row, GuestSchema schemas) {
     Json.Obj plain = schemas.fields(fields(row));
     Json.Obj described = plain.get("properties").asObject();
     Json.Builder properties = described.toBuilder();
@@ -98,20 +103,51 @@ public final class CollectionSchema {
                     ? types("array", "object", "string", "null")
                     : types("array", "string", "integer", "null");
             case PARTS -> types("object", "string", "null");
-            case FLAG, WHOLE, TEXT, PROSE, LINES, SECRET -> null;
+            case LINES -> types("array", "string", "null");
+            case TEXT ->
+                field.constraint().kind() == ValueKind.NUMBER
+                    ? types("number", "string", "null")
+                    : null;
+            case FLAG, WHOLE, PROSE, SECRET -> null;
           };
       if (wider != null) {
         properties.put(field.name(), wider.with("description", Json.of(description(row, field))));
       }
     }
-    Json.Obj fields = reference("fields");
-    Json.Obj top = schemas.fields(TOP);
-    Json.Obj members =
-        top.get("properties").asObject().toBuilder()
+    return plain.with("properties", properties.build());
+  }
+
+  /** Returns the JSON Schema as the text of a file. */
+  public static String text(Family family) {
+    var schemas = new GuestSchema(KnownKeys.builtIn());
+    Json.Obj top = schemas.fields(top(family));
+    Json.Obj choices = top.get("properties").asObject();
+    Json.Builder members =
+        choices.only(List.of("others")).toBuilder()
             .put("$schema", types("string"))
-            .put("defaults", fields)
-            .put(row.list(), types("array").with("items", fields.with("required", names("id"))))
-            .build();
+            .put("defaults", reference("fields"));
+    Json.Builder defaults = Json.object();
+    Json.Builder definitions = Json.object();
+    for (ClusterCollection row : family.rows()) {
+      String name = family.isShared() ? row.list() : "fields";
+      definitions.put(name, entry(row, schemas));
+      defaults.put(name, reference(name));
+      members.put(
+          row.list(),
+          row.isOnly()
+              ? reference(name)
+              : types("array").with("items", reference(name).with("required", names("id"))));
+    }
+    if (family.isShared()) {
+      Json.Obj byList = top.with("properties", choices.without("others"));
+      members
+          .put(
+              "others",
+              Json.object()
+                  .put("anyOf", Json.array(List.of(choices.get("others"), byList)))
+                  .build())
+          .put("defaults", top.with("properties", defaults.build()));
+    }
     Json.Obj secret =
         types("object").toBuilder()
             .put(
@@ -122,16 +158,17 @@ public final class CollectionSchema {
                     .build())
             .put("required", names("secret"))
             .build();
-    Json.Builder root = GuestSchema.document("PIVM " + row.kind().noun() + " manifest");
+    Json.Builder root =
+        GuestSchema.document(
+            "PIVM "
+                + (family.isShared() ? family.word() : family.rows().getFirst().kind().noun())
+                + " manifest");
     top.members().forEach(root::put);
-    root.put("properties", members)
-        .put("required", names(row.list()))
-        .put(
-            "$defs",
-            Json.object()
-                .put("fields", plain.with("properties", properties.build()))
-                .put("secret", secret)
-                .build());
+    root.put("properties", members.build());
+    if (!family.isShared()) {
+      root.put("required", names(family.lists().getFirst()));
+    }
+    root.put("$defs", definitions.put("secret", secret).build());
     return ManifestFormatter.layOut(root.build(), 1, 0) + "\n";
   }
 

@@ -20,11 +20,11 @@ public record DesiredObject(
   }
 
   /** Returns a declared value; null if there is none. */
-  @Nullable String value(String field) {
+  public @Nullable String value(String field) {
     return settings.get(field) instanceof Setting.Value(String text) ? text : null;
   }
 
-  DesiredObject with(String field, Setting setting) {
+  public DesiredObject with(String field, Setting setting) {
     var more = new TreeMap<>(settings);
     more.put(field, setting);
     return new DesiredObject(place, id, absent, more);

@@ -1,8 +1,10 @@
 package pivm.engine.kinds.collection;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 
 /**
@@ -22,5 +24,33 @@ public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGu
   /** True if there is nothing to compare. */
   public boolean isEmpty() {
     return objects.isEmpty() && others == NONE.others;
+  }
+
+  /**
+   * Returns what is declared for an object, by its own entry and by that for every node; null if
+   * nothing is.
+   */
+  public @Nullable DesiredObject entry(ClusterCollection row, String id) {
+    DesiredObject own = objects.get(id);
+    DesiredObject general = objects.get(row.forEveryNode(id));
+    if (general == null || general.id().equals(id) || (own != null && own.absent())) {
+      return own;
+    }
+    DesiredObject nearest = own == null ? general : own;
+    var settings = new TreeMap<>(general.settings());
+    settings.putAll(nearest.settings());
+    return new DesiredObject(nearest.place(), id, nearest.absent(), settings);
+  }
+
+  /** Returns a copy in which each node has its own entries instead of those for every node. */
+  public DesiredObjects onNodes(ClusterCollection row, Collection<String> nodes) {
+    var all = new TreeMap<>(objects);
+    for (String id : objects.keySet()) {
+      if (row.isForEveryNode(id)) {
+        all.remove(id);
+        nodes.forEach(node -> all.compute(row.id(node, row.key(id)), (own, _) -> entry(row, own)));
+      }
+    }
+    return new DesiredObjects(all, others);
   }
 }

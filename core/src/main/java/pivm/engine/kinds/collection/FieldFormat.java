@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,37 @@ import pivm.proxmox.schema.ValueKind;
  *
  * @param valid describes the valid values, to follow the word "write"
  * @param check returns the problem of a normalized value, to follow the field's name; null if it is
- *     valid
+ *     valid. A list of lines is checked line by line
+ * @param normal gives all spellings of a value the same text; it must leave invalid text unchanged
+ * @param sent turns a normalized value into what Proxmox expects
  */
-public record FieldFormat(String valid, Function<String, @Nullable String> check) {
+public record FieldFormat(
+    String valid,
+    Function<String, @Nullable String> check,
+    UnaryOperator<String> normal,
+    UnaryOperator<String> sent) {
+  public FieldFormat(String valid, Function<String, @Nullable String> check) {
+    this(valid, check, UnaryOperator.identity(), UnaryOperator.identity());
+  }
+
+  public FieldFormat normalized(UnaryOperator<String> spelling) {
+    return new FieldFormat(valid, check, spelling, sent);
+  }
+
+  public FieldFormat sentAs(UnaryOperator<String> spelling) {
+    return new FieldFormat(valid, check, normal, spelling);
+  }
+
+  /** Returns a copy for a list of lines whose order doesn't matter. */
+  public FieldFormat unordered() {
+    return normalized(text -> String.join("\n", normal.apply(text).lines().sorted().toList()));
+  }
+
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
   private static final String DNS_NAME = LABEL + "(?:\\." + LABEL + ")*+";
   private static final String STORAGE_ID = "[a-zA-Z][a-zA-Z0-9._-]*[a-zA-Z0-9]";
+  private static final String OCTET = "(25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)";
+  private static final String IPV4 = OCTET + "(\\." + OCTET + "){3}";
   private static final String PATH = "/[^;()].*";
   private static final List<String> CONTENT =
       List.of("backup", "images", "import", "iso", "none", "rootdir", "snippets", "vztmpl");
@@ -46,19 +72,19 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
       new ValueConstraint(ValueKind.TEXT, "ipv6", null, null, null, null, null, List.of());
 
   /** Accepts every value. */
-  static final FieldFormat ANY = new FieldFormat("", _ -> null);
+  public static final FieldFormat ANY = new FieldFormat("", _ -> null);
 
-  static final FieldFormat POOL = matching("[\\w.-]+(/[\\w.-]+){0,2}", "the name of a pool");
+  public static final FieldFormat POOL = matching("[\\w.-]+(/[\\w.-]+){0,2}", "the name of a pool");
 
-  static final FieldFormat MOUNT_POINT =
+  public static final FieldFormat MOUNT_POINT =
       of(
           value -> BooleanText.parse(value) != null || value.startsWith("/"),
           "\"yes\", \"no\" or the path of the mount point");
 
-  static final FieldFormat ISCSI_PROVIDER =
+  public static final FieldFormat ISCSI_PROVIDER =
       matching("comstar|istgt|iet|LIO", "comstar, istgt, iet or LIO");
 
-  static final FieldFormat BANDWIDTH =
+  public static final FieldFormat BANDWIDTH =
       parts(
           "limits in KiB/s, such as \"default=100000,restore=50000\"",
           Map.of(),
@@ -68,16 +94,19 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
           "clone",
           "move");
 
-  static final FieldFormat NOTES =
+  public static final FieldFormat NOTES =
       new FieldFormat(
           "text with {{" + String.join("}}, {{", VARIABLES) + "}}, \\n and \\\\",
           FieldFormat::notes);
 
   /** Perl takes the text "0" for no text. */
-  static final FieldFormat COMMENT =
+  public static final FieldFormat COMMENT =
       new FieldFormat("text", value -> value.equals("0") ? "is '0', which Proxmox drops" : null);
 
-  static final FieldFormat JOB_COMMENT = new FieldFormat("text", FieldFormat::jobComment);
+  public static final FieldFormat JOB_COMMENT = new FieldFormat("text", FieldFormat::jobComment);
+
+  private static final FieldFormat IP =
+      of(value -> value.matches(IPV4) || isIpv6(value), "an IP address");
 
   private static final FieldFormat ADDRESS =
       of(
@@ -106,7 +135,7 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
           Map.of("enabled", "[01]", "storage", STORAGE_ID));
 
   /** Returns the format with Proxmox's name; {@link #ANY} if it needs no further check. */
-  static FieldFormat named(@Nullable String name) {
+  public static FieldFormat named(@Nullable String name) {
     if (name == null) {
       return ANY;
     }
@@ -114,6 +143,10 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
       case "address", "pve-storage-server" -> ADDRESS;
       case "pve-storage-portal-dns" -> PORTAL;
       case "pve-storage-portal-dns-list" -> PORTAL.each();
+      case "ip" -> IP;
+      case "ip-list" -> IP.each();
+      case "CIDR" ->
+          of(FieldFormat::isNetwork, "an address with a prefix length, such as 10.0.0.0/24");
       case "pve-node" -> matching(LABEL, "the name of a node");
       case "pve-node-list" -> matching(LABEL, "the name of a node").each();
       case "pve-vmid-list" -> matching("[1-9]\\d{2,8}", "a VMID").each();
@@ -143,16 +176,16 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
     };
   }
 
-  private static FieldFormat matching(String pattern, String valid) {
+  public static FieldFormat matching(String pattern, String valid) {
     return of(value -> value.matches(pattern), valid);
   }
 
-  private static FieldFormat of(Predicate<String> accepts, String valid) {
+  public static FieldFormat of(Predicate<String> accepts, String valid) {
     return new FieldFormat(
         valid, value -> accepts.test(value) ? null : "is '" + value + "', which is not " + valid);
   }
 
-  private FieldFormat each() {
+  public FieldFormat each() {
     return new FieldFormat(
         "a list, each item " + valid,
         list ->
@@ -246,6 +279,9 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
 
   /** Proxmox stores the comment percent-encoded, and drops it if that form is too long. */
   private static @Nullable String jobComment(String value) {
+    if (value.indexOf('\n') >= 0) {
+      return "must be one line";
+    }
     int stored = 0;
     for (byte one : value.getBytes(StandardCharsets.UTF_8)) {
       stored += one < ' ' || one == '%' || one == ':' ? 3 : 1;
@@ -298,5 +334,11 @@ public record FieldFormat(String valid, Function<String, @Nullable String> check
 
   private static boolean isIpv6(String value) {
     return ValueCheck.problem(IPV6, value) == null;
+  }
+
+  private static boolean isNetwork(String value) {
+    return value.matches(IPV4 + "/([12]?\\d|3[0-2])")
+        || (value.matches(".*/(\\d\\d?|1[01]\\d|12[0-8])")
+            && isIpv6(value.substring(0, value.lastIndexOf('/'))));
   }
 }

@@ -1,6 +1,5 @@
 package pivm.engine.kinds.collection;
 
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -8,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.schema.ApiTable;
-import pivm.proxmox.schema.ValueKind;
 
 /**
  * The difference between an object and its entry.
@@ -32,7 +28,7 @@ public record ObjectDifference(
    * @param seen null if it doesn't exist
    * @return null if they are the same
    */
-  static @Nullable ObjectDifference of(
+  public static @Nullable ObjectDifference of(
       ClusterCollection row, DesiredObject wanted, @Nullable SortedMap<String, String> seen) {
     if (wanted.absent()) {
       return seen == null
@@ -75,7 +71,7 @@ public record ObjectDifference(
   }
 
   /** Secrets count as met, because they can't be compared without reading them. */
-  static boolean isMet(CollectionField field, Setting setting, Map<String, String> seen) {
+  public static boolean isMet(CollectionField field, Setting setting, Map<String, String> seen) {
     String present = seen.getOrDefault(field.name(), field.unset());
     return switch (setting) {
       case Setting.Secret _ -> true;
@@ -103,51 +99,17 @@ public record ObjectDifference(
         .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));
   }
 
-  boolean removes() {
+  public boolean removes() {
     return action == ChangeAction.DESTROY;
   }
 
   /** True if this difference changes the given field of an existing object. */
-  boolean changes(String field) {
+  public boolean changes(String field) {
     return action == ChangeAction.CHANGE && written.containsKey(field);
   }
 
   /** Returns the fingerprint of the object before the change; empty if it doesn't exist. */
   public String basis() {
     return action == ChangeAction.CREATE ? "" : TextDigest.of(before.toString(), 6);
-  }
-
-  /** Returns the call that makes the change, without secrets. */
-  ApiCall call(ClusterCollection row) {
-    if (removes()) {
-      return row.call(ApiCall.Method.DELETE, id);
-    }
-    ApiCall.Method method =
-        action == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
-    Map<String, ApiTable.Parameter> known = row.parameters(method);
-    SortedMap<String, String> values = Setting.values(written);
-    // Some calls require a field even if it is unchanged. Such a field is either always required,
-    // or required whenever a related field is sent.
-    known.values().stream()
-        .map(one ->
-            one.required()
-                ? one.name()
-                : written.get(one.name()) instanceof Setting.Value ? one.requires() : null)
-        .filter(name -> name != null && after().containsKey(name))
-        .forEach(name -> values.put(name, after().get(name)));
-    values.replaceAll((name, value) -> row.field(name).sent(value));
-    List<String> unset =
-        written.keySet().stream()
-            .filter(name -> written.get(name) instanceof Setting.Unset)
-            .toList();
-    ApiTable.Parameter delete = known.get("delete");
-    if (delete == null || delete.constraint().kind() == ValueKind.BOOLEAN) {
-      unset.forEach(name -> values.put(name, ""));
-    } else if (!unset.isEmpty()) {
-      values.put("delete", String.join(",", unset));
-    }
-    ApiCall call = row.call(method, id);
-    values.putAll(call.parameters());
-    return new ApiCall(method, call.path(), new TreeMap<>(values));
   }
 }

@@ -1,57 +1,133 @@
 package pivm.engine.kinds.collection;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/**
- * The facts needed to review a change.
- *
- * @param objects the fields of all visible objects of the collection, by id
- * @param answers the responses to the calls that the review requested, except calls that were
- *     refused
- * @param refusals Proxmox's reasons for the refused calls
- * @param steps the other steps of the plan; empty right before the change is made, because they
- *     have finished by then
- */
-public record ObjectFacts(
-    Inventory inventory,
-    SortedMap<String, SortedMap<String, String>> objects,
-    Map<ApiCall, Json> answers,
-    Map<ApiCall, String> refusals,
-    List<Step> steps) {
+/** The facts needed to review a change. They are only read when a review asks for them. */
+public final class ObjectFacts {
+  private final ClusterCollection row;
+  private final ObjectReader reader;
+  private final @Nullable Inventory planned;
+  private final List<Step> steps;
+  private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> known =
+      new HashMap<>();
 
   /**
-   * Returns the response to a call. If there is no response, this method blocks the change and
-   * returns an empty value.
+   * @param planned the inventory with what the plan provides
+   * @param steps the steps of the plan's other kinds
    */
-  Json answer(ApiCall call, String subject, ObjectReview review) {
-    Json answer = answers.get(call);
-    if (answer == null) {
-      review.block(subject + " can't be read (" + refusals.getOrDefault(call, "not asked") + ")");
-    }
-    return answer == null ? Json.Null.NULL : answer;
+  ObjectFacts(
+      ClusterCollection row, ObjectReader reader, @Nullable Inventory planned, List<Step> steps) {
+    this.row = row;
+    this.reader = reader;
+    this.planned = planned;
+    this.steps = steps;
   }
 
-  /** Returns the facts, updated to reflect a change. */
-  ObjectFacts after(ObjectDifference change) {
-    var then = new TreeMap<>(objects);
-    then.put(change.id(), change.after());
-    if (change.removes()) {
-      then.remove(change.id());
+  /**
+   * Returns the facts right before a change is made, when the steps that it waits for have
+   * finished.
+   */
+  public static ObjectFacts now(ClusterCollection row, ObjectReader reader) {
+    return new ObjectFacts(row, reader, null, List.of());
+  }
+
+  ObjectFacts having(SortedMap<String, SortedMap<String, String>> objects) {
+    known.put(row, new TreeMap<>(objects));
+    return this;
+  }
+
+  public Inventory inventory() {
+    return planned == null ? reader.inventory() : planned;
+  }
+
+  /** Reads the cluster as it is, without the plan's changes. */
+  public ObjectReader reader() {
+    return reader;
+  }
+
+  /**
+   * Returns the fields of the collection's visible objects by id, after its earlier changes in this
+   * plan.
+   */
+  public SortedMap<String, SortedMap<String, String>> objects() {
+    return objects(row);
+  }
+
+  /**
+   * Returns the same for any collection, after the plan. If it can't be read, the reviewed change
+   * is blocked.
+   */
+  public SortedMap<String, SortedMap<String, String>> objects(ClusterCollection other) {
+    return known.computeIfAbsent(other, this::predicted);
+  }
+
+  private SortedMap<String, SortedMap<String, String>> predicted(ClusterCollection other) {
+    var provided = planned == null ? null : planned.objects().of(other.word());
+    var objects = provided == null ? reader.objects(other).values(other) : new TreeMap<>(provided);
+    for (Step step : steps) {
+      if (step.operation() instanceof ObjectOperation write && write.kind().equals(other.kind())) {
+        objects.compute(
+            write.id(),
+            (_, before) ->
+                write.action() == ChangeAction.DESTROY
+                    ? null
+                    : write.fields(before == null ? Map.of() : before));
+      }
     }
-    return new ObjectFacts(inventory, then, answers, refusals, steps);
+    return objects;
+  }
+
+  /** Returns the response to a call; null if Proxmox refuses it. */
+  public @Nullable Json find(ApiCall call) {
+    try {
+      return reader.call(call);
+    } catch (ProxmoxException refused) {
+      if (refused.concernsAllCalls()) {
+        throw refused;
+      }
+      return null;
+    }
+  }
+
+  /**
+   * Returns the response to a call. If Proxmox refuses it, this method blocks the change and
+   * returns an empty value.
+   */
+  public Json answer(ApiCall call, String subject, ObjectReview review) {
+    try {
+      return reader.call(call);
+    } catch (ProxmoxException refused) {
+      review.unread(subject, ObjectReader.reason(refused));
+      return Json.Null.NULL;
+    }
+  }
+
+  /** Takes a change as made. */
+  void assume(ObjectDifference change) {
+    objects().compute(change.id(), (_, _) -> change.removes() ? null : change.after());
+  }
+
+  /** Returns the steps of the plan's other kinds. */
+  public List<Step> steps() {
+    return steps;
   }
 
   /** Returns the ids of the steps whose operations match the predicate. */
-  List<String> steps(Predicate<Operation> wanted) {
+  public List<String> steps(Predicate<Operation> wanted) {
     return steps.stream().filter(step -> wanted.test(step.operation())).map(Step::id).toList();
   }
 }

@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * The findings from reviewing a change to an object.
@@ -21,39 +19,33 @@ import pivm.proxmox.json.Json;
 public record ObjectReview(
     List<String> obstacles, List<ObjectOperation.Risk> risks, SortedSet<String> after) {
 
-  /** Returns the API calls that must be made before a change can be reviewed. */
-  public static List<ApiCall> reads(
-      ClusterCollection row, ObjectDifference change, Inventory inventory) {
-    List<ApiCall> calls = new ArrayList<>(row.rules().reads(change, inventory));
-    if (change.removes()) {
-      referring(row).forEach(other -> calls.add(other.listing()));
-    }
-    return calls;
-  }
-
-  private static List<ClusterCollection> referring(ClusterCollection row) {
-    return ClusterCollections.ALL.stream()
-        .filter(other -> other.references.containsValue(row))
-        .toList();
-  }
-
   /** Checks a change against the collection's row and rules. */
   public static ObjectReview of(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
     var review = new ObjectReview(new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
-    if (change.removes()) {
-      referring(row).forEach(other -> review.references(row, change.id(), other, facts));
-    } else {
-      review.fields(row, change);
+    try {
+      if (!change.removes()) {
+        review.fields(row, change);
+      }
+      new ReferenceCheck(row, facts, review).check(change);
+      row.rules().review(change, facts, review);
+    } catch (ProxmoxException refused) {
+      review.unread("what it depends on", ObjectReader.reason(refused));
     }
-    row.rules().review(change, facts, review);
     return review;
   }
 
-  void block(String reason) {
-    obstacles.add(reason);
+  /** Blocks the change, because something that could forbid it is unknown. */
+  public void unread(String subject, String reason) {
+    block(subject + " can't be read (" + reason + ")");
   }
 
-  void risk(String effect, String affected) {
+  public void block(String reason) {
+    if (!obstacles.contains(reason)) {
+      obstacles.add(reason);
+    }
+  }
+
+  public void risk(String effect, String affected) {
     risks.add(new ObjectOperation.Risk(effect, affected));
   }
 
@@ -61,7 +53,7 @@ public record ObjectReview(
    * Makes the change wait for the steps that resolve an obstacle; if there are no such steps,
    * blocks the change.
    */
-  void blockUnless(List<String> steps, String reason) {
+  public void blockUnless(List<String> steps, String reason) {
     after.addAll(steps);
     if (steps.isEmpty()) {
       block(reason);
@@ -74,15 +66,14 @@ public record ObjectReview(
     SortedMap<String, String> problems =
         EntryCheck.problems(row, change.id(), change.written(), change.before());
     boolean created = change.action() == ChangeAction.CREATE;
-    if (created && !row.allowsNew(change.id())) {
-      block(
-          "Proxmox doesn't accept this id for a new "
-              + row.kind().noun()
-              + "; use a letter followed by letters, digits or dashes");
+    String wrongId = created ? row.newIdProblem(change.id()) : null;
+    if (wrongId != null) {
+      block("Proxmox doesn't accept this id for a new " + row.kind().noun() + "; " + wrongId);
     }
     for (CollectionField field : row.fields().values()) {
       String name = field.name();
       if (created
+          && !row.isSingle()
           && !change.written().containsKey(name)
           && (field.needed() || (type != null && type.needed().contains(name)))) {
         block("it doesn't exist, and creating it requires the field " + name);
@@ -112,24 +103,6 @@ public record ObjectReview(
                 + name
                 + ", so PIVM can't set it; remove it from the entry, or set it as root on a node");
       }
-    }
-  }
-
-  private void references(
-      ClusterCollection row, String id, ClusterCollection other, ObjectFacts facts) {
-    for (Json.Obj user :
-        facts.answer(other.listing(), "the " + other.kind().noun() + "s", this).objects()) {
-      other.references.forEach((field, target) -> {
-        if (target.equals(row) && id.equals(user.text(field))) {
-          blockUnless(
-              facts.steps(one ->
-                  one instanceof ObjectOperation write
-                      && write.subject().equals(other.subject(other.id(user)))
-                      && (write.action() == ChangeAction.DESTROY
-                          || write.values().containsKey(field))),
-              other.subject(other.id(user)) + " uses it");
-        }
-      });
     }
   }
 }

@@ -11,14 +11,14 @@ import java.util.TreeSet;
  * @param needed the fields that a new object must be given
  * @param fixed the fields that can't change after the object's creation
  */
-record ObjectType(
+public record ObjectType(
     String name, Set<String> fields, Set<String> required, Set<String> needed, Set<String> fixed) {
 
   /**
    * @param fields names separated by spaces, each followed by its marks: {@code *} must be given at
    *     creation, {@code +} Proxmox sets it if it isn't given, {@code !} can't change later
    */
-  static ObjectType of(String name, String fields) {
+  public static ObjectType of(String name, String fields) {
     var type =
         new ObjectType(name, new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     type.fields.add("type");

@@ -38,7 +38,7 @@ public final class ObjectUndo {
       ObjectRunChanges done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
     this.done = done;
     this.row = done.row();
-    this.entry = declared.objects().get(done.id());
+    this.entry = declared.entry(row, done.id());
     boolean named = row.rules().isNamed(done.id(), guests);
     if (done.isCreated()) {
       remove(now, named);

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -40,17 +41,22 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
     boolean removes = after.others() == DesiredGuest.Others.REMOVE;
     return RequestedFields.between(
         row.kind(),
-        objects.values(before),
-        objects.values(after),
+        objects.values(before, after),
+        objects.values(after, before),
         (id, added) ->
             added || (removes && !id.equals(UNDECLARED))
                 ? FieldSelection.ALL
                 : FieldSelection.NONE);
   }
 
-  private Map<String, Map<String, String>> values(DesiredObjects manifest) {
+  private Map<String, Map<String, String>> values(DesiredObjects manifest, DesiredObjects other) {
     var all = new HashMap<String, Map<String, String>>();
-    manifest.objects().forEach((id, entry) -> all.put(id, declared(entry)));
+    // A node that gains or loses its own entry may still be declared by the entry for every node.
+    Stream.of(manifest, other)
+        .flatMap(one -> one.objects().keySet().stream())
+        .distinct()
+        .flatMap(id -> Stream.ofNullable(manifest.entry(row, id)))
+        .forEach(entry -> all.put(entry.id(), declared(entry)));
     if (manifest.others() == DesiredGuest.Others.REMOVE) {
       all.put(UNDECLARED, Map.of());
     }
@@ -98,14 +104,19 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
     return parts;
   }
 
+  /** Returns what is requested of an object, by its own entry and by that for every node. */
+  FieldSelection asked(String id) {
+    return fields.of(row.kind(), row.forEveryNode(id)).and(fields.of(row.kind(), id));
+  }
+
   /** True if an object that the manifest doesn't declare may be removed. */
   boolean mayRemove(String id) {
-    return fields.of(row.kind(), id).isAll() || fields.of(row.kind(), UNDECLARED).isAll();
+    return asked(id).isAll() || fields.of(row.kind(), UNDECLARED).isAll();
   }
 
   private FieldSelection requested(DesiredObject entry, Map<String, String> seen) {
     FieldSelection requested =
-        fields.of(row.kind(), entry.id()).withoutWithdrawn(declared(entry), actual(entry, seen));
+        asked(entry.id()).withoutWithdrawn(declared(entry), actual(entry, seen));
     Set<String> together = row.rules().alternatives();
     return together.stream().anyMatch(requested::has)
         ? requested.and(FieldSelection.of(together))
@@ -119,7 +130,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
    * @return null if the object is left alone
    */
   @Nullable DesiredObject entry(DesiredObject full, @Nullable SortedMap<String, String> seen) {
-    FieldSelection asked = fields.of(row.kind(), full.id());
+    FieldSelection asked = asked(full.id());
     if (asked.isAll() || (asked.has(ABSENT) && (full.absent() || asked.was(ABSENT, "true")))) {
       return full;
     }
@@ -172,7 +183,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
       @Nullable SortedMap<String, String> seen,
       @Nullable ObjectDifference planned) {
     List<FieldChange> kept = new ArrayList<>();
-    if (fields.of(row.kind(), full.id()).isAll()) {
+    if (asked(full.id()).isAll()) {
       return new ManualChanges(kept, List.of());
     }
     if (seen == null || full.absent()) {
@@ -218,17 +229,16 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
                 .noneMatch(subject ->
                     id.equals(UNDECLARED)
                         || subject.address().id().isEmpty()
-                        || subject.address().id().equals(id)));
+                        || subject.address().id().equals(id)
+                        || row.forEveryNode(subject.address().id()).equals(id)));
     for (Step step : plan.steps()) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
         SortedSet<String> keys = new TreeSet<>(write.values().keySet());
         open.put(
             write.id(),
             write.action() == ChangeAction.CHANGE
-                ? fields.of(row.kind(), write.id()).within(keys)
-                : fields.of(row.kind(), write.id()).isEmpty()
-                    ? FieldSelection.ALL
-                    : fields.of(row.kind(), write.id()));
+                ? asked(write.id()).within(keys)
+                : asked(write.id()).isEmpty() ? FieldSelection.ALL : asked(write.id()));
       }
     }
     return RequestedFields.of(row.kind(), open);

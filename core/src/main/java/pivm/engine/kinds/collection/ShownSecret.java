@@ -19,7 +19,7 @@ public enum ShownSecret {
   HEADERS("otel-headers");
 
   /** Stands for a secret that is set, in an object's normalized fields. */
-  static final String SET = "1";
+  public static final String SET = "1";
 
   private static final String FINGERPRINT = "\\p{XDigit}{2}(:\\p{XDigit}{2}){7,31}";
 
@@ -51,7 +51,7 @@ public enum ShownSecret {
   }
 
   /** Returns what may be displayed and stored of the value that Proxmox shows. */
-  String mark(String shown) {
+  public String mark(String shown) {
     return shown.isEmpty() || (this == ENCRYPTION_KEY && shown.matches(FINGERPRINT)) ? shown : SET;
   }
 

@@ -16,6 +16,7 @@ import pivm.engine.model.manifest.DesiredGuest;
  * @param uses volumes used by each guest; null if they weren't read; they are only needed when
  *     volumes are removed
  * @param hosting the facts that determine where guests can run, as far as they were read
+ * @param objects the objects of collections, as far as they were read
  */
 public record Inventory(
     Cluster cluster,
@@ -25,7 +26,8 @@ public record Inventory(
     AccessRights rights,
     List<UnreadPart> unknown,
     @Nullable VolumeUses uses,
-    HostingFacts hosting) {
+    HostingFacts hosting,
+    ClusterObjects objects) {
   public Inventory {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
@@ -40,7 +42,16 @@ public record Inventory(
       SortedMap<String, Storage> storages,
       AccessRights rights,
       List<UnreadPart> unknown) {
-    this(cluster, nodes, guests, storages, rights, unknown, null, HostingFacts.UNREAD);
+    this(
+        cluster,
+        nodes,
+        guests,
+        storages,
+        rights,
+        unknown,
+        null,
+        HostingFacts.UNREAD,
+        ClusterObjects.UNREAD);
   }
 
   public @Nullable ObservedGuest guest(int vmid) {
@@ -68,39 +79,52 @@ public record Inventory(
       SortedMap<String, Storage> otherStorages,
       HostingFacts otherHosting) {
     return new Inventory(
-        other, otherNodes, otherGuests, otherStorages, rights, unknown, uses, otherHosting);
+        other,
+        otherNodes,
+        otherGuests,
+        otherStorages,
+        rights,
+        unknown,
+        uses,
+        otherHosting,
+        objects);
   }
 
   public Inventory withCluster(Cluster other) {
-    return new Inventory(other, nodes, guests, storages, rights, unknown, uses, hosting);
+    return new Inventory(other, nodes, guests, storages, rights, unknown, uses, hosting, objects);
   }
 
   public Inventory withNodes(SortedMap<String, Node> others) {
-    return new Inventory(cluster, others, guests, storages, rights, unknown, uses, hosting);
+    return new Inventory(
+        cluster, others, guests, storages, rights, unknown, uses, hosting, objects);
   }
 
   public Inventory withStorages(SortedMap<String, Storage> read) {
-    return new Inventory(cluster, nodes, guests, read, rights, unknown, uses, hosting);
+    return new Inventory(cluster, nodes, guests, read, rights, unknown, uses, hosting, objects);
   }
 
   public Inventory withGuests(SortedMap<Integer, ObservedGuest> read) {
-    return new Inventory(cluster, nodes, read, storages, rights, unknown, uses, hosting);
+    return new Inventory(cluster, nodes, read, storages, rights, unknown, uses, hosting, objects);
   }
 
   public Inventory withUnknown(List<UnreadPart> unseen) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unseen, uses, hosting);
+    return new Inventory(cluster, nodes, guests, storages, rights, unseen, uses, hosting, objects);
   }
 
   public Inventory withUses(@Nullable VolumeUses read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, read, hosting);
+    return new Inventory(cluster, nodes, guests, storages, rights, unknown, read, hosting, objects);
   }
 
   public Inventory withHosting(HostingFacts read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, read);
+    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, read, objects);
+  }
+
+  public Inventory withObjects(ClusterObjects read) {
+    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, hosting, read);
   }
 
   public Inventory withRights(AccessRights others) {
-    return new Inventory(cluster, nodes, guests, storages, others, unknown, uses, hosting);
+    return new Inventory(cluster, nodes, guests, storages, others, unknown, uses, hosting, objects);
   }
 
   /** Returns true if the node exists and is online, which means that its data is current. */

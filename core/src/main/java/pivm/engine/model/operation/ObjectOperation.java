@@ -29,6 +29,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param values the fields that it writes, in their normal form
  * @param basis fingerprint of the object when the plan was made; empty if it didn't exist
  * @param risks the consequences that a person has to approve
+ * @param following the calls after the first, if one call can't make the change
  */
 public record ObjectOperation(
     ObjectKind kind,
@@ -38,7 +39,8 @@ public record ObjectOperation(
     SortedMap<String, Setting> values,
     String basis,
     @Fingerprint.Omitted List<RequiredPrivileges> needs,
-    List<Risk> risks)
+    List<Risk> risks,
+    List<ApiCall> following)
     implements Work {
 
   /**
@@ -60,6 +62,15 @@ public record ObjectOperation(
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     needs = List.copyOf(needs);
     risks = List.copyOf(risks);
+    following = List.copyOf(following);
+  }
+
+  /** Returns an object's fields after the change, without the secrets that it sends. */
+  public SortedMap<String, String> fields(Map<String, String> before) {
+    var fields = new TreeMap<>(before);
+    fields.keySet().removeIf(name -> values.get(name) instanceof Setting.Unset);
+    fields.putAll(Setting.values(values));
+    return fields;
   }
 
   public boolean isOfStorage() {
@@ -80,7 +91,8 @@ public record ObjectOperation(
         values,
         basis,
         needs,
-        Stream.concat(more.stream(), risks.stream()).toList());
+        Stream.concat(more.stream(), risks.stream()).toList(),
+        following);
   }
 
   @Override
@@ -90,7 +102,7 @@ public record ObjectOperation(
 
   @Override
   public Subject asSubject() {
-    return Subject.of(kind.noun(), id);
+    return kind.subject(id);
   }
 
   @Override
@@ -161,6 +173,9 @@ public record ObjectOperation(
             .append('"');
       }
     });
-    return List.of(command.toString());
+    return Stream.concat(
+            Stream.of(command.toString()),
+            following.stream().map(one -> NodeCommand.of(one).printable()))
+        .toList();
   }
 }

@@ -6,11 +6,16 @@ public final class CountedNouns {
 
   /** {@code 1 guest}, {@code 2 guests}, {@code 0 guests}. */
   public static String of(long number, String noun) {
-    return of(number, noun, noun + "s");
+    return of(number, noun, plural(noun));
   }
 
   /** Variant for irregular plurals: {@code 1 security fix}. */
   public static String of(long number, String one, String several) {
     return number + " " + (number == 1 ? one : several);
+  }
+
+  /** Nouns such as {@code node options} and {@code node DNS} stay as they are. */
+  public static String plural(String noun) {
+    return noun.endsWith("s") || noun.endsWith("S") ? noun : noun + "s";
   }
 }

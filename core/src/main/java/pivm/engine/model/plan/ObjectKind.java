@@ -1,6 +1,8 @@
 package pivm.engine.model.plan;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 
 /**
  * A kind of object that plans can change. Each kind is defined next to its operations, so that
@@ -17,6 +19,21 @@ public record ObjectKind(String word, String noun, String entry, CreationVerb ma
     implements Comparable<ObjectKind> {
   public static final ObjectKind GUESTS =
       new ObjectKind("guests", "managed guest", "guest", CreationVerb.CREATED, false);
+
+  /** The id of an object that a cluster has exactly one of. */
+  public static final String ONLY = "cluster";
+
+  /** Names an object by its id: {@code backup job nightly}. */
+  public Subject subject(String id) {
+    Address address = Address.of(word, id);
+    return id.equals(ONLY) && noun.equals(plural())
+        ? Subject.worded(address, noun)
+        : new Subject(address, noun, id, noun + " " + id);
+  }
+
+  public String plural() {
+    return CountedNouns.plural(noun);
+  }
 
   /** The verb that reports a new object, such as {@code created}. */
   public enum CreationVerb {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,7 +15,6 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.AttachmentCalls;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.ObjectOperation;
@@ -29,23 +27,6 @@ import pivm.proxmox.ApiCall;
 final class ClusterEffects {
   private ClusterEffects() {}
 
-  /** Returns the fields of an object after a change. */
-  static SortedMap<String, String> fields(Map<String, String> before, ObjectOperation write) {
-    var fields = new TreeMap<>(before);
-    write
-        .values()
-        .forEach((name, setting) -> {
-          switch (setting) {
-            case Setting.Value(String text) -> fields.put(name, text);
-            case Setting.Unset _ -> fields.remove(name);
-            case Setting.Secret _ -> {
-              // Proxmox only reveals that a secret is set, and its value doesn't matter here.
-            }
-          }
-        });
-    return fields;
-  }
-
   /** The jobs become unknown if the changed job was read under another id, as from a file. */
   static Cluster jobWritten(Cluster cluster, ObjectOperation write) {
     BackupSetup setup = cluster.backups();
@@ -57,7 +38,7 @@ final class ClusterEffects {
         write.action() == ChangeAction.DESTROY
             ? setup.without(write.id())
             : setup.with(
-                BackupJob.of(write.id(), fields(old == null ? Map.of() : old.fields(), write))));
+                BackupJob.of(write.id(), write.fields(old == null ? Map.of() : old.fields()))));
   }
 
   /**

@@ -392,7 +392,7 @@ public final class PredictedState {
       storages = new TreeMap<>(storages);
       Storage old = storages.remove(write.id());
       if (write.action() != ChangeAction.DESTROY) {
-        var fields = ClusterEffects.fields(old == null ? Map.of() : old.fields(), write);
+        var fields = write.fields(old == null ? Map.of() : old.fields());
         storages.put(
             write.id(), StorageDefinition.applied(write.id(), fields, old, nodes.keySet()));
       }

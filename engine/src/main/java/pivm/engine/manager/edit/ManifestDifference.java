@@ -8,9 +8,10 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.network.RequestedNetwork;
 import pivm.engine.manager.DeclaredResources;
@@ -83,6 +84,6 @@ public final class ManifestDifference {
             .forEach(id -> jobs.merge(id, member, FieldSelection::and));
       }
     }
-    return RequestedFields.of(ClusterCollections.BACKUP_JOBS.kind(), jobs);
+    return RequestedFields.of(BackupRows.BACKUP_JOBS.kind(), jobs);
   }
 }

@@ -5,16 +5,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -43,13 +45,14 @@ public record ObjectAdoption(
     List<ManifestChange.DeclareObjects> changes = new ArrayList<>();
     List<UnreadPart> unread = new ArrayList<>();
     List<UnreadPart> leftOut = new ArrayList<>();
-    AccessRights rights =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())).rights();
+    var reading =
+        new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
+    AccessRights rights = reading.inventory().rights();
     for (ClusterCollection row : rows) {
       if (!manager.connection().hasApi()) {
         unread.add(
             new UnreadPart(
-                row.kind().noun() + "s",
+                row.kind().plural(),
                 "they are read through the API, which --pmxcfs alone doesn't reach; add --endpoint"));
         continue;
       }
@@ -59,15 +62,20 @@ public record ObjectAdoption(
       }
       SortedMap<String, Json.Obj> seen = new TreeMap<>();
       try {
-        seen.putAll(new CollectionReading(row, manager.connection().proxmox()).objects());
-      } catch (ProxmoxException.Forbidden hidden) {
+        FoundObjects found = reading.objects(row);
+        seen.putAll(found.objects());
+        unread.addAll(found.unread().values());
+      } catch (ProxmoxException refused) {
+        String reason = ObjectReader.reason(refused);
         if (toSee.holds(rights)) {
-          throw hidden;
+          unread.add(new UnreadPart(row.asSubject(), reason));
         }
       }
-      manager.declared().of(ResourceKinds.of(row)).objects().values().stream()
-          .filter(object -> object.absent() || !updated.contains(row))
-          .forEach(object -> seen.remove(object.id()));
+      DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
+      seen.keySet()
+          .removeIf(id ->
+              declared.entry(row, id) instanceof DesiredObject entry
+                  && (entry.absent() || !updated.contains(row)));
       List<Json.Obj> entries =
           CollectionImport.entries(row, seen, manager.declared().guests(), leftOut::add);
       if (!entries.isEmpty()) {

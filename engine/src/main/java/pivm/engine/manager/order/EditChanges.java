@@ -2,7 +2,7 @@ package pivm.engine.manager.order;
 
 import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;

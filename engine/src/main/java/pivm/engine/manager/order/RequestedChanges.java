@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.FieldChange;

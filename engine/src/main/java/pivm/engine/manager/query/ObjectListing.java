@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
@@ -61,16 +63,17 @@ public record ObjectListing(
     manager
         .declared()
         .of(ResourceKinds.of(row))
+        .onNodes(row, seen.nodes().keySet())
         .objects()
         .forEach((id, entry) -> declared.put(id, !entry.absent()));
-    new CollectionReading(row, manager.connection().proxmox())
-        .objects()
-        .forEach((id, object) -> existing.put(id, row.values(object)));
+    FoundObjects found = new CollectionReading(manager.connection().proxmox(), seen).objects(row);
+    existing.putAll(found.values(row));
+    unread.addAll(found.unread().values());
     existing.keySet().removeIf(row.rules()::isOwn);
     if (!row.toSee().holds(seen.rights())) {
       unread.add(row.hidden());
     }
-    if (row.equals(ClusterCollections.POOLS)) {
+    if (row.equals(PoolRows.POOLS)) {
       for (ObservedGuest guest : seen.guests().values()) {
         SortedMap<String, String> pool = existing.get(Objects.requireNonNullElse(guest.pool(), ""));
         if (pool != null) {

@@ -1,7 +1,8 @@
 package pivm.engine.manager.query;
 
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.VolumeName;
@@ -83,6 +84,6 @@ public record Visibility(AccessRights rights) {
   /** A backup job lists its guests. */
   private boolean sees(ClusterCollection row, String id) {
     return (id.isEmpty() ? row.toSee() : row.toSee(id)).holds(rights)
-        && (!row.equals(ClusterCollections.BACKUP_JOBS) || seesAllGuests());
+        && (!row.equals(BackupRows.BACKUP_JOBS) || seesAllGuests());
   }
 }

@@ -1,57 +1,81 @@
 package pivm.engine.workers.collection;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ObjectDifference;
-import pivm.engine.kinds.collection.ObjectFacts;
-import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.observe.ParallelReads;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads the objects of a collection, along with the facts needed to review changes to them. */
-public record CollectionReading(ClusterCollection row, Proxmox proxmox) {
+/** Reads collections through the API, and sends each call only once. Thread-safe. */
+public final class CollectionReading implements ObjectReader {
+  private final Proxmox proxmox;
+  private final Supplier<Inventory> observation;
+  private final Map<ApiCall, Answer> answers = new ConcurrentHashMap<>();
+  private @Nullable Inventory inventory;
 
-  /**
-   * Returns the visible objects as Proxmox returns them, by id.
-   *
-   * @throws ProxmoxException if they can't be read
-   */
-  public SortedMap<String, Json.Obj> objects() {
-    var objects = new TreeMap<String, Json.Obj>();
-    proxmox.call(row.listing()).objects().forEach(listed -> objects.put(row.id(listed), listed));
-    if (row.isListedBriefly()) {
-      objects.replaceAll((id, _) -> proxmox.call(row.call(ApiCall.Method.GET, id)).asObject());
-    }
-    return objects;
+  public CollectionReading(Proxmox proxmox, Inventory inventory) {
+    this.proxmox = proxmox;
+    this.observation = () -> inventory;
   }
 
-  ObjectFacts facts(
-      Inventory inventory, SortedMap<String, Json.Obj> objects, List<ObjectDifference> changes) {
-    var values = new TreeMap<String, SortedMap<String, String>>();
-    objects.forEach((id, object) -> values.put(id, row.values(object)));
-    Map<ApiCall, Json> answers = new HashMap<>();
-    Map<ApiCall, String> refusals = new HashMap<>();
-    for (ApiCall call :
-        changes.stream()
-            .flatMap(change -> ObjectReview.reads(row, change, inventory).stream())
-            .distinct()
-            .toList()) {
+  /** Variant that only observes the cluster if a collection depends on it. */
+  public CollectionReading(Proxmox proxmox, Observer observer) {
+    this.proxmox = proxmox;
+    this.observation = () -> observer.observe(ObservationRequest.of(new TreeSet<>()));
+  }
+
+  private final class Answer {
+    private @Nullable Json data;
+    private @Nullable ProxmoxException failure;
+
+    synchronized Json to(ApiCall call) {
+      if (failure != null) {
+        throw failure;
+      }
       try {
-        answers.put(call, proxmox.call(call));
-      } catch (ProxmoxException refused) {
-        if (refused.concernsAllCalls()) {
-          throw refused;
-        }
-        refusals.put(call, String.valueOf(refused.getMessage()).strip());
+        data = data == null ? proxmox.call(call) : data;
+        return data;
+      } catch (ProxmoxException failed) {
+        failure = failed;
+        throw failed;
       }
     }
-    return new ObjectFacts(inventory, values, answers, refusals, List.of());
+  }
+
+  @Override
+  public Json call(ApiCall call) {
+    if (!call.isRead()) {
+      throw new IllegalArgumentException("not a read: " + call.path());
+    }
+    return answers.computeIfAbsent(call, _ -> new Answer()).to(call);
+  }
+
+  @Override
+  public <T, R> List<R> each(List<T> items, Function<T, R> read) {
+    return ParallelReads.map(items, read);
+  }
+
+  @Override
+  public synchronized Inventory inventory() {
+    inventory = inventory == null ? observation.get() : inventory;
+    return inventory;
+  }
+
+  @Override
+  public List<ClusterCollection> rows() {
+    return ClusterCollections.ALL;
   }
 }

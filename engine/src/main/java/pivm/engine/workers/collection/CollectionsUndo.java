@@ -3,17 +3,17 @@ package pivm.engine.workers.collection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -28,7 +28,6 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.json.Json;
 
 /**
  * The plan that reverts a run's changes to the objects of collections.
@@ -56,27 +55,35 @@ public record CollectionsUndo(
     List<UndoRemainder> remains = new ArrayList<>();
     List<ManifestChange.SetObject> edits = new ArrayList<>();
     List<CollectionPlanner> planners = new ArrayList<>();
+    var reading = new CollectionReading(proxmox, inventory);
     for (ClusterCollection row : ClusterCollections.ALL) {
       List<ObjectRunChanges> own = done.stream().filter(one -> one.row().equals(row)).toList();
       if (own.isEmpty()) {
         continue;
       }
-      var reading = new CollectionReading(row, proxmox);
-      SortedMap<String, Json.Obj> objects = reading.objects();
+      FoundObjects found = reading.objects(row);
       var wanted = new TreeMap<String, DesiredObject>();
       for (ObjectRunChanges one : own) {
-        var undo = new ObjectUndo(one, objects.get(one.id()), declared.apply(row), entries);
+        UnreadPart unread = found.unread().get(row.owner(one.id()));
+        if (unread != null) {
+          remains.add(
+              new UndoRemainder(
+                  row.subject(one.id()),
+                  "it can't be read: " + unread.reason(),
+                  "repeat the undo later"));
+          continue;
+        }
+        var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), entries);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
         Optional.ofNullable(undo.edit()).ifPresent(edits::add);
       }
       planners.add(
-          CollectionKind.planner(
-              reading,
+          new CollectionPlanner(
+              row,
               new DesiredObjects(wanted, DesiredGuest.Others.IGNORE),
               NO_GUESTS,
-              inventory,
-              objects,
+              reading,
               RequestedFields.ALL));
     }
     Inventory then = inventory;

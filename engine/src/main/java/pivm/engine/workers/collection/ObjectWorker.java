@@ -2,23 +2,22 @@ package pivm.engine.workers.collection;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ShownSecret;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -27,7 +26,9 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.engine.secret.SecretUnavailable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ApiTable;
 
 /**
  * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker
@@ -38,19 +39,22 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
   @Override
   public WorkEnd work(Step step, WorkContext context) {
     var write = (ObjectOperation) step.operation();
-    Inventory inventory = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
-    var reading = new CollectionReading(row, context.proxmox());
-    SortedMap<String, Json.Obj> objects = reading.objects();
-    Json.Obj seen = objects.get(write.id());
-    if (isDone(write, seen) && write.action() != ChangeAction.CREATE) {
+    ObjectReader reading = reading(context);
+    boolean created = write.action() == ChangeAction.CREATE;
+    Json.Obj seen =
+        created
+                && row.shape()
+                    .seemsMissing(row.path(row.owner(write.id())), row.key(write.id()), reading)
+            ? null
+            : reading.object(row, write.id());
+    if (isDone(write, seen) && !created) {
       return WorkEnd.done(write.subject() + " is already as declared");
     }
     if (!isUntouched(write, seen)) {
       return overtaken(write);
     }
     ObjectDifference change = difference(write, seen);
-    ObjectReview review =
-        ObjectReview.of(row, change, reading.facts(inventory, objects, List.of(change)));
+    ObjectReview review = ObjectReview.of(row, change, ObjectFacts.now(row, reading));
     if (!review.obstacles().isEmpty()) {
       return WorkEnd.refused(
           write.subject() + " was left unchanged: " + String.join("; ", review.obstacles()));
@@ -66,10 +70,18 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
       if (unusable != null) {
         return WorkEnd.refused(write.subject() + " was left unchanged: " + unusable);
       }
-      ApiCall call = call(write, seen);
+      if (!created) {
+        // The review may have taken a while.
+        reading = reading(context);
+        seen = reading.object(row, write.id());
+        if (!isUntouched(write, seen)) {
+          return overtaken(write);
+        }
+      }
+      var calls = new ArrayList<>(row.shape().calls(row, change, ObjectFacts.now(row, reading)));
+      calls.set(0, completed(calls.getFirst(), write, seen));
       context.changing(ObjectRunChanges.fields(change));
-      context.proxmox().call(call);
-      return WorkEnd.done(write.subject() + " " + write.description().done());
+      return send(calls, write, context);
     } catch (SecretUnavailable missing) {
       return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());
     } catch (ProxmoxException.DigestMismatch changed) {
@@ -79,11 +91,27 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         | ProxmoxException.Refused refused) {
       // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same
       // run.
-      if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
+      if (write.action() == ChangeAction.DESTROY
+          && reading(context).object(row, write.id()) == null) {
         return WorkEnd.done(write.subject() + " is already removed");
       }
       throw refused;
     }
+  }
+
+  private static ObjectReader reading(WorkContext context) {
+    return new CollectionReading(context.proxmox(), context.observer());
+  }
+
+  private static WorkEnd send(List<ApiCall> calls, ObjectOperation write, WorkContext context) {
+    for (ApiCall call : calls) {
+      Upid task = Upid.parse(context.proxmox().call(call).asText());
+      TaskEnd end = task == null ? null : context.follow(task);
+      if (end != null && !end.ok()) {
+        return WorkEnd.failed(write.subject() + ": " + end.exitStatus());
+      }
+    }
+    return WorkEnd.done(write.subject() + " " + write.description().done());
   }
 
   private static WorkEnd overtaken(ObjectOperation write) {
@@ -104,8 +132,9 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     return null;
   }
 
-  private ApiCall call(ObjectOperation write, Json.@Nullable Obj seen) {
-    ApiCall call = write.call();
+  /** Adds the secrets and the digest. */
+  private ApiCall completed(ApiCall bare, ObjectOperation write, Json.@Nullable Obj seen) {
+    ApiCall call = bare;
     for (var value : write.values().entrySet()) {
       if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
         String secret = secrets.read(reference);
@@ -114,7 +143,8 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
       }
     }
     String digest = seen == null ? null : seen.text("digest");
-    return digest != null && row.parameters(call.method()).containsKey("digest")
+    ApiTable.Call known = ApiTable.find(call.method(), call.path());
+    return digest != null && known != null && known.parameters().containsKey("digest")
         ? call.with("digest", digest)
         : call;
   }
@@ -156,7 +186,12 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     var write = (ObjectOperation) cutOff.work();
     Json.Obj seen;
     try {
-      seen = new CollectionReading(row, context.proxmox()).objects().get(write.id());
+      Upid task = cutOff.task();
+      TaskEnd end = task == null ? null : context.follow(task);
+      if (end != null && !end.ok()) {
+        return new CallSettlement.Failed("its task failed", end.exitStatus(), end.log());
+      }
+      seen = reading(context).object(row, write.id());
     } catch (ProxmoxException unread) {
       return new CallSettlement.OutOfReach(
           write.subject() + " can't be read: " + unread.getMessage());

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.SecretReference;
@@ -174,14 +174,15 @@ class OperationFormTest {
             ReattachOperation.RenewReplica.Means.NEW_JOB),
         new ReplicationRun(GuestType.LXC, 1, List.of("1-0")),
         new ObjectOperation(
-            ClusterCollections.POOLS.kind(),
+            PoolRows.POOLS.kind(),
             "a/b",
             ChangeAction.CHANGE,
             ApiCall.put("/pools").with("poolid", "a/b"),
             settings,
             "ab",
             List.of(RequiredPrivileges.on("/pool", "change pools", "Pool.Allocate")),
-            List.of(new ObjectOperation.Risk("harm {}", "it"))),
+            List.of(new ObjectOperation.Risk("harm {}", "it")),
+            List.of()),
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))),
         new RehearsalOperation.Rehearse(

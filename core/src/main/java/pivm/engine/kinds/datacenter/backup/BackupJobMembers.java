@@ -1,4 +1,4 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.backup;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -106,7 +110,7 @@ public final class BackupJobMembers {
     if (excluded.removeAll(vmids.stream().map(String::valueOf).toList())) {
       changes.add(
           new ManifestChange.SetObject(
-              ClusterCollections.BACKUP_JOBS.word(),
+              BackupRows.BACKUP_JOBS.word(),
               id,
               List.of("all=true", "exclude=" + String.join(",", excluded))));
     }
@@ -130,9 +134,7 @@ public final class BackupJobMembers {
     SortedSet<String> vmids = CollectionField.words(job.value("vmid"));
     more.forEach(vmid -> vmids.add(vmid.toString()));
     return new ManifestChange.SetObject(
-        ClusterCollections.BACKUP_JOBS.word(),
-        job.id(),
-        List.of("vmid=" + String.join(",", vmids)));
+        BackupRows.BACKUP_JOBS.word(), job.id(), List.of("vmid=" + String.join(",", vmids)));
   }
 
   private static @Nullable String contradiction(DesiredObject job, DesiredGuest guest) {

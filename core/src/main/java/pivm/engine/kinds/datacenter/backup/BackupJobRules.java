@@ -1,4 +1,4 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.backup;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,14 +8,22 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.datacenter.storage.BackupRetention;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.BackupJob;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
@@ -30,6 +38,16 @@ final class BackupJobRules implements CollectionRules {
   @Override
   public boolean isNamed(String id, DesiredState guests) {
     return BackupJobMembers.named(guests).containsKey(id);
+  }
+
+  @Override
+  public boolean isNamedByAny(DesiredState guests) {
+    return !BackupJobMembers.named(guests).isEmpty();
+  }
+
+  @Override
+  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+    return BackupJobMembers.faults(guests, declared);
   }
 
   @Override
@@ -166,34 +184,20 @@ final class BackupJobRules implements CollectionRules {
 
   private static void targets(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     SortedMap<String, String> after = change.after();
-    Inventory inventory = facts.inventory();
+
     if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
       review.block(
           "it would not back up any existing guest, and Proxmox rejects such jobs; set all,"
               + " pool or vmid, or set a guest's backup_job to this job");
     }
     if (change.written().get("storage") instanceof Setting.Value(String id)
-        && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {
-      Storage storage = inventory.storage(id);
-      if (storage == null || !storage.content().contains("backup")) {
-        review.block(
-            storage == null
-                ? "there is no storage " + id
-                : "storage " + id + " doesn't allow the content type backup");
-      }
-    }
-    if (change.written().get("pool") instanceof Setting.Value(String id)
-        && ClusterCollections.POOLS.toSee(id).holds(inventory.rights())
-        && !inventory.cluster().pools().contains(id)) {
-      review.block("there is no pool " + id);
+        && facts.inventory().storage(id) instanceof Storage storage
+        && !storage.content().contains("backup")) {
+      review.block("storage " + id + " doesn't allow the content type backup");
     }
     if (change.before().containsKey("dumpdir")) {
       review.block(
           "only root@pam may change a job that has a dumpdir; change it as root on a node");
-    }
-    if (change.written().get("node") instanceof Setting.Value(String node)
-        && inventory.node(node) == null) {
-      review.block("there is no node " + node);
     }
   }
 

@@ -1,5 +1,7 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.storage;
 
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.backup.Retention;
 
 /**
@@ -7,10 +9,10 @@ import pivm.engine.model.backup.Retention;
  * those that people make by hand, which follow the storage's retention, and those of guests that
  * PIVM can't see.
  */
-final class BackupRetention {
+public final class BackupRetention {
 
   /** Requires approval if the next backup could delete older backups that are kept today. */
-  static void review(ObjectDifference change, ObjectReview review) {
+  public static void review(ObjectDifference change, ObjectReview review) {
     if (!change.changes(Retention.FIELD)) {
       return;
     }

@@ -1,4 +1,4 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.storage;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
 
 /**
  * Finds the values that a storage's plugin would refuse, drop or rewrite (pve-storage, {@code

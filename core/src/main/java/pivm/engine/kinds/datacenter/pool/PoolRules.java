@@ -1,7 +1,11 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.pool;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Setting;
@@ -18,11 +22,6 @@ final class PoolRules implements CollectionRules {
     return id.startsWith(Cluster.LOCK_POOLS)
         || id.startsWith(Cluster.MAINTENANCE_POOL)
         || id.equals(Cluster.SOURCE_POOL);
-  }
-
-  @Override
-  public List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
-    return change.removes() ? List.of(members(change)) : List.of();
   }
 
   /** This call lists all members, including those that the user isn't allowed to see. */

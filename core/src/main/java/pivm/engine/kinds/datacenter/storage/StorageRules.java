@@ -1,4 +1,4 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.storage;
 
 import java.util.List;
 import java.util.Map;
@@ -9,6 +9,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ShownSecret;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -92,16 +99,6 @@ final class StorageRules implements CollectionRules {
     }
   }
 
-  @Override
-  public List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
-    return change.removes() || endsChains(change) || addsKey(change)
-        ? holders(change, inventory).stream()
-            .filter(inventory::online)
-            .map(node -> content(change, node))
-            .toList()
-        : List.of();
-  }
-
   private static boolean endsChains(ObjectDifference change) {
     return "lvm".equals(change.before().get("type"))
         && "1".equals(change.before().get(CHAINS))
@@ -153,11 +150,6 @@ final class StorageRules implements CollectionRules {
           .ifPresent(volume ->
               review.block(CHAINS + " can't be turned off while the storage holds " + volume));
     }
-    if (change.written().containsKey("nodes")) {
-      CollectionField.words(change.after().get("nodes")).stream()
-          .filter(node -> facts.inventory().node(node) == null)
-          .forEach(node -> review.block("there is no node " + node));
-    }
     if (change.action() == ChangeAction.CHANGE) {
       narrowing(change, facts.inventory(), review);
       BackupRetention.review(change, review);
@@ -172,7 +164,7 @@ final class StorageRules implements CollectionRules {
           "delete the cluster's copy of {}, without which the backups that it encrypts can't be restored",
           key.equals(ShownSecret.SET)
               ? "the encryption key"
-              : "the key " + ClusterCollections.STORAGES.field("encryption-key").shown(key));
+              : "the key " + StorageRows.STORAGES.field("encryption-key").shown(key));
     }
     if (change.changes("master-pubkey") && !change.after().containsKey("master-pubkey")) {
       review.risk("make new backups unrecoverable with the {}", "master key");
@@ -187,7 +179,7 @@ final class StorageRules implements CollectionRules {
   private static void base(String lun, ObjectFacts facts, ObjectReview review) {
     String id = lun.substring(0, lun.indexOf(':'));
     if (!"iscsi".equals(facts.objects().getOrDefault(id, new TreeMap<>()).get("type"))
-        && ClusterCollections.STORAGES.toSee(id).holds(facts.inventory().rights())) {
+        && StorageRows.STORAGES.toSee(id).holds(facts.inventory().rights())) {
       review.block("base must be a LUN of an iscsi storage, and there is no iscsi storage " + id);
     }
     review.risk(
@@ -336,7 +328,7 @@ final class StorageRules implements CollectionRules {
    */
   private static void unlistedKey(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (holders(change, facts.inventory()).stream()
-        .map(node -> facts.answers().get(content(change, node)))
+        .map(node -> facts.inventory().online(node) ? facts.find(content(change, node)) : null)
         .anyMatch(listing ->
             listing == null || listing.objects().stream().anyMatch(one -> one.has("encrypted")))) {
       review.risk(

@@ -1,7 +1,8 @@
-package pivm.engine.kinds.collection;
+package pivm.engine.kinds.datacenter.storage;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.model.inventory.StorageDefinition;
 
 /**

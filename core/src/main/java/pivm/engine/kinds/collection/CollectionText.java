@@ -1,0 +1,118 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.text.JsonTree;
+import pivm.engine.text.JsonTreeReader;
+import pivm.engine.text.TextEdit;
+import pivm.proxmox.json.Json;
+
+/**
+ * Edits a collection's entries in the text of its manifest, and leaves the rest of the text
+ * unchanged.
+ */
+final class CollectionText {
+  private static final String OTHERS = "others";
+
+  private final ClusterCollection row;
+  private String text;
+
+  CollectionText(ClusterCollection row, String text) {
+    this.row = row;
+    this.text = text;
+  }
+
+  String text() {
+    return text;
+  }
+
+  boolean has(String id) {
+    return entry(id) != null;
+  }
+
+  void add(List<Json.Obj> entries) {
+    if (entries.isEmpty()) {
+      return;
+    }
+    if (top().find(row.list()) == null && row.family().isShared()) {
+      limitRemoval();
+      insert(row.list(), row.isOnly() ? Json.object().build() : Json.array(List.of()));
+    }
+    JsonTree.Member member = top().find(row.list());
+    if (member != null && row.isOnly()) {
+      text = new TextEdit(text).replace(member, entries.getFirst().without("id"));
+    } else if (member != null && member.value() instanceof JsonTree.Arr list) {
+      text = new TextEdit(text).append(list, entries);
+    } else {
+      throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
+    }
+  }
+
+  /** A new list must not remove the objects that it doesn't have. */
+  private void limitRemoval() {
+    JsonTree.Obj top = top();
+    JsonTree.Member others = top.find(OTHERS);
+    if (others != null && "remove".equalsIgnoreCase(others.value().scalar())) {
+      Json.Builder byList = Json.object();
+      row.family().lists().stream()
+          .filter(list -> top.find(list) != null)
+          .forEach(list -> byList.put(list, "remove"));
+      text = new TextEdit(text).replace(others, byList.build());
+    }
+  }
+
+  /**
+   * Makes the manifest report undeclared objects, unless it has such a setting, or other lists that
+   * may be incomplete.
+   */
+  void reportOthers() {
+    JsonTree.Obj top = top();
+    if (top.find(OTHERS) == null
+        && !row.isSingle()
+        && row.family().rows().stream()
+            .allMatch(one -> one.equals(row) || one.isSingle() || top.find(one.list()) == null)) {
+      insert(OTHERS, Json.of("report"));
+    }
+  }
+
+  private void insert(String name, Json value) {
+    List<String> order =
+        Stream.concat(Stream.of("$schema", OTHERS, "defaults"), row.family().lists().stream())
+            .toList();
+    text = new TextEdit(text).insert(top(), order::indexOf, name, value);
+  }
+
+  void set(String id, String field, Json value) {
+    JsonTree.Obj entry = Objects.requireNonNull(entry(id));
+    JsonTree.Member member = entry.find(field);
+    text =
+        member == null
+            ? new TextEdit(text).insert(entry, _ -> 0, field, value)
+            : new TextEdit(text).replace(member, value);
+  }
+
+  private JsonTree.@Nullable Obj entry(String id) {
+    JsonTree.Member member = top().find(row.list());
+    if (member != null && member.value() instanceof JsonTree.Arr list) {
+      for (JsonTree element : list.elements()) {
+        if (element instanceof JsonTree.Obj entry
+            && entry.find("id") instanceof JsonTree.Member name
+            && id.equals(name.value().scalar())) {
+          return entry;
+        }
+      }
+    }
+    return row.isOnly() && member != null && member.value() instanceof JsonTree.Obj only
+        ? only
+        : null;
+  }
+
+  private JsonTree.Obj top() {
+    if (JsonTreeReader.parse(text) instanceof JsonTree.Obj top) {
+      return top;
+    }
+    throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
+  }
+}

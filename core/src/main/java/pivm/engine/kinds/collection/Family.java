@@ -1,0 +1,64 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+
+/** Collections that share a manifest, such as the zones, vnets and subnets of SDN. */
+public final class Family {
+  private final String word;
+  private final String title;
+  private final String docs;
+  private final List<ClusterCollection> rows;
+
+  private Family(String word, String title, String docs, List<ClusterCollection> rows) {
+    this.word = word;
+    this.title = title;
+    this.docs = docs;
+    this.rows = rows;
+  }
+
+  /**
+   * @param word names the manifest, the schema, and all the rows on the command line
+   * @param title the heading on the web page and in the reference
+   * @param docs the family's page in the manual
+   * @param rows each row comes after the rows that it refers to
+   */
+  public static Family of(String word, String title, String docs, ClusterCollection... rows) {
+    var family = new Family(word, title, docs, List.of(rows));
+    family.rows.forEach(row -> row.join(family));
+    return family;
+  }
+
+  public String word() {
+    return word;
+  }
+
+  public String title() {
+    return title;
+  }
+
+  public String docs() {
+    return docs;
+  }
+
+  public List<ClusterCollection> rows() {
+    return rows;
+  }
+
+  public String manifest() {
+    return "cluster/" + word + ".json";
+  }
+
+  /** True if the manifest has several lists. Each of them is then optional. */
+  public boolean isShared() {
+    return rows.size() > 1;
+  }
+
+  public List<String> lists() {
+    return rows.stream().map(ClusterCollection::list).toList();
+  }
+
+  @Override
+  public String toString() {
+    return word;
+  }
+}

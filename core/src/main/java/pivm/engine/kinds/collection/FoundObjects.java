@@ -1,0 +1,22 @@
+package pivm.engine.kinds.collection;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.proxmox.json.Json;
+
+/**
+ * What could be read of a collection.
+ *
+ * @param objects the visible objects as Proxmox returns them, by id
+ * @param unread the owners whose objects are unknown, such as a node that is offline
+ */
+public record FoundObjects(
+    SortedMap<String, Json.Obj> objects, SortedMap<String, UnreadPart> unread) {
+  /** Returns the objects' normalized fields. */
+  public SortedMap<String, SortedMap<String, String>> values(ClusterCollection row) {
+    var values = new TreeMap<String, SortedMap<String, String>>();
+    objects.forEach((id, object) -> values.put(id, row.values(object)));
+    return values;
+  }
+}

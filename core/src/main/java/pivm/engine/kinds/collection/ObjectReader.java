@@ -1,0 +1,98 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/**
+ * One look at the cluster's collections. It only reads what is asked for, and gives the same answer
+ * each time. Its methods throw a {@link ProxmoxException} if a call fails.
+ */
+public interface ObjectReader {
+  /** Returns the answer to a call that only reads. */
+  Json call(ApiCall call);
+
+  /** Reads several things, perhaps at the same time. */
+  <T, R> List<R> each(List<T> items, Function<T, R> read);
+
+  Inventory inventory();
+
+  /** All collections that there are. */
+  List<ClusterCollection> rows();
+
+  /** Returns the objects of all owners. */
+  default FoundObjects objects(ClusterCollection row) {
+    if (row.scope() instanceof ObjectScope.WholeCluster) {
+      return new FoundObjects(objects(row, ""), new TreeMap<>());
+    }
+    Set<String> owners =
+        row.scope() instanceof ObjectScope.Under(ClusterCollection parent)
+            ? objects(parent).objects().keySet()
+            : inventory().nodes().keySet();
+    var all = new FoundObjects(new TreeMap<>(), new TreeMap<>());
+    for (FoundObjects part : each(List.copyOf(owners), owner -> ofOwner(row, owner))) {
+      all.objects().putAll(part.objects());
+      all.unread().putAll(part.unread());
+    }
+    return all;
+  }
+
+  /** Returns the objects of one owner, by id. */
+  default SortedMap<String, Json.Obj> objects(ClusterCollection row, String owner) {
+    String path = row.path(owner);
+    var objects = new TreeMap<String, Json.Obj>();
+    each(
+            List.copyOf(row.shape().list(path, this).entrySet()),
+            one ->
+                Map.entry(
+                    row.id(owner, one.getKey()),
+                    row.shape().complete(path, one.getKey(), one.getValue(), this)))
+        .forEach(one -> objects.put(one.getKey(), one.getValue()));
+    return objects;
+  }
+
+  private FoundObjects ofOwner(ClusterCollection row, String owner) {
+    var found = new FoundObjects(new TreeMap<>(), new TreeMap<>());
+    Subject all =
+        Subject.worded(row.asSubject(owner).address(), row.kind().plural() + " of " + owner);
+    if (row.scope() instanceof ObjectScope.EachNode && !inventory().online(owner)) {
+      found.unread().put(owner, UnreadPart.offline(all, "the node is offline"));
+      return found;
+    }
+    try {
+      found.objects().putAll(objects(row, owner));
+    } catch (ProxmoxException refused) {
+      found.unread().put(owner, new UnreadPart(all, reason(refused)));
+    }
+    return found;
+  }
+
+  /** Returns one object; null if it doesn't exist. */
+  default Json.@Nullable Obj object(ClusterCollection row, String id) {
+    String owner = row.owner(id);
+    if (row.scope() instanceof ObjectScope.Under(ClusterCollection parent)
+        && object(parent, owner) == null) {
+      return null;
+    }
+    Json.Obj listed = row.shape().list(row.path(owner), this).get(row.key(id));
+    return listed == null ? null : row.shape().complete(row.path(owner), row.key(id), listed, this);
+  }
+
+  /** Returns Proxmox's reason for refusing one call, or throws again if every call would fail. */
+  static String reason(ProxmoxException refused) {
+    if (refused.concernsAllCalls()) {
+      throw refused;
+    }
+    return String.valueOf(refused.getMessage()).strip();
+  }
+}

@@ -1,0 +1,113 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ApiTable;
+import pivm.proxmox.schema.ValueKind;
+
+/**
+ * How the API reads and writes the objects at one path. An object's key is its id without its
+ * owner. A row whose API is irregular extends {@link KeyedShape} or {@link SingleShape}.
+ */
+public abstract class ObjectShape {
+  /** Reads the objects, by key. Their members are named like the row's fields. */
+  public abstract SortedMap<String, Json.Obj> list(String path, ObjectReader reader);
+
+  /** Adds what the list omits of an object. */
+  public Json.Obj complete(String path, String key, Json.Obj listed, ObjectReader reader) {
+    return listed;
+  }
+
+  /** True if an object is missing, as far as that shows without listing the others. */
+  public boolean seemsMissing(String path, String key, ObjectReader reader) {
+    return false;
+  }
+
+  /**
+   * Returns a call that addresses one object, without any of its fields. POST creates it, and PUT
+   * changes it.
+   */
+  public abstract ApiCall call(ApiCall.Method method, String path, String key);
+
+  /** Returns the parameters of such a call, except those that address the object. */
+  public Map<String, ApiTable.Parameter> parameters(ApiCall.Method method, String path) {
+    return parameters(call(method, path, "key"));
+  }
+
+  protected static SortedMap<String, ApiTable.Parameter> parameters(ApiCall call) {
+    ApiTable.Call known =
+        Objects.requireNonNull(
+            ApiTable.find(call.method(), call.path()), () -> "api-calls.tsv lacks " + call);
+    var parameters = new TreeMap<String, ApiTable.Parameter>();
+    known
+        .parameters()
+        .forEach((name, one) -> {
+          for (int index = 0; index <= Math.max(0, one.lastIndex()); index++) {
+            parameters.put(name.replace("[n]", Integer.toString(index)), one);
+          }
+        });
+    parameters
+        .keySet()
+        .removeIf(
+            name -> call.parameters().containsKey(name) || known.path().contains("{" + name + "}"));
+    return parameters;
+  }
+
+  /**
+   * Returns the calls that make a change, for the plan and again right before they are sent.
+   * Secrets and the digest are added to the first.
+   */
+  public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
+    ApiCall.Method method =
+        switch (change.action()) {
+          case CREATE -> ApiCall.Method.POST;
+          case DESTROY -> ApiCall.Method.DELETE;
+          default -> ApiCall.Method.PUT;
+        };
+    ApiCall call = row.call(method, change.id());
+    return List.of(change.removes() ? call : withFields(call, row, change));
+  }
+
+  /**
+   * Adds the written fields to a call, and those that Proxmox requires although they are unchanged.
+   */
+  protected static ApiCall withFields(
+      ApiCall call, ClusterCollection row, ObjectDifference change) {
+    Map<String, ApiTable.Parameter> known = parameters(call);
+    SortedMap<String, Setting> written = change.written();
+    SortedMap<String, String> after = change.after();
+    SortedMap<String, String> values = Setting.values(written);
+    known.forEach((name, one) -> {
+      String also =
+          one.required() || row.alwaysSent.contains(name)
+              ? name
+              : values.containsKey(name) ? one.requires() : null;
+      if (also != null && after.containsKey(also) && !row.secrets.containsKey(also)) {
+        values.put(also, after.get(also));
+      }
+    });
+    values.replaceAll((name, value) -> row.field(name).sent(value));
+    List<String> unset =
+        written.keySet().stream()
+            .filter(name -> written.get(name) instanceof Setting.Unset && known.containsKey(name))
+            .toList();
+    values.keySet().retainAll(known.keySet());
+    ApiTable.Parameter delete = known.get("delete");
+    if (delete == null || delete.constraint().kind() == ValueKind.BOOLEAN) {
+      // A call that replaces a field unsets it by leaving it out.
+      unset.stream()
+          .filter(name -> !row.alwaysSent.contains(name))
+          .forEach(name -> values.put(name, ""));
+    } else if (!unset.isEmpty()) {
+      values.put("delete", String.join(delete.repeated() ? "\n" : ",", unset));
+    }
+    values.putAll(call.parameters());
+    return new ApiCall(call.method(), call.path(), new TreeMap<>(values));
+  }
+}

@@ -1,0 +1,88 @@
+package pivm.engine.kinds.datacenter;
+
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.metrics.MetricRows;
+import pivm.engine.kinds.datacenter.node.NodeRows;
+import pivm.engine.kinds.datacenter.notification.NotificationRows;
+import pivm.engine.kinds.datacenter.options.OptionRows;
+import pivm.engine.kinds.datacenter.pool.PoolRows;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+
+/**
+ * The table of collections that manifests declare. A collection's row determines how PIVM handles
+ * that collection; see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
+ */
+public final class ClusterCollections {
+
+  public static final List<Family> FAMILIES =
+      List.of(
+          StorageRows.FAMILY,
+          PoolRows.FAMILY,
+          BackupRows.FAMILY,
+          MetricRows.FAMILY,
+          OptionRows.FAMILY,
+          NodeRows.FAMILY,
+          NotificationRows.FAMILY,
+          SdnRows.FAMILY);
+
+  public static final List<ClusterCollection> ALL =
+      FAMILIES.stream().flatMap(family -> family.rows().stream()).toList();
+
+  /**
+   * The collections whose empty manifests a new manifest folder gets. Their names never mean a
+   * guest.
+   */
+  public static final List<ClusterCollection> BASIC =
+      List.of(
+          StorageRows.STORAGES, PoolRows.POOLS, BackupRows.BACKUP_JOBS, MetricRows.METRIC_SERVERS);
+
+  /**
+   * Returns the collections that a word on the command line selects, as the name of a collection or
+   * a family.
+   *
+   * @param isGuest tells whether a guest has such a name; the word then means the guest
+   */
+  public static List<ClusterCollection> selected(String word, Predicate<String> isGuest) {
+    List<ClusterCollection> rows =
+        ALL.stream()
+            .filter(row -> row.word().equals(word) || row.family().word().equals(word))
+            .toList();
+    return BASIC.containsAll(rows) || !isGuest.test(word) ? rows : List.of();
+  }
+
+  /**
+   * Finds a collection by its command-line name, such as {@code backup-jobs}; null if not found.
+   */
+  public static @Nullable ClusterCollection find(String word) {
+    return ALL.stream().filter(one -> one.word().equals(word)).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns a collection by its command-line name.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  public static ClusterCollection get(String word) {
+    ClusterCollection found = find(word);
+    if (found == null) {
+      throw new IllegalArgumentException("there is no collection " + word);
+    }
+    return found;
+  }
+
+  /**
+   * Finds a collection by the singular name of its entries, such as {@code backup_job}; null if
+   * there is none.
+   */
+  public static @Nullable ClusterCollection ofEntry(String entry) {
+    return ALL.stream().filter(row -> row.kind().entry().equals(entry)).findFirst().orElse(null);
+  }
+
+  private ClusterCollections() {}
+}

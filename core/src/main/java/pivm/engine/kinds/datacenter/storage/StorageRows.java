@@ -1,0 +1,58 @@
+package pivm.engine.kinds.datacenter.storage;
+
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.KeyedShape;
+
+/** Storages. */
+public final class StorageRows {
+  /**
+   * From pve-storage, {@code src/PVE/API2/Storage/Config.pm} and {@code options} of each storage
+   * plugin.
+   */
+  public static final ClusterCollection STORAGES =
+      new ClusterCollection("storage", "/storage", new KeyedShape("storage"))
+          .example("nas type=nfs server=10.0.0.5 export=/backups content=backup")
+          .seenWith("/storage/{id}", "Datastore.Audit", "Datastore.AllocateSpace")
+          .changedWith("/storage", "Datastore.Allocate")
+          .newIds("[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]")
+          .field("type", "Kind of storage")
+          .field(
+              "content",
+              "Allowed content types: images, rootdir, vztmpl, iso, backup, snippets, import")
+          .field("nodes", "Nodes where it is available; default: all")
+          .field("path", "Folder of a dir or btrfs storage")
+          .field("server", "Address of an nfs, cifs or pbs server")
+          .field("export", "Path on the nfs server")
+          .field("datastore", "Datastore on the pbs server")
+          .field("username", "User on the server")
+          .field("shared", "true: all nodes see the same content")
+          .field("disable", "true: the storage is disabled")
+          .field("prune-backups", "Backups to keep: keep-daily=7,keep-weekly=4")
+          .secret("password", "Password of that user", StorageRules::hasPassword, "username")
+          .secret(
+              "encryption-key",
+              "Key for encrypted backups on pbs",
+              seen -> seen.has("encryption-key"))
+          .secret(
+              "master-pubkey",
+              "Public key that encrypts a copy of that key",
+              seen -> seen.has("master-pubkey"))
+          .secret(
+              "keyring",
+              "Keyring of an external Ceph cluster",
+              seen -> seen.has("monhost"),
+              "username")
+          .alwaysSet("content")
+          .format("bwlimit", FieldFormat.BANDWIDTH)
+          .format("is_mountpoint", FieldFormat.MOUNT_POINT)
+          .format("iscsiprovider", FieldFormat.ISCSI_PROVIDER)
+          .types(StorageType.ALL.stream().map(StorageType::object).toList())
+          .rules(new StorageRules());
+
+  public static final Family FAMILY =
+      Family.of("storages", "Storages", "docs/datacenter.md", STORAGES);
+
+  private StorageRows() {}
+}
