@@ -80,7 +80,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   ToolAnswer call(String client, String tool, Json.Obj arguments, CallerRights callerRights)
       throws InterruptedException {
     Json.Obj known =
-        offer.tools().stream()
+        offer.accepted().stream()
             .filter(one -> one.text("name", "").equals(tool))
             .findFirst()
             .orElse(null);

@@ -4,16 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.ScheduleNotes;
+import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
@@ -21,10 +22,8 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.plan.PlanReport;
-import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
@@ -61,40 +60,51 @@ record InfrastructureTool(ToolContext context) {
    * manifest entries.
    */
   private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data) {
-    Set<String> declared =
-        context.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
+    ObjectListing listing = ObjectListing.read(context.manager(), ResourceKinds.of(row));
     List<String> lines = new ArrayList<>();
-    var connection = context.manager().connection();
-    for (var object :
-        new CollectionReading(connection.proxmox(), connection.observer())
-            .objects(row)
-            .objects()
-            .entrySet()) {
-      Json.Obj listed = object.getValue();
+    for (var object : listing.existing().entrySet()) {
       String name = object.getKey();
-      if ((id.isEmpty() || id.equals(name)) && !row.rules().isOwn(name)) {
-        String shown = name.matches("[\\w./-]{1,64}") ? name : UntrustedText.name(name);
+      if (id.isEmpty() || id.equals(name) || id.equals(row.owner(name)) || row.isOnly()) {
+        String shown = name.matches("[\\w.:/-]{1,64}") ? name : UntrustedText.name(name);
         Json.Builder fields = Json.object();
-        row.values(listed)
+        object
+            .getValue()
             .forEach((key, value) -> {
-              if (!ToolPlanText.isText(key)) {
+              if (row.fields().containsKey(key) && !ToolPlanText.isText(key)) {
                 boolean vmids =
                     !id.isEmpty()
                         && (key.equals("vmid") || key.equals("exclude"))
                         && value.matches("[\\d,]+");
-                fields.put(key, vmids ? value : UntrustedText.value(RedactedValue.of(key, value)));
+                fields.put(
+                    key,
+                    vmids
+                        ? value
+                        : value
+                            .lines()
+                            .map(UntrustedText::value)
+                            .collect(Collectors.joining(" & ")));
               }
             });
         if (row.kind().entry().equals("pool")) {
           fields.put("members", members(name, id.isEmpty() ? MOST_MEMBERS : Integer.MAX_VALUE));
         }
         lines.add(
-            shown + (declared.contains(name) ? ": " : " (not in git): ") + words(fields.build()));
+            shown
+                + (listing.declared().containsKey(name) ? ": " : " (not in git): ")
+                + words(fields.build()));
         data.add(fields.put("id", shown).build());
       }
     }
     lines.addFirst(CountedNouns.of(lines.size(), row.kind().noun()) + " that this account can see");
-    lines.add("Change: plan_change, kind " + row.kind().entry() + ", with the fields to set.");
+    lines.addAll(UntrustedText.unread(listing.unread(), context.seen()));
+    lines.add(
+        "Change: plan_change, kind "
+            + row.kind().entry()
+            + ", with the fields to set."
+            + (row.fields().values().stream()
+                    .anyMatch(field -> field.form() == CollectionField.Form.LINES)
+                ? " For a list, repeat the field."
+                : ""));
     return lines;
   }
 

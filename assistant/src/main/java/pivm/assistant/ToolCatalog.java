@@ -27,13 +27,15 @@ public final class ToolCatalog {
   public static final String SHOW = "show_plan";
 
   private final boolean structured;
+  private final List<Json.Obj> declared;
   private final List<Json.Obj> tools;
   private final Json.Obj others = read("offer.json");
 
   public ToolCatalog(boolean structured) {
     this.structured = structured;
-    List<Json.Obj> plain =
+    this.declared =
         read("tools.json").get("tools").objects().stream().map(TaskSchema::completed).toList();
+    List<Json.Obj> plain = declared.stream().map(KindSchema::offered).toList();
     this.tools = structured ? withSchemas(plain) : plain;
   }
 
@@ -63,6 +65,11 @@ public final class ToolCatalog {
   /** Returns each tool's name, title, description, argument schema and hints. */
   public List<Json.Obj> tools() {
     return tools;
+  }
+
+  /** Returns the tools with the schemas that arguments are checked against. */
+  List<Json.Obj> accepted() {
+    return declared.stream().map(KindSchema::accepted).toList();
   }
 
   /** Returns each prompt's name, title, optional argument and text. */

@@ -2,46 +2,38 @@ package pivm.assistant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
 /** Assistants can read the fields of every kind of manifest. */
 class DocumentedKindsTest {
 
-  private static List<String> topics() throws IOException {
-    try (InputStream tools =
-        Objects.requireNonNull(ToolCatalog.class.getResourceAsStream("tools.json"))) {
-      String text = new String(tools.readAllBytes(), StandardCharsets.UTF_8);
-      Json.Obj docs =
-          JsonText.read(text).asObject().get("tools").objects().stream()
-              .filter(tool -> tool.text("name", "").equals("read_docs"))
-              .findFirst()
-              .orElseThrow();
-      return docs
-          .get("inputSchema")
-          .asObject()
-          .get("properties")
-          .asObject()
-          .get("topic")
-          .asObject()
-          .get("enum")
-          .elements()
-          .stream()
-          .map(one -> String.valueOf(one.asText()))
-          .toList();
-    }
+  private static List<String> topics() {
+    Json.Obj docs =
+        new ToolCatalog(false)
+            .accepted().stream()
+                .filter(tool -> tool.text("name", "").equals("read_docs"))
+                .findFirst()
+                .orElseThrow();
+    return docs
+        .get("inputSchema")
+        .asObject()
+        .get("properties")
+        .asObject()
+        .get("topic")
+        .asObject()
+        .get("enum")
+        .elements()
+        .stream()
+        .map(one -> String.valueOf(one.asText()))
+        .toList();
   }
 
   @Test
-  void everyKindIsATopic() throws IOException {
+  void everyKindIsATopic() {
     assertThat(topics())
         .as("the topics of read_docs in tools.json")
         .containsAll(ResourceKinds.ALL.stream().map(ResourceKind::entry).toList());

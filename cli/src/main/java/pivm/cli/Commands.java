@@ -44,8 +44,7 @@ final class Commands {
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),
         new CommandCatalogue.Section("Updates", () -> withActions(UpdateCommands.entries(), true)),
-        new CommandCatalogue.Section(
-            "Storages, pools and jobs", () -> ObjectCommands.collections(followed)),
+        new CommandCatalogue.Section("Datacenter", () -> ObjectCommands.collections(followed)),
         new CommandCatalogue.Section(
             "Node networks",
             () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),

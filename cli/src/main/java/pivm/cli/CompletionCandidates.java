@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -15,6 +16,8 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
@@ -82,7 +85,11 @@ final class CompletionCandidates {
       guests(all, label.contains("GUEST"));
     }
     if (label.contains("GUEST|KIND")) {
-      ResourceKinds.planned().stream().map(ResourceKind::word).forEach(all::add);
+      Stream.concat(
+              ResourceKinds.planned().stream().map(ResourceKind::word),
+              ClusterCollections.FAMILIES.stream().map(Family::word))
+          .distinct()
+          .forEach(all::add);
     }
     return all;
   }

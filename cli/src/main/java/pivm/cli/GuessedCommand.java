@@ -83,6 +83,13 @@ final class GuessedCommand {
       words.removeFirst();
       return catalogue.find(words) != null ? words : translate(words);
     }
+    if (leading(words) > 1 && catalogue.find(typed) == null) {
+      String joined = synonyms.noun(words.getFirst()) + "-" + words.get(1);
+      if (synonyms.isNoun(joined)) {
+        words.removeFirst();
+        words.set(0, joined);
+      }
+    }
     if (!synonyms.isNoun(words.getFirst())) {
       if (leading(words) > 1 && synonyms.isNoun(words.get(1)) && !words.getFirst().equals("top")) {
         Collections.swap(words, 0, 1);

@@ -15,6 +15,8 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
@@ -45,7 +47,7 @@ final class HelpText {
         demo                        take a tour on a simulated cluster
         init --import               write your guests into a folder of manifests
 
-      More: pivm help all, pivm help options, pivm help exit-codes, pivm help COMMAND
+      More: pivm help all, pivm help datacenter, pivm help options, pivm help COMMAND
       """;
 
   private final Terminal terminal;
@@ -130,6 +132,20 @@ final class HelpText {
     return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
   }
 
+  /** Lists the nouns of the datacenter's objects, by manifest. */
+  private String datacenter() {
+    Map<String, String> nouns = new LinkedHashMap<>();
+    ClusterCollections.FAMILIES.forEach(family ->
+        nouns.put(
+            family.manifest(),
+            family.rows().stream()
+                .map(row -> ResourceKinds.of(row).command())
+                .collect(Collectors.joining(", "))));
+    return "Usage: pivm NOUN list|show|add|set|remove\n\n"
+        + rows(nouns)
+        + "\nTo declare what exists: pivm import --all\nHelp and examples: pivm NOUN --help\n";
+  }
+
   String overview() {
     return OVERVIEW;
   }
@@ -138,6 +154,7 @@ final class HelpText {
   @Nullable String topic(String word) {
     return switch (word) {
       case "all", "--all", "commands" -> all();
+      case "datacenter" -> datacenter();
       case "options" -> options();
       case "exit-codes" ->
           Stream.of(ExitCode.values())
@@ -154,7 +171,7 @@ final class HelpText {
       section.entries().forEach(entry -> summaries.put(entry.name(), entry.summary()));
       text.append('\n').append(section.title()).append('\n').append(rows(summaries));
     }
-    return text + "\nHelp and examples: pivm COMMAND --help\n";
+    return text + "\nExit codes: pivm help exit-codes\nHelp and examples: pivm COMMAND --help\n";
   }
 
   private String options() {

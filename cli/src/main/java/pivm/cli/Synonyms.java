@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.command.NodeCommand;
 
 /** The table of other words for commands and options, {@code synonyms.txt}. */
@@ -86,6 +90,28 @@ final class Synonyms {
           .forEach(this::add);
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
+    }
+    ClusterCollections.FAMILIES.forEach(this::addFamily);
+  }
+
+  /** Accepts {@code sdn-zones} for {@code sdn-zone}, and answers {@code sdn}. */
+  private void addFamily(Family family) {
+    List<String> commands = new ArrayList<>();
+    for (ClusterCollection row : family.rows()) {
+      String command = ResourceKinds.of(row).command();
+      commands.add(command);
+      List.of(command, row.word(), row.kind().entry())
+          .forEach(word -> nouns.putIfAbsent(word, command));
+      if (row.isOnly()) {
+        rules.add(new Rule(List.of(command, "list"), true, command + " show"));
+      }
+    }
+    if (family.isShared() && noun(family.word()).equals(family.word())) {
+      rules.add(
+          new Rule(
+              List.of(family.word()),
+              false,
+              "Name the kind of object: " + String.join(", ", commands)));
     }
   }
 

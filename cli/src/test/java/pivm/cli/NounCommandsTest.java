@@ -19,6 +19,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
 
 /** The verbs list, show, add, set and remove, judged by the simulated cluster. */
 class NounCommandsTest {
@@ -66,8 +67,8 @@ class NounCommandsTest {
   }
 
   @Test
-  void theExampleOfEachCollectionIsAddedShownAndRemoved() {
-    for (ClusterCollection row : ClusterCollections.ALL) {
+  void objectsAreAddedShownAndRemoved() {
+    for (ClusterCollection row : ClusterCollections.BASIC) {
       String noun = ResourceKinds.of(row).command();
       List<String> example = List.of(row.example().split(" "));
       String id = example.getFirst();
@@ -272,5 +273,46 @@ class NounCommandsTest {
     as("human").run("guest", "set", "100", text.formatted("__erase__").strip());
     assertThat(done("plan")).contains("…Then check it.… → …Then __erase__ it.…");
     assertThat(done("plan --markdown")).contains("Then \\_\\_erase").doesNotContain("Some words");
+  }
+
+  @Test
+  void theExampleOfEachCollectionIsAValidEntry() {
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      String noun = ResourceKinds.of(row).command();
+      String example = row.isOnly() ? row.example().split(" ", 2)[1] : row.example();
+      done(noun + (row.isSingle() ? " set " : " add ") + example.replace("'", ""));
+      assertThat(done("validate")).contains("1 " + row.kind().noun());
+    }
+  }
+
+  @Test
+  void theDatacentersOptionsNeedNoId() {
+    done("datacenter options set keyboard=fr");
+    done("apply --yes cluster/");
+    assertThat(done("options --json")).contains("\"keyboard\":\"fr\"");
+    assertThat(refused("datacenter-options set state=absent")).contains("can only be changed");
+  }
+
+  @Test
+  void aRepeatedFieldBecomesAList() {
+    done("backup-job add nightly all=true schedule=02:00 exclude-path=/a exclude-path=/b");
+    assertThat(folder.resolve("cluster/backup-jobs.json")).content().contains("[\"/a\", \"/b\"]");
+  }
+
+  @Test
+  void aGuestThatIsNamedLikeAFamilyIsStillSelected() {
+    done("sdn zone add lab type=simple");
+    assertThat(done("plan sdn")).contains("SDN zone lab");
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            777,
+            "pve-1",
+            "hostname: sdn\nmemory: 512\nrootfs: local-lvm:vm-777-disk-0,size=4G\n",
+            false);
+    done("import 777");
+    done("guest set 777 memory=768");
+    assertThat(done("plan sdn")).contains("777").doesNotContain("SDN zone lab");
   }
 }

@@ -204,7 +204,7 @@ class SetupCommandTest {
     Path script = machine.resolve("etc/pivm/compute/guest/proxmox_dsc.sh");
     String now = Files.readString(unit);
     String ours = Files.readString(script);
-    assertThat(now).contains("apply guests storages pools backup-jobs metric-servers --yes");
+    assertThat(now).contains("apply guests cluster/ --yes");
     assertThat(ours).contains("apply guests --yes");
     String then = now.replace(" --yes", "");
     Files.writeString(unit, then);

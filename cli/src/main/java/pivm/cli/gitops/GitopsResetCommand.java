@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -11,7 +12,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
@@ -37,9 +37,10 @@ public final class GitopsResetCommand implements Command {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
       for (String word : call.parsed().parameters()) {
-        ClusterCollection row = ClusterCollections.find(word);
-        kinds.add(row == null ? ResourceKinds.GUESTS : ResourceKinds.of(row));
-        if (row == null) {
+        List<ClusterCollection> rows = SelectedResources.collections(manager, word);
+        rows.forEach(row -> kinds.add(ResourceKinds.of(row)));
+        if (rows.isEmpty()) {
+          kinds.add(ResourceKinds.GUESTS);
           guests.add(word);
         }
       }

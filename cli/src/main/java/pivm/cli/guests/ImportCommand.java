@@ -21,7 +21,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
@@ -65,11 +64,7 @@ public final class ImportCommand implements Command {
             0,
             Integer.MAX_VALUE,
             "guests or kinds of resources to import or update (default: all guests that aren't in a manifest)")
-        .flag(
-            ObjectsImport.ALL,
-            "also import "
-                + String.join(
-                    ", ", ClusterCollections.ALL.stream().map(ClusterCollection::word).toList()))
+        .flag(ObjectsImport.ALL, "also import " + ClusterCollections.words())
         .flag("--minimal", "only write names, VMIDs and sizes")
         .flag("--print", "only print the entries")
         .value(
@@ -83,7 +78,7 @@ public final class ImportCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     TerraformHandover terraform = TerraformHandover.of(call);
-    ObjectsImport objects = ObjectsImport.of(call);
+
     GitProposals git = call.parsed().has("--print") ? null : followed.proposals(call);
     if (git != null) {
       if (terraform != null || call.parsed().has("--minimal")) {
@@ -93,7 +88,7 @@ public final class ImportCommand implements Command {
                 "This cluster follows git. Run this command in a clone of the repository, then commit and push the changed files."),
             null);
       }
-      return propose(call, git, objects);
+      return propose(call, git);
     }
     // Check the manifests first: guests in an invalid manifest would otherwise be imported again.
     call.declared();
@@ -103,9 +98,11 @@ public final class ImportCommand implements Command {
     Inventory inventory;
     Store store;
     SortedSet<Integer> named;
+    ObjectsImport objects;
     ObjectAdoption found;
     try (ClusterManager manager = call.manager()) {
       store = manager.context().store();
+      objects = ObjectsImport.of(call, manager);
       found = objects.read(manager);
       SortedSet<Integer> words = manager.guests(objects.guestWords());
       inventory = manager.connection().observer().observe(ObservationRequest.everything());
@@ -133,12 +130,13 @@ public final class ImportCommand implements Command {
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
-  private static ExitCode propose(CommandCall call, GitProposals git, ObjectsImport objects)
+  private static ExitCode propose(CommandCall call, GitProposals git)
       throws IOException, InterruptedException {
     Workspace newest = git.newest();
     var guests = new TreeSet<Integer>();
     List<ManifestChange.DeclareObjects> others;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
+      ObjectsImport objects = ObjectsImport.of(call, manager);
       others = objects.read(manager).changes();
       SortedSet<Integer> named = manager.guests(objects.guestWords());
       Inventory inventory =

@@ -1,8 +1,11 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
+import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -24,12 +27,18 @@ import pivm.proxmox.json.Json;
 record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<String> guestWords) {
   static final String ALL = "--all";
 
-  static ObjectsImport of(CommandCall call) {
-    List<String> words = call.parsed().parameters();
+  static ObjectsImport of(CommandCall call, ClusterManager manager) {
+    var named = new HashSet<ClusterCollection>();
+    List<String> guests = new ArrayList<>();
+    for (String word : call.parsed().parameters()) {
+      List<ClusterCollection> rows = SelectedResources.collections(manager, word);
+      named.addAll(rows);
+      if (rows.isEmpty()) {
+        guests.add(word);
+      }
+    }
     return new ObjectsImport(
-        call,
-        ClusterCollections.ALL.stream().filter(row -> words.contains(row.word())).toList(),
-        words.stream().filter(word -> ClusterCollections.find(word) == null).toList());
+        call, ClusterCollections.ALL.stream().filter(named::contains).toList(), guests);
   }
 
   private List<ClusterCollection> rows() {

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandCatalogue;
 import pivm.cli.terminal.CommandCall;
@@ -17,6 +16,7 @@ import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScheduledJob.Confinement;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.settings.RehearsalKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -69,9 +69,7 @@ public final class Jobs {
         job(
             UnitKeys.IAC,
             "applies declared guests, storages, pools and jobs",
-            ResourceKinds.COLLECTIONS.stream()
-                .map(ResourceKind::word)
-                .collect(Collectors.joining(" ", "apply guests ", " --yes --quiet")),
+            "apply guests " + ClusterCollections.EVERY + " --yes --quiet",
             set(SettingKeys.SCHEDULE),
             "30s",
             Confinement.GUESTS));

@@ -3,7 +3,9 @@ package pivm.cli.manifests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -13,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.SameReasons;
 import pivm.engine.workspace.AllManifests;
 import pivm.proxmox.json.Json;
@@ -37,7 +40,7 @@ public final class ValidateCommand implements Command {
       Json.Builder form = Json.object().put("valid", !wrong);
       for (AllManifests.Manifest<?> one : all.manifests()) {
         Integer count = one.count();
-        if (count != null) {
+        if (count != null && (!one.file().files().isEmpty() || ResourceKinds.isBasic(one.kind()))) {
           form.put(one.kind().word(), count);
         }
       }
@@ -68,7 +71,7 @@ public final class ValidateCommand implements Command {
    */
   private static String declared(CommandCall call, List<AllManifests.Manifest<?>> manifests) {
     List<String> counts = new ArrayList<>();
-    List<String> files = new ArrayList<>();
+    Set<String> files = new LinkedHashSet<>();
     List<String> others = new ArrayList<>();
     List<String> settings = new ArrayList<>();
     for (AllManifests.Manifest<?> one : manifests) {
@@ -88,7 +91,7 @@ public final class ValidateCommand implements Command {
       others.addAll(settings);
     } else {
       String all = files.isEmpty() ? "no file" : String.join(", ", files);
-      others.addFirst(String.join(" and ", counts) + " declared in " + all);
+      others.addFirst(SpelledNumbers.list(counts) + " declared in " + all);
     }
     return String.join("; ", others);
   }

@@ -6,8 +6,10 @@ import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.model.plan.CountedNouns;
 
 /** Gives each kind of resource the usual verbs. */
 public final class ObjectCommands {
@@ -20,7 +22,14 @@ public final class ObjectCommands {
   public static List<CommandEntry> collections(FollowedCluster followed) {
     return ClusterCollections.ALL.stream()
         .flatMap(row ->
-            all(ResourceKinds.of(row), "a " + row.kind().noun(), row.example(), followed).stream())
+            all(
+                    ResourceKinds.of(row),
+                    CountedNouns.withArticle(row.kind().noun()),
+                    row.example(),
+                    followed)
+                .stream()
+                .filter(entry ->
+                    row.verbs().contains(entry.name().substring(entry.name().indexOf(' ') + 1))))
         // That is pivm storages, which also shows how full they are.
         .filter(entry -> !entry.name().equals("storage list"))
         .toList();
@@ -56,7 +65,7 @@ public final class ObjectCommands {
             "show " + noun,
             "",
             () -> new ObjectShowCommand(kind, followed),
-            "pivm " + word + " show " + id(example),
+            "pivm " + word + " show" + id(kind, example),
             "its fields in Proxmox"));
     entries.addAll(edits(kind, word, noun, example, followed));
     return entries;
@@ -78,7 +87,11 @@ public final class ObjectCommands {
             "change " + noun + " in the manifest",
             EDITS,
             () -> new ObjectEditCommand(kind, Edit.Verb.CHANGE, followed),
-            "pivm " + word + " set " + id(example) + example.substring(example.lastIndexOf(' ')),
+            "pivm "
+                + word
+                + " set"
+                + id(kind, example)
+                + example.substring(example.lastIndexOf(' ')),
             next),
         CommandEntry.of(
             word + " remove",
@@ -87,11 +100,16 @@ public final class ObjectCommands {
                 : "mark " + noun + " for removal",
             EDITS,
             () -> new ObjectEditCommand(kind, Edit.Verb.REMOVE, followed),
-            "pivm " + word + " remove " + id(example),
+            "pivm " + word + " remove" + id(kind, example),
             next));
   }
 
-  private static String id(String example) {
-    return example.substring(0, example.indexOf(' '));
+  /** True if the cluster has just one such object, so that commands take no id. */
+  static boolean isOnly(ResourceKind<?> kind) {
+    return ClusterCollections.find(kind.word()) instanceof ClusterCollection row && row.isOnly();
+  }
+
+  private static String id(ResourceKind<?> kind, String example) {
+    return isOnly(kind) ? "" : " " + example.substring(0, example.indexOf(' '));
   }
 }

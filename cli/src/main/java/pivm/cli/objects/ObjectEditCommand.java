@@ -15,12 +15,15 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -32,6 +35,14 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
   public void declare(CommandOptions options) {
     if (verb == Edit.Verb.REMOVE) {
       options.parameters("ID", 1, 1, "its id");
+    } else if (ObjectCommands.isOnly(kind)) {
+      options
+          .parameters(
+              "FIELD=VALUE",
+              1,
+              Integer.MAX_VALUE,
+              "fields as in the manifest; FIELD= removes a value")
+          .fields(name -> kind.format().fields().find(name) != null);
     } else {
       options
           .parameters(
@@ -50,7 +61,10 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
-    var asked = new Edit(verb, kind.entry(), words.getFirst(), words.subList(1, words.size()));
+    var asked =
+        ObjectCommands.isOnly(kind)
+            ? new Edit(verb, kind.entry(), ObjectKind.ONLY, words)
+            : new Edit(verb, kind.entry(), words.getFirst(), words.subList(1, words.size()));
     for (String field : asked.set()) {
       if (field.indexOf('=') < 1) {
         throw call.parsed().usage(field + " is not FIELD=VALUE; " + advice(words.getFirst()));
@@ -105,6 +119,10 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
         && asked.fields().stream().allMatch(name -> name.startsWith("dns."))) {
       return asked;
     }
+    if (ClusterCollections.find(kind.word()) instanceof ClusterCollection row
+        && row.isForEveryNode(id)) {
+      return asked;
+    }
     List<String> fields = new ArrayList<>(asked.set());
     if (verb != Edit.Verb.CREATE) {
       ObjectShowCommand.requireKnown(call, kind, listing, id);
@@ -137,6 +155,9 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
   }
 
   private String advice(String id) {
+    if (ObjectCommands.isOnly(kind)) {
+      return "this command takes no id";
+    }
     return switch (kind.entry()) {
       case "pool", "backup_job" ->
           "leave guests out, and add them afterwards: pivm guest set GUEST "

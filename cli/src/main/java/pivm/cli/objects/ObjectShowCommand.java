@@ -16,21 +16,23 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.report.PrintableText;
 
 /** {@code pivm storage show}, and the same for other kinds. */
 record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
   @Override
   public void declare(CommandOptions options) {
-    options
-        .parameters("ID", 1, 1, "its id, as in pivm " + kind.command() + " list")
-        .connection()
-        .manifest();
+    if (!ObjectCommands.isOnly(kind)) {
+      options.parameters("ID", 1, 1, "its id, as in pivm " + kind.command() + " list");
+    }
+    options.connection().manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    String id = call.parsed().parameters().getFirst();
+    String id =
+        ObjectCommands.isOnly(kind) ? ObjectKind.ONLY : call.parsed().parameters().getFirst();
     try (ClusterManager manager = followed.acting(call)) {
       ObjectListing listing = ObjectListing.read(manager, kind);
       requireKnown(call, kind, listing, id);
@@ -48,7 +50,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
       call.printUnread(listing.unread());
       String hint =
           listing.ids().stream()
-              .filter(known -> List.of(known.split("/")).contains(id))
+              .filter(known -> List.of(known.split("/")).contains(id) || known.endsWith("/" + id))
               .findFirst()
               .map(known -> "; did you mean " + known + "?")
               .orElse(NearestName.hint(id, listing.ids()));

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -16,6 +16,8 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingKeys;
 
 /** Selects the resources that a call compares or changes. */
@@ -23,9 +25,11 @@ public final class SelectedResources {
   /** The words that select guests or resource kinds, as shown in the commands' help. */
   static final String EXAMPLES =
       "web-1, 401-410, tag:web, pool:shop; "
-          + ResourceKinds.planned().stream()
-              .map(ResourceKind::word)
-              .collect(Collectors.joining(", "));
+          + "guests, images, network, "
+          + ClusterCollections.words()
+          + "; "
+          + ClusterCollections.EVERY
+          + " for all manifests in that folder";
 
   /** Returns the selected resources; all of them if none are named. */
   public static Request.Reconcile toPlan(CommandCall call, ClusterManager manager) {
@@ -51,12 +55,7 @@ public final class SelectedResources {
     var guests = new ArrayList<String>();
     for (String word : call.parsed().parameters()) {
       ResourceKind<?> resource = ResourceKinds.planned(word);
-      List<ClusterCollection> rows =
-          ClusterCollections.selected(
-              word,
-              name ->
-                  manager.declared().guests().guests().stream()
-                      .anyMatch(guest -> guest.asSubject().name().equalsIgnoreCase(name)));
+      List<ClusterCollection> rows = collections(manager, word);
       rows.forEach(row -> resources.add(ResourceKinds.of(row)));
       if (resource != null && !ResourceKinds.COLLECTIONS.contains(resource)) {
         resources.add(resource);
@@ -70,6 +69,17 @@ public final class SelectedResources {
       resources.addAll(otherwise);
     }
     return new Request.Reconcile(resources, declared(manager, guests), network(call, false));
+  }
+
+  /** Returns the collections that a word selects; none if it means a guest. */
+  public static List<ClusterCollection> collections(ClusterManager manager, String word) {
+    return ClusterCollections.selected(
+        word,
+        name ->
+            Stream.concat(
+                    manager.declared().guests().guests().stream().map(DesiredGuest::asSubject),
+                    manager.connection().observer().listed().stream().map(ObservedGuest::asSubject))
+                .anyMatch(guest -> guest.name().equalsIgnoreCase(name)));
   }
 
   private static SortedSet<Integer> declared(ClusterManager manager, List<String> words) {

@@ -1,7 +1,9 @@
 package pivm.cli.terminal;
 
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -15,7 +17,7 @@ public record ClusterHints(@Nullable String cluster) {
   private static final String COMMANDS =
       "status|plan|apply|drift|undo|resume|approve|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
           + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id"
-          + "|approvals|storage|pool|backup|metric-server|volume";
+          + "|approvals|backup|volume";
 
   /**
    * Returns the text with the cluster added to each command: {@code pivm plan} becomes {@code pivm
@@ -25,7 +27,12 @@ public record ClusterHints(@Nullable String cluster) {
     return cluster == null
         ? text
         : text.replaceAll(
-            "(?<![\\w/!@-])pivm (?=(?:" + COMMANDS + ")\\b)(?!(?:(?!pivm ).)*--(?:all-)?cluster)",
+            "(?<![\\w/!@-])pivm (?=(?:"
+                + COMMANDS
+                + ResourceKinds.COLLECTIONS.stream()
+                    .map(kind -> "|" + kind.command())
+                    .collect(Collectors.joining())
+                + ")\\b)(?!(?:(?!pivm ).)*--(?:all-)?cluster)",
             Matcher.quoteReplacement("pivm " + Workspace.CLUSTER + " " + cluster + " "));
   }
 }

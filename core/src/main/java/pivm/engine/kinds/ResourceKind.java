@@ -2,6 +2,7 @@ package pivm.engine.kinds;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 
 /**
@@ -57,7 +58,8 @@ public record ResourceKind<T>(
 
   /** Returns the name used in sentences: {@code container updates}. */
   public String noun() {
-    return entry().replace('_', ' ');
+    String words = entry().replace('_', ' ');
+    return words.equalsIgnoreCase(object.noun()) ? object.noun() : words;
   }
 
   /** The first word of the kind's commands: {@code backup-job}. */
@@ -67,7 +69,7 @@ public record ResourceKind<T>(
 
   /** Returns the plural used in sentences: {@code networks}. */
   public String plural() {
-    return noun().endsWith("s") ? noun() : noun() + "s";
+    return CountedNouns.plural(noun());
   }
 
   /** The default file in a manifest folder. */

@@ -156,6 +156,15 @@ public final class ResourceKinds {
               COLLECTIONS.stream())
           .toList();
 
+  /**
+   * True if every new manifest folder has the kind's manifest. The others are created at their
+   * first use.
+   */
+  public static boolean isBasic(ResourceKind<?> kind) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    return row == null || ClusterCollections.BASIC.contains(row);
+  }
+
   /** Returns one kind for each manifest, since the rows of a family share theirs. */
   public static List<ResourceKind<?>> manifests() {
     var paths = new HashSet<String>();

@@ -47,7 +47,12 @@ public final class OthersText {
 
   /** True if a config key or manifest field holds free text. */
   public static boolean isField(String key) {
-    return key.startsWith("description") || key.startsWith("comment") || key.startsWith("notes");
+    return key.startsWith("description")
+        || key.startsWith("comment")
+        || key.startsWith("notes")
+        || key.equals("alias")
+        || key.equals("consent-text")
+        || key.equals("body");
   }
 
   /** Collects the free text in a value that PIVM has read. */

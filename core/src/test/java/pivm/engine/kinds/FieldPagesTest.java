@@ -22,7 +22,7 @@ class FieldPagesTest {
   void theFieldsOfCollectionsAreListed() throws IOException {
     GeneratedFile.expect(
         "docs/reference/datacenter-fields.md",
-        title("Fields of storages, pools and jobs")
+        title("Fields of the datacenter's objects")
             + ClusterCollections.ALL.stream()
                 .map(FieldPagesTest::collection)
                 .collect(Collectors.joining()));

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.ObjectOperation;
@@ -50,7 +52,9 @@ public final class CausingCommit {
 
   private static boolean touches(RequestedFields fields, Step step) {
     return step.operation() instanceof ObjectOperation write
-        ? !fields.of(write.kind(), write.id()).isEmpty()
+        ? !new RequestedObjects(ClusterCollections.get(write.kind().word()), fields)
+            .asked(write.id())
+            .isEmpty()
         : !step.onGuest() && step.operation() instanceof Work work && fields.has(work.kind());
   }
 }

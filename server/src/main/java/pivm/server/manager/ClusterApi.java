@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.notice.NoticeSender;
@@ -434,15 +435,19 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   @Override
-  public DatacenterView datacenter(LoggedInUser visitor) {
-    return new DatacenterApi(cache).all(visitors.rights(visitor), proposals.followed());
+  public DatacenterView datacenter(LoggedInUser visitor, String word) {
+    return new DatacenterApi(cache)
+        .of(
+            ClusterCollections.selected(word, _ -> false),
+            visitors.rights(visitor),
+            proposals.followed());
   }
 
   @Override
   public DatacenterOverview datacenterOverview(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
     return new DatacenterOverview(
-        datacenter(visitor),
+        new DatacenterApi(cache).overview(rights, proposals.followed()),
         ifReadable(() -> networks.networks(rights)),
         ifReadable(() -> images.shortly(rights)));
   }

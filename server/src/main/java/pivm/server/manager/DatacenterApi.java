@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -15,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
@@ -35,6 +39,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.report.StorageContent;
@@ -60,16 +65,31 @@ record DatacenterApi(ClusterCache cache) {
   /**
    * The objects of one kind that are visible to PIVM's own account.
    *
+   * @param unread the nodes or parents whose objects are unknown
    * @param problem why it couldn't be read; empty if it could
    */
   private record Listing(
-      DesiredObjects declared, SortedMap<String, Json.Obj> objects, String problem) {}
+      DesiredObjects declared,
+      SortedMap<String, Json.Obj> objects,
+      Set<String> unread,
+      String problem) {}
 
-  DatacenterView all(AccessRights rights, boolean followed) {
+  /** Lists the basic collections, and those that the manifests declare. */
+  DatacenterView overview(AccessRights rights, boolean followed) {
+    Set<ObjectKind> declared = cache.view().planned().plan().coverage().byKind().keySet();
+    return of(
+        ClusterCollections.ALL.stream()
+            .filter(row -> ClusterCollections.BASIC.contains(row) || declared.contains(row.kind()))
+            .toList(),
+        rights,
+        followed);
+  }
+
+  DatacenterView of(List<ClusterCollection> rows, AccessRights rights, boolean followed) {
     ClusterCache.View view = cache.view();
     PlanningResult planned = view.planned();
     List<ObjectList> lists = new ArrayList<>();
-    for (ClusterCollection row : ClusterCollections.ALL) {
+    for (ClusterCollection row : rows) {
       Listing listing = listing(row);
       SortedSet<String> ids = visible(row, listing, planned, rights);
       boolean seesAll = new Visibility(rights).sees(row.asSubject().address());
@@ -79,11 +99,8 @@ record DatacenterApi(ClusterCache cache) {
                 row.word(),
                 row.kind().noun(),
                 row.manifest(),
-                listing.problem().isEmpty()
-                        && !(seesAll && row.toSee().holds(planned.inventory().rights()))
-                    ? "This list may be incomplete, because your account or PIVM's account can't see all objects."
-                    : listing.problem(),
-                row.toChange().holds(rights),
+                gap(listing, seesAll && row.toSee().holds(planned.inventory().rights())),
+                !row.isSingle() && row.toChange().holds(rights),
                 row.fields().values().stream()
                     .filter(row::isEditable)
                     .map(DatacenterApi::field)
@@ -105,7 +122,7 @@ record DatacenterApi(ClusterCache cache) {
       ClusterCollection row, ClusterManager manager, AccessRights rights) {
     ClusterCache.View view = cache.view();
     PlanningResult planned = view.planned();
-    Listing listing = read(row, manager);
+    Listing listing = read(row, manager, planned.inventory());
     if (!listing.problem().isEmpty()) {
       return null;
     }
@@ -116,8 +133,21 @@ record DatacenterApi(ClusterCache cache) {
         .toList();
   }
 
+  private static String gap(Listing listing, boolean seesAll) {
+    if (!listing.problem().isEmpty()) {
+      return listing.problem();
+    }
+    if (!seesAll) {
+      return "This list may be incomplete, because your account or PIVM's account can't see all objects.";
+    }
+    return listing.unread().isEmpty()
+        ? ""
+        : "Those of " + String.join(", ", listing.unread()) + " can't be read now.";
+  }
+
   private Listing listing(ClusterCollection row) {
-    return cache.get("objects " + row.word(), FRESH, manager -> read(row, manager));
+    Inventory inventory = cache.view().planned().inventory();
+    return cache.get("objects " + row.word(), FRESH, manager -> read(row, manager, inventory));
   }
 
   /** Returns the fields of the backup jobs that the user may see, by id. */
@@ -177,27 +207,29 @@ record DatacenterApi(ClusterCache cache) {
     return ids;
   }
 
-  private static Listing read(ClusterCollection row, ClusterManager manager) {
-    DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
+  private static Listing read(ClusterCollection row, ClusterManager manager, Inventory inventory) {
+    DesiredObjects declared =
+        manager.declared().of(ResourceKinds.of(row)).onNodes(row, inventory.nodes().keySet());
     try {
+      FoundObjects found =
+          new CollectionReading(manager.connection().proxmox(), inventory).objects(row);
+      return new Listing(declared, found.objects(), found.unread().keySet(), "");
+    } catch (ProxmoxException refused) {
       return new Listing(
           declared,
-          new CollectionReading(manager.connection().proxmox(), manager.connection().observer())
-              .objects(row)
-              .objects(),
-          "");
-    } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
-      return new Listing(declared, new TreeMap<>(), "They can't be read: " + refused.getMessage());
+          new TreeMap<>(),
+          Set.of(),
+          "They can't be read: " + ObjectReader.reason(refused));
     }
   }
 
   private static ObjectField field(CollectionField field) {
     return new ObjectField(
         field.name(),
-        field.description(),
+        field.description()
+            + (field.form() == CollectionField.Form.LINES && !field.description().isEmpty()
+                ? "; several as a | b"
+                : ""),
         field.form() == CollectionField.Form.FLAG
             ? List.of("true", "false")
             : field.constraint().words());
@@ -218,10 +250,13 @@ record DatacenterApi(ClusterCache cache) {
     }
     String subject = row.subject(id);
     ObjectState state;
-    if (entry == null) {
+    if (listing.unread().contains(row.owner(id))) {
+      state = ObjectState.UNCHECKED;
+    } else if (entry == null) {
       state =
           listing.declared().others() == DesiredGuest.Others.REMOVE
                   && !row.rules().isNamed(id, planned.desired())
+                  && !row.rules().isBuiltIn(id, Objects.requireNonNull(object))
               ? ObjectState.TO_REMOVE
               : ObjectState.UNDECLARED;
     } else if (entry.absent() || object == null) {
@@ -250,7 +285,12 @@ record DatacenterApi(ClusterCache cache) {
   private static Map<String, String> shown(ClusterCollection row, Map<String, String> values) {
     var shown = new TreeMap<String, String>();
     for (CollectionField field : row.fields().values()) {
-      String text = field.shown(values.getOrDefault(field.name(), ""));
+      String value = values.getOrDefault(field.name(), "");
+      String text =
+          field.shown(
+              field.form() == CollectionField.Form.LINES
+                  ? value.replace("\n", CollectionEditor.NEXT_LINE)
+                  : value);
       if (text != null) {
         shown.put(field.name(), text);
       }

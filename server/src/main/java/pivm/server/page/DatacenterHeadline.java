@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.DatacenterView.ObjectList;
@@ -16,6 +17,8 @@ import pivm.server.service.Overview.Fact;
 final class DatacenterHeadline {
   private static final Set<ObjectState> DIFFERING =
       EnumSet.of(ObjectState.DIFFERS, ObjectState.TO_CREATE, ObjectState.TO_REMOVE);
+
+  private static final int MOST_COUNTS = 3;
 
   private record Usage(String storage, Space space) {
     long percent() {
@@ -43,8 +46,29 @@ final class DatacenterHeadline {
         .map(Usage::sentence)
         .or(() -> lists.stream().flatMap(DatacenterHeadline::differing).findFirst())
         .or(() -> concerns.stream().map(Fact::sentence).findFirst())
-        .orElseGet(
-            () -> SpelledNumbers.list(lists.stream().map(DatacenterHeadline::count).toList()));
+        .orElseGet(() -> counts(lists));
+  }
+
+  private static boolean isSingle(ObjectList list) {
+    return ClusterCollections.get(list.word()).isSingle();
+  }
+
+  private static String counts(List<ObjectList> lists) {
+    if (lists.stream().allMatch(DatacenterHeadline::isSingle)) {
+      return DatacenterPage.heading(lists.getFirst().noun());
+    }
+    List<ObjectList> countable = lists.stream().filter(list -> !isSingle(list)).toList();
+    List<String> counts =
+        countable.stream()
+            .filter(list -> !list.objects().isEmpty())
+            .map(DatacenterHeadline::count)
+            .toList();
+    return counts.size() > MOST_COUNTS
+        ? String.join(", ", counts.subList(0, MOST_COUNTS)) + " and more"
+        : SpelledNumbers.list(
+            counts.isEmpty()
+                ? countable.stream().limit(MOST_COUNTS).map(DatacenterHeadline::count).toList()
+                : counts);
   }
 
   private static Stream<String> differing(ObjectList list) {
@@ -52,7 +76,9 @@ final class DatacenterHeadline {
     return number == 0
         ? Stream.of()
         : Stream.of(
-            CountedNouns.of(number, list.noun() + " differs", list.noun() + "s differ")
+            (isSingle(list)
+                    ? "The " + list.noun() + (list.noun().endsWith("s") ? " differ" : " differs")
+                    : CountedNouns.of(number, list.noun()) + (number == 1 ? " differs" : " differ"))
                 + " from git");
   }
 

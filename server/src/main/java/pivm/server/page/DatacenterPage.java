@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterOverview;
@@ -28,14 +28,14 @@ public final class DatacenterPage {
 
   private static final int MOST_NODES = 4;
 
-  /** Returns the address of one kind's section. */
-  public static String address(String kind) {
-    return PATH + "/" + kind;
+  /** Returns the address of one family's section. */
+  public static String address(String family) {
+    return PATH + "/" + family;
   }
 
   /** {@code Backup jobs}. */
   static String heading(String noun) {
-    return noun.substring(0, 1).toUpperCase(Locale.ROOT) + noun.substring(1) + "s";
+    return noun.substring(0, 1).toUpperCase(Locale.ROOT) + CountedNouns.plural(noun).substring(1);
   }
 
   /** The overview, which leaves out the kinds that have no objects. */
@@ -48,15 +48,14 @@ public final class DatacenterPage {
         DatacenterConcerns.of(seen));
   }
 
-  /** The section of one kind. */
-  public static Html of(DatacenterView seen, String kind) {
-    ClusterCollection row = ClusterCollections.find(kind);
-    if (row == null) {
+  /** The section of one family. */
+  public static Html of(DatacenterView seen, String word) {
+    if (ClusterCollections.FAMILIES.stream().noneMatch(family -> family.word().equals(word))) {
       throw AccessRefused.noPage();
     }
     return page(
-        seen.lists().stream().filter(one -> one.word().equals(kind)).toList(),
-        row.kind().plural(),
+        seen.lists(),
+        ClusterCollections.selected(word, _ -> false).getFirst().kind().plural(),
         List.of());
   }
 
@@ -89,7 +88,10 @@ public final class DatacenterPage {
   private static Html addButton(ObjectList list) {
     return Html.when(
         list.mayAdd(),
-        Html.of("<a class=\"button\" href=\"{}\">Add a {}</a>", editor(list, ""), list.noun()));
+        Html.of(
+            "<a class=\"button\" href=\"{}\">Add {}</a>",
+            editor(list, ""),
+            CountedNouns.withArticle(list.noun())));
   }
 
   private static Html objects(ObjectList list) {

@@ -28,11 +28,8 @@ final class Navigation {
   private static final List<Link> SECTIONS =
       Stream.of(
               List.of(new Link(DatacenterPage.PATH, "Overview")),
-              ClusterCollections.ALL.stream()
-                  .map(row ->
-                      new Link(
-                          DatacenterPage.address(row.word()),
-                          DatacenterPage.heading(row.kind().noun())))
+              ClusterCollections.FAMILIES.stream()
+                  .map(family -> new Link(DatacenterPage.address(family.word()), family.title()))
                   .toList(),
               List.of(new Link("/images", "Images"), new Link("/networks", "Networks")))
           .flatMap(List::stream)

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.server.service.DatacenterView.ObjectField;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.DatacenterView.ObjectList;
@@ -29,13 +32,15 @@ public final class ObjectForm {
     String id = sent.getOrDefault("id", "").strip();
     ObjectLine object =
         list.objects().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
+    ClusterCollection row = ClusterCollections.get(list.word());
     List<Html> common = new ArrayList<>();
     List<Html> advanced = new ArrayList<>();
     if (object == null) {
       common.add(
           Html.of(
-              "<p><label for=\"id\">id</label><input id=\"id\" name=\"id\" value=\"{}\" required></p>",
-              id));
+              "<p><label for=\"id\">id</label><input id=\"id\" name=\"id\" value=\"{}\" required><small>{}</small></p>",
+              id,
+              row.idsInWords()));
     } else {
       common.add(Html.of("<input type=\"hidden\" name=\"id\" value=\"{}\">", id));
     }
@@ -45,7 +50,7 @@ public final class ObjectForm {
       (field.description().isEmpty() && declared.isEmpty() ? advanced : common)
           .add(field(field, declared, observed, sent));
     }
-    if (object != null) {
+    if (object != null && !row.isSingle()) {
       common.add(
           field(
               new ObjectField(
@@ -65,9 +70,11 @@ public final class ObjectForm {
         <p class="row wide-field"><button>Preview</button><small>Checks the values and the safety rails.</small></p></div>
         <div>{}</div></form>
         """,
-        object == null ? "Add a " + list.noun() : "Change " + list.noun() + " " + id,
+        object == null
+            ? "Add " + CountedNouns.withArticle(list.noun())
+            : "Change " + row.subject(id),
         list.manifest(),
-        DatacenterPage.address(list.word()),
+        DatacenterPage.address(row.family().word()),
         DatacenterPage.EDIT,
         frame.field(),
         list.word(),

@@ -106,8 +106,8 @@ public interface ClusterService {
   /** Returns the last rehearsal of a guest. */
   RehearsalView rehearsal(LoggedInUser visitor, int vmid);
 
-  /** Returns the storages, pools, backup jobs and other datacenter objects. */
-  DatacenterView datacenter(LoggedInUser visitor);
+  /** Returns the objects of a collection or a family, such as {@code storages} or {@code sdn}. */
+  DatacenterView datacenter(LoggedInUser visitor, String word);
 
   /** Like {@link #datacenter}, with the networks and images. */
   DatacenterOverview datacenterOverview(LoggedInUser visitor);

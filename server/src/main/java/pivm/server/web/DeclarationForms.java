@@ -68,7 +68,7 @@ record DeclarationForms(ClusterService service) {
    * @param given the query, or the submitted form
    */
   Html object(FormData given, boolean submitted, LoggedInUser visitor, PageFrame frame) {
-    DatacenterView seen = service.datacenter(visitor);
+    DatacenterView seen = service.datacenter(visitor, given.text("kind"));
     DatacenterView.ObjectList list =
         seen.lists().stream()
             .filter(one -> one.word().equals(given.text("kind")))

@@ -149,7 +149,8 @@ record PageViews(ClusterService service) {
               DatacenterPage.address("{kind}"),
               on ->
                   on.page(
-                      "Datacenter", DatacenterPage.of(on.service.datacenter(on.visitor), on.id))),
+                      "Datacenter",
+                      DatacenterPage.of(on.service.datacenter(on.visitor, on.id), on.id))),
           route(
               StoragePage.PATH + "{storage}",
               on ->

@@ -317,6 +317,15 @@ public final class ClusterCollection {
     return Objects.requireNonNull(family, word());
   }
 
+  /** The verbs of its commands. */
+  public List<String> verbs() {
+    return isOnly()
+        ? List.of("show", "set")
+        : isSingle()
+            ? List.of("list", "show", "set")
+            : List.of("list", "show", "add", "set", "remove");
+  }
+
   public ObjectScope scope() {
     return scope;
   }
@@ -412,13 +421,10 @@ public final class ClusterCollection {
   }
 
   /**
-   * True if the field can be edited in a form: it fits on one line, it isn't a secret, and PIVM is
-   * allowed to write it.
+   * True if the field can be edited in a form: it isn't a secret, and PIVM is allowed to write it.
    */
   public boolean isEditable(CollectionField field) {
-    return field.form() != CollectionField.Form.SECRET
-        && field.form() != CollectionField.Form.LINES
-        && !onlyRoot.contains(field.name());
+    return field.form() != CollectionField.Form.SECRET && !onlyRoot.contains(field.name());
   }
 
   public RequiredPrivileges toChange(String id) {

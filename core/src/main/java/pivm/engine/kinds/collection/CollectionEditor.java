@@ -1,7 +1,9 @@
 package pivm.engine.kinds.collection;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
 
@@ -9,6 +11,9 @@ import pivm.proxmox.json.Json;
  * Sets fields of an object in the text of its manifest, and leaves the rest of the text unchanged.
  */
 public final class CollectionEditor {
+  /** Separates the items of a list in typed text. Repeating the field has the same effect. */
+  public static final String NEXT_LINE = " | ";
+
   private static final String STATE = "state";
 
   /**
@@ -18,25 +23,37 @@ public final class CollectionEditor {
    */
   public static String set(ClusterCollection row, String text, String id, List<String> fields) {
     if (!id.matches(row.ids())) {
-      throw new IllegalArgumentException("a " + row.kind().noun() + " needs a valid id");
+      throw new IllegalArgumentException(
+          CountedNouns.withArticle(row.kind().noun()) + " needs a valid id: " + row.idsInWords());
     }
     var edited = new CollectionText(row, text);
     if (!edited.has(id)) {
       edited.add(List.of(Json.object().put("id", id).build()));
     }
+    var values = new LinkedHashMap<String, String>();
     for (String field : fields) {
       String[] word = field.split("=", 2);
       if (word.length < 2) {
         throw new IllegalArgumentException(field + " is not FIELD=VALUE");
       }
-      edited.set(id, word[0], value(row, word[0], word[1]));
+      CollectionField known = row.fields().get(word[0]);
+      if (known != null && known.form() == CollectionField.Form.LINES) {
+        values.merge(word[0], word[1].replace(NEXT_LINE, "\n"), (some, more) -> some + "\n" + more);
+      } else {
+        values.put(word[0], word[1]);
+      }
     }
+    values.forEach((name, value) -> edited.set(id, name, value(row, name, value)));
     return edited.text();
   }
 
   /** An empty value becomes null, which declares that the field must not be set. */
   private static Json value(ClusterCollection row, String name, String value) {
     if (name.equals(STATE)) {
+      if (row.isSingle()) {
+        throw new IllegalArgumentException(
+            "the " + row.kind().noun() + " can only be changed; FIELD= unsets a field");
+      }
       return Json.of(value);
     }
     CollectionField field = row.fields().get(name);

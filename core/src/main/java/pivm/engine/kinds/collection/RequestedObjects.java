@@ -105,7 +105,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   }
 
   /** Returns what is requested of an object, by its own entry and by that for every node. */
-  FieldSelection asked(String id) {
+  public FieldSelection asked(String id) {
     return fields.of(row.kind(), row.forEveryNode(id)).and(fields.of(row.kind(), id));
   }
 

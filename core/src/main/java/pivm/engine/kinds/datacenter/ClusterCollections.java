@@ -31,6 +31,9 @@ public final class ClusterCollections {
           NotificationRows.FAMILY,
           SdnRows.FAMILY);
 
+  /** Selects all collections on the command line. No guest can have this name. */
+  public static final String EVERY = "cluster/";
+
   public static final List<ClusterCollection> ALL =
       FAMILIES.stream().flatMap(family -> family.rows().stream()).toList();
 
@@ -49,6 +52,9 @@ public final class ClusterCollections {
    * @param isGuest tells whether a guest has such a name; the word then means the guest
    */
   public static List<ClusterCollection> selected(String word, Predicate<String> isGuest) {
+    if (word.equals(EVERY)) {
+      return ALL;
+    }
     List<ClusterCollection> rows =
         ALL.stream()
             .filter(row -> row.word().equals(word) || row.family().word().equals(word))
@@ -82,6 +88,11 @@ public final class ClusterCollections {
    */
   public static @Nullable ClusterCollection ofEntry(String entry) {
     return ALL.stream().filter(row -> row.kind().entry().equals(entry)).findFirst().orElse(null);
+  }
+
+  /** Lists the families' names for help texts. */
+  public static String words() {
+    return String.join(", ", FAMILIES.stream().map(Family::word).toList());
   }
 
   private ClusterCollections() {}

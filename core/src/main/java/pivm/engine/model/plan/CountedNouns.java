@@ -18,4 +18,12 @@ public final class CountedNouns {
   public static String plural(String noun) {
     return noun.endsWith("s") || noun.endsWith("S") ? noun : noun + "s";
   }
+
+  /** {@code a pool}, {@code an HA rule}, {@code the node options}. */
+  public static String withArticle(String noun) {
+    return (plural(noun).equals(noun)
+            ? "the "
+            : noun.matches("([aeio]|[AEFHILMNORSX][A-Z]).*") ? "an " : "a ")
+        + noun;
+  }
 }

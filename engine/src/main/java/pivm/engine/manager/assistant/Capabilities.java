@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.action.Action;
 
 /** Lists where each command is offered, what PIVM can't do, and where to go instead. */
@@ -55,7 +56,7 @@ public final class Capabilities {
       }
     }
     for (ResourceKind<?> kind : ResourceKinds.COLLECTIONS) {
-      for (String verb : List.of("list", "show", "add", "set", "remove")) {
+      for (String verb : ClusterCollections.get(kind.word()).verbs()) {
         offers.add(
             new Offer(
                 kind.command() + " " + verb,

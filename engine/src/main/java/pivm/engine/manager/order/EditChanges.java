@@ -4,6 +4,7 @@ import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
@@ -54,7 +55,8 @@ public final class EditChanges {
         if (row == null) {
           throw Order.refused("There is no kind " + edit.kind() + ".");
         }
-        yield new ManifestChange.SetObject(row.word(), edit.id(), set);
+        yield new ManifestChange.SetObject(
+            row.word(), row.isOnly() ? ObjectKind.ONLY : edit.id(), set);
       }
     };
   }
