@@ -84,7 +84,7 @@ final class GuessedCommand {
       return catalogue.find(words) != null ? words : translate(words);
     }
     if (leading(words) > 1 && catalogue.find(typed) == null) {
-      String joined = synonyms.noun(words.getFirst()) + "-" + words.get(1);
+      String joined = words.getFirst() + "-" + words.get(1);
       if (synonyms.isNoun(joined)) {
         words.removeFirst();
         words.set(0, joined);

@@ -302,7 +302,7 @@ class NounCommandsTest {
   @Test
   void aGuestThatIsNamedLikeAFamilyIsStillSelected() {
     done("sdn zone add lab type=simple");
-    assertThat(done("plan sdn")).contains("SDN zone lab");
+    assertThat(done("plan sdn")).contains("1 SDN zone");
     simulation
         .cluster()
         .addGuest(
@@ -313,6 +313,6 @@ class NounCommandsTest {
             false);
     done("import 777");
     done("guest set 777 memory=768");
-    assertThat(done("plan sdn")).contains("777").doesNotContain("SDN zone lab");
+    assertThat(done("plan sdn")).contains("777").doesNotContain("1 SDN zone");
   }
 }
