@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.ClusterHints;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
@@ -50,6 +51,18 @@ final class ClusterAnswerPrinter {
       join(answers);
     } else {
       answers.stream().filter(answer -> answer.error() == null).forEach(this::section);
+      if (call.parsed().has("--markdown")) {
+        PlanPrinter.warnOfLength(
+            call,
+            answers.stream()
+                .mapToInt(one ->
+                    ("\n## "
+                            + one.cluster()
+                            + "\n\n"
+                            + new ClusterHints(one.cluster()).in(one.text()))
+                        .length())
+                .sum());
+      }
     }
     for (ClusterAnswer answer : answers) {
       lines(answer.cluster(), answer.remarks()).forEach(call.shell().err()::println);

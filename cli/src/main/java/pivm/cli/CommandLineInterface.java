@@ -164,7 +164,13 @@ public final class CommandLineInterface {
     List<String> meant = guessed.translate(words);
     if (meant != null) {
       CommandEntry entry = Objects.requireNonNull(catalogue.find(meant));
-      return run(entry, entry.arguments(meant));
+      List<String> arguments = entry.arguments(meant);
+      if (!asked) {
+        var parser = new CommandParser(entry);
+        new GuessedTargets(shell, parser.parse(arguments), parser.options())
+            .check(guessed.noun(words));
+      }
+      return run(entry, arguments);
     }
     if (literal == null) {
       throw guessed.unknown(words);

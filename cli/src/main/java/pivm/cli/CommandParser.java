@@ -37,6 +37,10 @@ final class CommandParser {
     return command;
   }
 
+  CommandOptions options() {
+    return options;
+  }
+
   CommandLine line() {
     return line;
   }

@@ -30,7 +30,9 @@ final class GuessedCommand {
           "approve",
           "approvals");
 
-  private static final Set<String> READING =
+  private static final String TOOLS = "kubectl|terraform|tofu";
+
+  static final Set<String> READING =
       Set.of("guest list", "guest show", "snapshot list", "backup list");
 
   private final CommandCatalogue catalogue;
@@ -79,7 +81,7 @@ final class GuessedCommand {
     if (catalogue.find(typed) == null && catalogue.find(words) != null) {
       return words;
     }
-    if (words.getFirst().matches("kubectl|terraform|tofu") && leading(words) > 1) {
+    if (words.getFirst().matches(TOOLS) && leading(words) > 1) {
       words.removeFirst();
       return catalogue.find(words) != null ? words : translate(words);
     }
@@ -118,6 +120,20 @@ final class GuessedCommand {
     return found == null || noun.equals(words.getFirst())
         ? found
         : ofType(typed, noun.equals("vm"), found);
+  }
+
+  /**
+   * Returns the noun of a line, such as {@code vm} for {@code qm stop 101}; empty if it has none.
+   */
+  String noun(List<String> typed) {
+    return typed.stream()
+        .map(word -> word.toLowerCase(Locale.ROOT))
+        .dropWhile(word -> word.matches(TOOLS))
+        .limit(2)
+        .filter(synonyms::isNoun)
+        .map(synonyms::noun)
+        .findFirst()
+        .orElse("");
   }
 
   private @Nullable List<String> withVerb(List<String> typed, List<String> words) {

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,7 @@ class NounCommandsTest {
 
   @BeforeEach
   void start() throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard().withSpeed(1000));
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
     SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]\n");
   }
 
@@ -314,5 +316,87 @@ class NounCommandsTest {
     done("import 777");
     done("guest set 777 memory=768");
     assertThat(done("plan sdn")).contains("777").doesNotContain("1 SDN zone");
+  }
+
+  @Test
+  void aSnapshotIsTakenAndDeletedForAWholePool() {
+    done("import 100 101");
+    done("pool add dev");
+    done("guest set 100,101 pool=dev");
+    done("apply --yes");
+    done("snapshot pool:dev before-test --yes");
+    assertThat(done("snapshot list 100")).contains("before-test");
+    assertThat(done("snapshot list 101")).contains("before-test");
+    assertThat(done("snapshot list 102")).doesNotContain("before-test");
+    done("snapshot pool:dev before-test --delete --yes");
+    assertThat(done("snapshot list 101")).doesNotContain("before-test");
+  }
+
+  @Test
+  void aNounOnlyActsOnItsOwnKind() {
+    assertThat(refused("qm stop 100 --yes"))
+        .contains("100 is a container, not a VM", "pivm guest stop 100");
+    for (String line :
+        List.of(
+            "pct stop 100 vm101 --yes",
+            "stop container 101",
+            "pct set 101 --memory 640",
+            "pct snapshot 101 new --yes",
+            "pct destroy 101")) {
+      assertThat(refused(line)).contains("101 is a VM, not a container");
+    }
+    done("pct snapshot 100 vm101 --yes");
+    assertThat(refused("backup remove local-lvm:vm-900-disk-0 --yes")).contains("is not a backup");
+    assertThat(refused("delete backup local:iso/debian.iso")).contains("is not a backup");
+    done("guest backup 100 --storage local --yes");
+    String backup =
+        done("backup list 100 --json").replaceFirst("(?s).*\"(local:backup/[^\"]+).*", "$1");
+    done("backup remove " + backup + " --yes");
+    assertThat(done("backup list 100 --json")).doesNotContain(backup);
+  }
+
+  @Test
+  void anImportOnlySpeaksForItsGuests() {
+    done("import 100");
+    done("guest set 100 memory=640");
+    assertThat(done("import 102")).contains("no differences for this guest.");
+  }
+
+  @Test
+  void aHeldGuestIsSkippedInOneLine() {
+    done("import 100 102");
+    done("guest set 100,102 memory=640");
+    done("guest hold 100");
+    InProcess.Result result = as("human").run("apply", "--yes");
+
+    assertThat(result.err()).containsOnlyOnce("skipped for 100").doesNotContain("100/");
+    assertThat(value(102, "memory")).isEqualTo("640");
+  }
+
+  @Test
+  void whatAManifestAllowsIsNotCalledApproved() {
+    done("import 101");
+    done("guest set 101 cores=3 restart=allowed");
+    assertThat(done("plan --markdown"))
+        .contains("No approval needed", "restart")
+        .doesNotContain("Already approved");
+  }
+
+  @Test
+  void markdownForAPullRequestFitsInAComment() throws IOException {
+    String entry =
+        "{\"type\": \"vm\", \"vmid\": %d, \"hostname\": \"new%<d\", \"template\": \"101\", \"memory\": 64, \"options\": {\"description\": \"%s\"}}";
+    SafeFile.write(
+        folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        IntStream.range(300, 320)
+            .mapToObj(vmid -> entry.formatted(vmid, (vmid + "x").repeat(1000)))
+            .collect(Collectors.joining(",", "[", "]")));
+
+    InProcess.Result whole = as("human").run("plan", "--output", "markdown");
+    assertThat(whole.err()).as(whole.out()).contains("65,536");
+    assertThat(whole.out().length()).isGreaterThan(65_536);
+    InProcess.Result comment = as("human").run("plan", "--markdown");
+    assertThat(comment.out()).hasSizeLessThan(65_536).contains("## Plan", "Shortened to fit");
+    assertThat(comment.err()).contains("was shortened");
   }
 }

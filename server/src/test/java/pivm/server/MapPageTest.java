@@ -66,7 +66,9 @@ class MapPageTest {
       site.await(() -> root.get("/").body().contains("Also managed"));
 
       assertThat(root.get("/").body())
-          .contains("<h1>1 change needs your approval: ct100 stops.</h1>")
+          .contains(
+              "<h1>lxc 100 ct100: its disk is 100 % full",
+              "1 change needs your approval: ct100 stops.")
           .containsOnlyOnce("1 change needs your approval")
           .containsPattern(">ct100 stops</a> <small[^>]*>[^<]*</small></div><span[^>]*>since ")
           .containsPattern("href=\"/guests/100\">lxc 100 ct100</a>: its disk is 100 % full")

@@ -119,4 +119,14 @@ class WorstFirstTest {
       assertThat(root.get("/plan").body()).doesNotContain(" checked><span>Approve");
     }
   }
+
+  @Test
+  void theGuestListBeginsWithAFullDisk() throws Exception {
+    try (var site = new Site(folder, ENTRY.replace("}", ", \"state\": \"stopped\"}"))) {
+      site.simulation.cluster().change(cluster -> cluster.guest(Kind.LXC, "pve-2", 104).full(true));
+      assertThat(site.root().get("/guests").body())
+          .containsSubsequence(
+              "href=\"/guests/104\"", "href=\"/guests/100\"", "href=\"/guests/101\"");
+    }
+  }
 }

@@ -220,11 +220,13 @@ public final class GuestCommands {
             "state, services, disks, backups, dependents"),
         CommandEntry.of(
             "snapshot",
-            "take a snapshot of a guest",
+            "take a snapshot of guests",
             "",
             () -> new SnapshotCommand(followed),
             "pivm snapshot 210 before-upgrade",
             "named before-upgrade",
+            "pivm snapshot pool:dev before-upgrade",
+            "of each guest in a pool",
             "pivm snapshot 210 before-upgrade --delete",
             "delete it again"),
         CommandEntry.of(

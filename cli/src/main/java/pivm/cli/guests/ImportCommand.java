@@ -302,7 +302,9 @@ public final class ImportCommand implements Command {
       return;
     }
     Path file = GuestManifests.of(call.workspace()).main();
-    String next = "pivm plan, which shows no differences";
+    String next =
+        "pivm plan, which shows no differences for "
+            + (adoption.guests().size() == 1 ? "this guest" : "these guests");
     if (!adoption.guests().isEmpty()) {
       remember(call, store, adoption);
       GuestAdoption.Result result =

@@ -23,7 +23,11 @@ public final class SnapshotCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("GUEST NAME", 2, 2, "the guest, and the snapshot's name")
+        .parameters(
+            "GUEST NAME",
+            2,
+            2,
+            "VMIDs, ranges, names, tag:NAME or pool:NAME, joined by commas; then the snapshot's name")
         .value("--description", "TEXT", "description of the snapshot")
         .flag("--delete", "delete it instead");
     ApplyFlow.declare(options).manifest();
@@ -45,7 +49,7 @@ public final class SnapshotCommand implements Command {
             ? new GuestActionPlanner.DeleteSnapshot(name)
             : new GuestActionPlanner.Snapshot(name, call.parsed().text("--description", ""));
     try (ClusterManager manager = followed.acting(call)) {
-      var request = new Request.Act(manager.guest(words.getFirst()), action);
+      var request = new Request.Act(manager.guests(List.of(words.getFirst())), action);
       return new ApplyFlow(call, manager, request).apply();
     }
   }

@@ -19,7 +19,7 @@ public final class ManifestCommands {
         CommandEntry.of(
             "import",
             "write existing guests into the manifest",
-            "An import doesn't change anything in Proxmox. Afterwards, the plan shows no differences.",
+            "An import doesn't change anything in Proxmox. Afterwards, the plan shows no differences for the imported guests.",
             () -> new ImportCommand(followed),
             "pivm import",
             "all guests that aren't in a manifest",

@@ -1,19 +1,50 @@
 package pivm.cli.plan;
 
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepIds;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.StepResult;
 
-/** Prints one line for each event. */
-public record EventLines(PrintStream to) implements RunEventListener {
+/** Prints one line for each event. The skipped steps of an object share a line for each reason. */
+public final class EventLines implements RunEventListener {
+  private final PrintStream to;
+  private final Map<Address, Set<String>> reasons = new HashMap<>();
+
+  /**
+   * The lines of objects that were skipped because of another step; printed at the end if no better
+   * reason was.
+   */
+  private final Map<Address, String> dependent = new LinkedHashMap<>();
+
+  private StepIds ids = StepIds.NONE;
+
+  public EventLines(PrintStream to) {
+    this.to = to;
+  }
 
   @Override
-  public void on(RunEvent event) {
+  public synchronized void on(RunEvent event) {
+    if (event instanceof RunEvent.RunStarted start) {
+      ids = new StepIds(start.ids());
+      reasons.clear();
+      dependent.clear();
+    } else if (event instanceof RunEvent.RunEnded) {
+      dependent.keySet().removeAll(reasons.keySet());
+      dependent.values().forEach(to::println);
+    }
     String line = line(event);
     if (line != null) {
       to.println(line);
@@ -24,7 +55,7 @@ public record EventLines(PrintStream to) implements RunEventListener {
    * Returns the text of an event; null for events that are only shown while in progress or at the
    * end of the run.
    */
-  private static @Nullable String line(RunEvent event) {
+  private @Nullable String line(RunEvent event) {
     return switch (event) {
       case RunEvent.RunStarted start ->
           "Run " + start.run() + ": " + CountedNouns.of(start.steps(), "step");
@@ -36,8 +67,20 @@ public record EventLines(PrintStream to) implements RunEventListener {
       case RunEvent.Waiting waiting ->
           "… " + waiting.step() + " waits: " + PrintableText.text(waiting.reason());
       case RunEvent.StepEnded end -> ended(end.result());
-      case RunEvent.StepSkipped skipped -> ended(skipped.result());
+      case RunEvent.StepSkipped skipped -> skipped(skipped.result());
     };
+  }
+
+  private @Nullable String skipped(StepResult result) {
+    StepId step = ids.of(result.step());
+    String line =
+        PrintableText.text(
+            "- " + result.status().word() + " for " + step.object() + ": " + result.message());
+    if (result.omission() == StepOmission.DEPENDENT) {
+      dependent.putIfAbsent(step.address(), line);
+      return null;
+    }
+    return reasons.computeIfAbsent(step.address(), _ -> new HashSet<>()).add(line) ? line : null;
   }
 
   private static String ended(StepResult result) {

@@ -45,7 +45,9 @@ public final class PlanCommand implements Command {
             "--try",
             "also test the changes on copies restored from the latest backups; exits with 1 if a change breaks a copy")
         .flag("--upgrades", "with --try: also upgrade the packages of containers")
-        .flag("--markdown", "same as --output markdown, for a pull request")
+        .flag(
+            "--markdown",
+            "like --output markdown, but shortened if it doesn't fit in a pull request's comment")
         .value("--html", "FILE", "also write the plan as an HTML page")
         .value("--save", "FILE", "save the plan as JSON, for pivm apply FILE")
         .allClusters()

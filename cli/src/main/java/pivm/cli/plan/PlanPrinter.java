@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -26,6 +27,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.NodeScript;
 import pivm.engine.report.PendingRestart;
+import pivm.engine.report.plan.PlanComment;
 import pivm.engine.report.plan.PlanDetails;
 import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanMarkdown;
@@ -57,13 +59,36 @@ public final class PlanPrinter {
     CommandOutput output = call.output();
     switch (call.format()) {
       case JSON -> output.json(PlanJson.of(report));
-      case MARKDOWN -> output.text(PlanMarkdown.of(report, output.dates()));
+      case MARKDOWN -> markdown(call, report);
       case TABLE -> {
         output.text(PlanText.of(report, output.screen(), applied));
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
           output.text("\nEquivalent commands:\n" + NodeScript.of(report));
         }
       }
+    }
+  }
+
+  /** Only {@code --markdown} is meant for comments, so {@code --output markdown} stays whole. */
+  private static void markdown(CommandCall call, PlanReport report) {
+    String text = PlanMarkdown.of(report, call.output().dates());
+    if (text.length() > PlanComment.LONGEST && call.parsed().has("--markdown")) {
+      text = PlanMarkdown.shortened(report, call.output().dates());
+      call.printProgress(
+          "warning: the plan was shortened to fit in a comment; --output markdown prints all of it.");
+    }
+    call.output().text(text);
+    warnOfLength(call, text.length());
+  }
+
+  /** Warns if Markdown with this many characters can't be posted as a comment. */
+  public static void warnOfLength(CommandCall call, int length) {
+    if (length > PlanComment.LONGEST) {
+      call.printProgress(
+          String.format(
+              Locale.ROOT,
+              "warning: this is longer than the %,d characters that forges accept in a comment.",
+              PlanComment.LONGEST));
     }
   }
 

@@ -34,6 +34,9 @@ public sealed interface VerdictDetail {
    */
   record NewVmid(String state, boolean unused) implements VerdictDetail {}
 
+  /** A destructive step that needs nobody's approval, for example because a manifest allows it. */
+  record Permitted() implements VerdictDetail {}
+
   /** A declared change that can't be planned. */
   record Unplanned(Obstacle obstacle) implements VerdictDetail {}
 

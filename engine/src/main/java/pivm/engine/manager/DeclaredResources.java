@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,19 @@ public final class DeclaredResources {
    */
   public synchronized void startFrom(DeclaredResources other) {
     earlier = other.read();
+  }
+
+  /**
+   * True if the manifests that an earlier manager has read are valid and still declare the same.
+   */
+  public boolean isSameAs(DeclaredResources other) {
+    startFrom(other);
+    try {
+      return other.read().entrySet().stream()
+          .allMatch(one -> Objects.equals(of(one.getKey()), one.getValue().value()));
+    } catch (PivmException invalid) {
+      return false;
+    }
   }
 
   /** Reads the manifests again at their next use, because another run may have edited them. */

@@ -316,12 +316,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     RunIndex runIndex = index.runs();
     RunLine last = runIndex.last(rights);
     var risks = GuestRisks.of(overview.view(), index, rights, BackgroundReadings.FIRST);
+    ClusterRisks.Found found = new ClusterRisks(cache, overview, rights).all();
     var facts =
         new Overview.Facts(
-            Stream.concat(
-                    new ClusterRisks(cache, overview, rights).all().stream(),
-                    risks.facts().stream())
-                .toList(),
+            Stream.concat(found.facts().stream(), risks.facts().stream()).toList(),
+            found.outOfSpace(),
             risks.marks(),
             risks.unchecked(),
             OutageApi.may(rights),

@@ -20,7 +20,14 @@ import pivm.server.service.Overview.NodeView;
  * headline already mentions.
  */
 record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rights) {
-  List<Fact> all() {
+  /**
+   * The risks, the worst first.
+   *
+   * @param outOfSpace true if the first is a full disk or storage
+   */
+  record Found(List<Fact> facts, boolean outOfSpace) {}
+
+  Found all() {
     ClusterCache.View view = overview.view();
     List<Fact> risks = new ArrayList<>();
     List<String> full = new ArrayList<>();
@@ -54,7 +61,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
             space ? first++ : risks.size(), new Fact(risk.subject(), risk.message() + ".", path));
       }
     }
-    return risks;
+    return new Found(risks, first > 0);
   }
 
   /** Returns the page that explains a risk; null if the user may not see it. */

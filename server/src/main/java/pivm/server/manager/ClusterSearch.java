@@ -88,6 +88,7 @@ final class ClusterSearch {
     List<GuestLine> found =
         fitting.stream()
             .filter(guest -> search.state() == null || guest.state() == search.state())
+            .sorted(Comparator.comparing(guest -> !hasFullDisk(overview, guest)))
             .toList();
     int pages = Math.max(1, (found.size() + SearchResult.ROWS - 1) / SearchResult.ROWS);
     int page = Math.clamp(search.page(), 1, pages);
@@ -127,6 +128,11 @@ final class ClusterSearch {
     return overview.found(rights, hits).stream()
         .map(node -> node.with(stopped(node, found)))
         .toList();
+  }
+
+  private static boolean hasFullDisk(GuestOverview overview, GuestLine line) {
+    ObservedGuest guest = overview.view().planned().inventory().guest(line.vmid());
+    return guest != null && guest.diskFull();
   }
 
   /** One call returns the CPU usage of all guests. It is repeated with each observation. */

@@ -51,6 +51,7 @@ record ClusterStatusApi(ClusterCache cache, ClusterIndex index) {
       List<Danger> dangers = new ArrayList<>();
       new ClusterRisks(cache, guests, rights)
           .all()
+          .facts()
           .forEach(one -> dangers.add(new Danger(one.text(), one.path())));
       String outage = forecast == null ? null : OutageText.risk(forecast);
       if (outage != null) {

@@ -73,7 +73,11 @@ record OverviewBuilder(
 
   private static final int MOST_DRIFTS = 10;
 
-  /** The concerns that are less urgent than a risk. */
+  /** The concerns that are less urgent than a full disk or storage. */
+  private static final Set<ClusterConcern> AFTER_SPACE =
+      EnumSet.range(ClusterConcern.APPROVAL, ClusterConcern.WELL);
+
+  /** The concerns that are less urgent than any risk. */
   private static final Set<ClusterConcern> CALM =
       EnumSet.of(ClusterConcern.PENDING, ClusterConcern.SCHEDULED, ClusterConcern.WELL);
 
@@ -114,7 +118,7 @@ record OverviewBuilder(
     boolean faultyCommit = git != null && git.state() == SyncStatus.State.REFUSED;
     boolean riskFirst =
         !facts.dangers().isEmpty()
-            && CALM.contains(headline.worst())
+            && (facts.outOfSpace() ? AFTER_SPACE : CALM).contains(headline.worst())
             && (git == null || !view.commit().isEmpty());
     boolean many = here.size() > MOST_GUESTS || seen.nodes().size() > MOST_NODES;
     return new Overview(

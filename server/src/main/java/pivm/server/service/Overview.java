@@ -99,6 +99,7 @@ public record Overview(
    * Short summaries of other pages.
    *
    * @param dangers the worst first
+   * @param outOfSpace true if the first danger is a full disk or storage
    * @param unchecked sentences about the risks that are not known
    * @param forecasts true if the user may see outages
    * @param outages empty until they are predicted
@@ -106,6 +107,7 @@ public record Overview(
    */
   public record Facts(
       List<Fact> dangers,
+      boolean outOfSpace,
       List<GuestMark> marks,
       List<String> unchecked,
       boolean forecasts,

@@ -57,7 +57,8 @@ public final class DestructiveRail implements RailRule {
     if (step.operation().destroysGuest() && guest != null && guest.ours()) {
       return List.of(
           Verdict.allowed(
-              Rail.DESTRUCTIVE, step.id(), guest.subject() + " only exists during this run"));
+                  Rail.DESTRUCTIVE, step.id(), guest.subject() + " only exists during this run")
+              .with(new VerdictDetail.Permitted()));
     }
     Verdict obstacle = obstacle(step, actions, before);
     if (obstacle != null) {
@@ -83,7 +84,8 @@ public final class DestructiveRail implements RailRule {
             + (all.isEmpty() ? "" : " (" + String.join("; ", all) + ")");
     if (permission != null && before.request().counts(permission)) {
       return List.of(
-          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), description + "; " + permission.question()));
+          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), description + "; " + permission.question())
+              .with(new VerdictDetail.Permitted()));
     }
     List<String> remarks = new ArrayList<>();
     if (actions.size() > 1 || !actions.getFirst().obvious()) {

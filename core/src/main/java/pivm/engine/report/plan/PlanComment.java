@@ -23,6 +23,12 @@ import pivm.engine.report.plan.PlanGroup.Category;
  * interpreted as Markdown.
  */
 public final class PlanComment {
+  /** The number of characters that forges accept in a comment. */
+  public static final int LONGEST = 65_536;
+
+  /** Leaves room for the sentences around a code block. */
+  private static final int LONGEST_CODE = 62_000;
+
   private static final int WIDTH = 100;
   private static final int MOST_LINES = 300;
   private static final int MOST_NAMES = 20;
@@ -106,9 +112,15 @@ public final class PlanComment {
     while (fences.find()) {
       fence = "`".repeat(Math.max(fence.length(), fences.group().length() + 1));
     }
-    int more = lines.size() - MOST_LINES;
+    int more = lines.size();
     var text = new StringBuilder(fence).append("text\n");
-    lines.stream().limit(MOST_LINES).forEach(line -> text.append(line).append('\n'));
+    for (String line : lines.subList(0, Math.min(lines.size(), MOST_LINES))) {
+      if (text.length() + line.length() + fence.length() > LONGEST_CODE) {
+        break;
+      }
+      text.append(line).append('\n');
+      more--;
+    }
     if (more > 0) {
       text.append("… and ").append(CountedNouns.of(more, "more line")).append('\n');
     }

@@ -24,7 +24,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     BLOCKED("Blocked"),
     /** Changes that need approval, which a user has declined to give. */
     DECLINED("Declined"),
-    /** Destructive changes that a user or the manifest has already approved. */
+    /** Destructive changes that a user has already approved. */
     APPROVED("Already approved"),
     FREE("No approval needed"),
     /** Changes that need no approval and are applied in the next maintenance window. */

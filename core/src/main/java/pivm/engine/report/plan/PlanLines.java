@@ -63,7 +63,8 @@ public final class PlanLines {
       }
       if (step != null
           && verdict.rail() == Rail.DESTRUCTIVE
-          && verdict.result() == Verdict.Result.ALLOWED) {
+          && verdict.result() == Verdict.Result.ALLOWED
+          && !(verdict.detail() instanceof VerdictDetail.Permitted)) {
         approved.add(step);
       }
       if (step != null

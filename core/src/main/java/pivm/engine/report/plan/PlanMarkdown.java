@@ -61,6 +61,15 @@ public final class PlanMarkdown {
     return text.toString();
   }
 
+  /** The form for a plan that is too long for a comment. */
+  public static String shortened(PlanReport report, DateText dates) {
+    return "## Plan "
+        + report.id()
+        + "\n\n"
+        + PlanComment.of(report, dates, false)
+        + "\nShortened to fit in a comment. For the whole plan, use `--output markdown`.\n";
+  }
+
   private static void table(StringBuilder text, Category category, List<PlanLine> lines) {
     List<List<String>> rows = new ArrayList<>();
     List<String> above = List.of();

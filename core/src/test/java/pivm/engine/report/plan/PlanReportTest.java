@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -201,5 +202,12 @@ public class PlanReportTest {
     assertThat(page)
         .doesNotContain("<img", evil)
         .contains("&lt;img src=x onerror=alert(1)&gt;&quot;&#39;&amp;");
+  }
+
+  @Test
+  void aFewLongLinesFitInACommentToo() {
+    assertThat(PlanComment.code(Collections.nCopies(10, "x".repeat(10_000))))
+        .hasSizeLessThan(PlanComment.LONGEST)
+        .endsWith("… and 4 more lines\n```\n");
   }
 }

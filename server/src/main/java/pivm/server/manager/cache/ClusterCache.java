@@ -119,7 +119,8 @@ public final class ClusterCache {
       FullObservation fullObservation,
       HealthLimits limits,
       boolean growsFileSystems,
-      boolean hasRoot) {
+      boolean hasRoot,
+      DeclaredResources declared) {
     public PlanningResult planned() {
       return prepared.planned();
     }
@@ -215,6 +216,20 @@ public final class ClusterCache {
 
   public View plan(Request request) {
     return request.equals(ALL) ? view() : keep(request, FRESH, () -> planned(request, null, null));
+  }
+
+  /** Like {@link #plan}, but never returns a plan of manifests that have been edited since. */
+  public View planToAnswer(Request request) {
+    View seen = plan(request);
+    boolean same =
+        new CachedReading<Boolean>(time)
+            .now(
+                Duration.ZERO, () -> read(manager -> manager.declared().isSameAs(seen.declared())));
+    if (same) {
+      return seen;
+    }
+    forget();
+    return request.equals(ALL) ? all().now(FRESH, this::readAll) : plan(request);
   }
 
   /**
@@ -374,7 +389,8 @@ public final class ClusterCache {
               : before.fullObservation(),
           manager.workspace().settings().healthLimits(),
           manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS),
-          manager.connection().hasRoot());
+          manager.connection().hasRoot(),
+          manager.declared());
     }
   }
 

@@ -115,7 +115,7 @@ public final class PlanApi implements PlanService {
       boolean rest) {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
-    ClusterCache.View view = cache.plan(PageRequests.request(request));
+    ClusterCache.View view = cache.planToAnswer(PageRequests.request(request));
     var userPlan = new UserPlan(request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
     // are always included.
@@ -170,7 +170,7 @@ public final class PlanApi implements PlanService {
         given.stream()
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
-    var userPlan = new UserPlan(request, cache.plan(PageRequests.request(request)), rights);
+    var userPlan = new UserPlan(request, cache.planToAnswer(PageRequests.request(request)), rights);
     PlanSelection choice = userPlan.choice(answers, false).orElse(null);
     String wrong = wrong(userPlan, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {

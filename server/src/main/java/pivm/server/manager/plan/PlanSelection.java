@@ -9,10 +9,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.server.service.PlanService.Submission;
 
@@ -20,45 +22,46 @@ import pivm.server.service.PlanService.Submission;
  * The part of a plan that a user selected. Only this part is applied, exactly as it was shown.
  *
  * @param done the changes to each guest, by VMID
- * @param steps selected steps that don't concern a guest
+ * @param steps selected steps that don't concern a guest, by id
  * @param answers the answers, by the question's key
  */
 public record PlanSelection(
     SortedMap<Integer, String> done,
-    SortedSet<String> steps,
+    SortedMap<String, Fingerprint> steps,
     SortedMap<String, Submission> answers) {
 
   public PlanSelection {
     done = Collections.unmodifiableSortedMap(new TreeMap<>(done));
-    steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
+    steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
     answers = Collections.unmodifiableSortedMap(new TreeMap<>(answers));
   }
 
   /**
    * @param chosen ids of the selected steps. If a guest is affected, all of its steps are included
    */
-  static PlanSelection of(
+  public static PlanSelection of(
       PlanningResult shown, SortedSet<String> chosen, SortedMap<String, Submission> answers) {
     var done = new TreeMap<Integer, String>();
-    var others = new TreeSet<String>();
+    var others = new TreeMap<String, Fingerprint>();
     Plan plan = shown.request().plan();
     for (Step step : plan.steps()) {
       if (chosen.contains(step.id()) && step.onGuest()) {
         done.computeIfAbsent(step.vmid(), vmid -> done(shown, vmid));
       } else if (chosen.contains(step.id())) {
-        others.add(step.id());
+        others.put(step.id(), Fingerprint.of(step));
       }
     }
     return new PlanSelection(done, others, answers);
   }
 
   /**
-   * Identifies the changes to a guest. A new guest's node is ignored, because each plan may choose
-   * a different node.
+   * Identifies the changes to a guest. A new guest is identified by its entry, because each plan
+   * may choose a different node.
    */
   private static String done(PlanningResult planned, int vmid) {
     if (planned.inventory().guest(vmid) == null) {
-      return "new";
+      DesiredGuest entry = planned.desired().guest(vmid);
+      return entry == null ? "new" : "new " + Hold.entry(entry);
     }
     return Fingerprint.of(
             planned.request().plan().steps().stream().filter(step -> step.vmid() == vmid).toList())
@@ -75,7 +78,11 @@ public record PlanSelection(
    */
   public boolean fits(PlanningResult now) {
     return done.entrySet().stream().allMatch(one -> done(now, one.getKey()).equals(one.getValue()))
-        && now.request().plan().steps().stream().map(Step::id).toList().containsAll(steps)
+        && now.request().plan().steps().stream()
+            .filter(step -> steps.containsKey(step.id()))
+            .map(Fingerprint::of)
+            .toList()
+            .containsAll(steps.values())
         && questions(now).stream().map(Question::key).toList().containsAll(answers.keySet());
   }
 
@@ -98,7 +105,7 @@ public record PlanSelection(
       boolean chosen =
           step.onGuest()
               ? done.containsKey(step.vmid())
-              : steps.contains(step.id()) || needed.contains(step.id());
+              : steps.containsKey(step.id()) || needed.contains(step.id());
       if (chosen && !later.contains(step.id())) {
         needed.addAll(step.after());
       } else {
