@@ -205,6 +205,10 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
+          <!-- In a short command, joining strings through method handles costs more than it saves. -->
+          <compilerArgs>
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>

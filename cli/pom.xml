@@ -13,6 +13,11 @@
   </properties>
 
   <dependencies>
+    <!-- First, because Java opens the jars in this order until it finds the tables of config keys. -->
+    <dependency>
+      <groupId>pivm</groupId>
+      <artifactId>proxmox-client</artifactId>
+    </dependency>
     <dependency>
       <groupId>pivm</groupId>
       <artifactId>engine</artifactId>
@@ -30,10 +35,6 @@
       <artifactId>assistant</artifactId>
       <!-- Found as a service: only pivm mcp starts with it. -->
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>pivm</groupId>
-      <artifactId>proxmox-client</artifactId>
     </dependency>
     <dependency>
       <groupId>pivm</groupId>

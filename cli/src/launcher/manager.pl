@@ -3,8 +3,6 @@
 # row. start.sh calls this with the manager's socket, PIVM's jar, and the command that starts Java.
 # If no process accepts the command, this script executes that command.
 use strict;
-use Errno qw(EAGAIN EINTR);
-use Socket qw(AF_UNIX SOCK_STREAM SOL_SOCKET SO_PEERCRED pack_sockaddr_un);
 
 delete $ENV{PERL_BADLANG};    # start.sh's, so that perl doesn't speak of locales that are missing
 my ($path, $jar, @java) = @ARGV;
@@ -26,7 +24,7 @@ sub bytes {
   my $read = '';
   while (length $read < $wanted) {
     my $more = sysread $manager, $read, $wanted - length $read, length $read;
-    next if !defined $more && $! == EINTR;
+    next if !defined $more && $! == Errno::EINTR();
     return undef unless $more;
   }
   return $read;
@@ -49,9 +47,9 @@ sub hand_on {
     if (defined $written) {
       $from += $written;
       $told = 1;
-    } elsif ($! == EAGAIN) {
+    } elsif ($! == Errno::EAGAIN()) {
       select undef, undef, undef, 0.01;
-    } elsif ($! != EINTR) {
+    } elsif ($! != Errno::EINTR()) {
       # A reader may leave early, as head does. Of any other failure PIVM has something to say.
       my $out = fileno($stream) == 1;
       return if !$out || (readlink('/proc/self/fd/1') || '') =~ /^pipe:/;
@@ -62,15 +60,18 @@ sub hand_on {
 
 sub connected {
   my ($socket) = @_;
-  return length $socket < 108
-    && socket($manager, AF_UNIX, SOCK_STREAM, 0)
-    && connect($manager, pack_sockaddr_un($socket));
+  return 0 unless length $socket < 108 && -S $socket;
+  # Loading these takes several times as long as starting perl.
+  require Errno;
+  require Socket;
+  return socket($manager, Socket::AF_UNIX(), Socket::SOCK_STREAM(), 0)
+    && connect($manager, Socket::pack_sockaddr_un($socket));
 }
 
 # Sends the command over the connection. Returns true if the other process runs it.
 sub accepted {
   # The environment contains tokens.
-  my (undef, $user) = unpack 'i3', getsockopt($manager, SOL_SOCKET, SO_PEERCRED) || '';
+  my (undef, $user) = unpack 'i3', getsockopt($manager, Socket::SOL_SOCKET(), Socket::SO_PEERCRED()) || '';
   return 0 unless defined $user && $user == $>;
   my $request = join "\0",
     join(':', (stat $jar)[0, 1, 7, 9]),

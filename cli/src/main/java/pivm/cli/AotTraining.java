@@ -32,7 +32,6 @@ final class AotTraining {
     try {
       SafeFile.write(folder.resolve("variables.json"), SETTINGS);
       if (List.of(args).contains("mcp")) {
-        Main.warmUp();
         assistant(folder);
       } else if (List.of(args).contains("quick")) {
         declare(
@@ -40,7 +39,6 @@ final class AotTraining {
             "{\"guests\": [{\"type\": \"lxc\", \"vmid\": 210, \"hostname\": \"web-1\"}]}\n");
         run(folder, Map.of(), QUICK);
       } else {
-        Main.warmUp();
         TlsConnector.warmUp();
         run(folder, Map.of(), PLAIN);
         withCluster(

@@ -63,7 +63,7 @@ public final class CommandOutput {
 
   /** Formats times in the user's time zone. */
   public DateText dates() {
-    return new DateText(ZoneId.systemDefault(), Instant.now(), !shell.terminal().out());
+    return new DateText(ZoneId::systemDefault, Instant.now(), !shell.terminal().out());
   }
 
   /** Writes a table in the requested format. */

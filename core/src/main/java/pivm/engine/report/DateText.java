@@ -7,17 +7,18 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * Formats times for display in the user's time zone. Dates are absolute, since output is often
  * copied into tickets.
  *
- * @param zone the user's time zone
+ * @param zones finds the user's time zone when a time is shown; loading the zones takes 8 ms
  * @param now the current time, which determines "today"
  * @param exact true for output read by programs: includes the year, seconds and time zone
  */
-public record DateText(ZoneId zone, Instant now, boolean exact) {
+public record DateText(Supplier<ZoneId> zones, Instant now, boolean exact) {
   private static final Pattern INSTANT =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
   private static final DateTimeFormatter DAY = pattern("d MMM");
@@ -27,20 +28,28 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
   private static final DateTimeFormatter EXACT = pattern("yyyy-MM-dd'T'HH:mm:ssXXX");
   private static final int EVENING = 18;
 
+  public DateText(ZoneId zone, Instant now, boolean exact) {
+    this(() -> zone, now, exact);
+  }
+
+  public ZoneId zone() {
+    return zones.get();
+  }
+
   private static DateTimeFormatter pattern(String pattern) {
     return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH);
   }
 
   /** {@code 17 Dec 09:05}; in another year {@code 17 Dec 2025 09:05}. */
   public String moment(Instant moment) {
-    ZonedDateTime local = moment.atZone(zone);
+    ZonedDateTime local = moment.atZone(zone());
     return exact ? local.format(EXACT) : day(moment) + " " + local.format(HOUR);
   }
 
   /** {@code 17 Dec}; in another year {@code 17 Dec 2025}. */
   public String day(Instant moment) {
-    ZonedDateTime local = moment.atZone(zone);
-    boolean thisYear = local.getYear() == now.atZone(zone).getYear();
+    ZonedDateTime local = moment.atZone(zone());
+    boolean thisYear = local.getYear() == now.atZone(zone()).getYear();
     return exact ? local.toLocalDate().toString() : local.format(thisYear ? DAY : DAY_OF_YEAR);
   }
 
@@ -48,8 +57,8 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
    * The start of something ongoing: {@code 14:02}, {@code yesterday 22:14}, {@code 17 Dec 09:05}.
    */
   public String since(Instant moment) {
-    ZonedDateTime local = moment.atZone(zone);
-    long days = ChronoUnit.DAYS.between(local.toLocalDate(), now.atZone(zone).toLocalDate());
+    ZonedDateTime local = moment.atZone(zone());
+    long days = ChronoUnit.DAYS.between(local.toLocalDate(), now.atZone(zone()).toLocalDate());
     return exact || days < 0 || days > 1
         ? moment(moment)
         : (days == 1 ? "yesterday " : "") + local.format(HOUR);
@@ -60,8 +69,8 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
     if (exact) {
       return moment(moment);
     }
-    ZonedDateTime local = moment.atZone(zone);
-    LocalDate today = now.atZone(zone).toLocalDate();
+    ZonedDateTime local = moment.atZone(zone());
+    LocalDate today = now.atZone(zone()).toLocalDate();
     long days = ChronoUnit.DAYS.between(today, local.toLocalDate());
     if (days == 0) {
       return (local.getHour() >= EVENING ? "tonight " : "today ") + local.format(HOUR);

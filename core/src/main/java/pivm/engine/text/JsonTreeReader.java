@@ -4,23 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonTokens;
 import pivm.proxmox.json.ReadValues;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonReadFeature;
 
 /** Parses JSON with comments and trailing commas into a {@link JsonTree}. */
 public final class JsonTreeReader {
-  private static final JsonFactory FACTORY =
-      JsonFactory.builder()
-          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-          .build();
-
   /**
    * Detects YAML: comments and blank lines, followed by a document marker, a list item or a key
    * without braces.
@@ -56,11 +47,11 @@ public final class JsonTreeReader {
   }
 
   private final String text;
-  private final JsonParser parser;
+  private final JsonTokens tokens;
 
-  private JsonTreeReader(String text, JsonParser parser) {
+  private JsonTreeReader(String text, JsonTokens tokens) {
     this.text = text;
-    this.parser = parser;
+    this.tokens = tokens;
   }
 
   /**
@@ -71,17 +62,12 @@ public final class JsonTreeReader {
   public static JsonTree read(String text) {
     // Replaces a byte order mark with a space, which preserves all positions.
     String plain = text.startsWith("\uFEFF") ? " " + text.substring(1) : text;
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), plain)) {
-      JsonToken first = parser.nextToken();
-      if (first == null) {
-        throw new Malformed(1, 1, EMPTY);
-      }
-      JsonTree tree = new JsonTreeReader(plain, parser).value(first);
-      if (parser.nextToken() != null) {
-        TokenStreamLocation more = parser.currentTokenLocation();
-        throw new Malformed(
-            more.getLineNr(), more.getColumnNr(), "has extra text after the JSON value");
-      }
+    try {
+      JsonTree tree =
+          JsonTokens.read(
+              plain,
+              JsonTokens.Syntax.LENIENT,
+              tokens -> new JsonTreeReader(plain, tokens).whole());
       ReadValues.report(() -> texts(tree));
       return tree;
     } catch (JacksonException malformed) {
@@ -115,22 +101,30 @@ public final class JsonTreeReader {
     }
   }
 
-  private int start() {
-    return (int) parser.currentTokenLocation().getCharOffset();
+  private JsonTree whole() {
+    JsonToken first = tokens.next();
+    if (first == JsonToken.NOT_AVAILABLE) {
+      throw new Malformed(1, 1, EMPTY);
+    }
+    JsonTree tree = value(first);
+    if (tokens.next() != JsonToken.NOT_AVAILABLE) {
+      throw new Malformed(tokens.line(), tokens.column(), "has extra text after the JSON value");
+    }
+    return tree;
   }
 
   private JsonTree value(JsonToken token) {
-    int start = start();
+    int start = tokens.start();
     return switch (token) {
       case START_OBJECT -> object(start);
       case START_ARRAY -> array(start);
       case VALUE_STRING -> {
         // Jackson detects a missing closing quote only when the string's value is requested.
-        String content = parser.getString();
-        yield new JsonTree.Text(start, stringEnd(start), content);
+        String content = tokens.text();
+        yield new JsonTree.Text(start, stringEnd(start, content), content);
       }
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> {
-        String literal = parser.getString();
+        String literal = tokens.text();
         yield new JsonTree.Num(start, start + literal.length(), literal);
       }
       case VALUE_TRUE -> new JsonTree.Flag(start, start + 4, true);
@@ -141,27 +135,30 @@ public final class JsonTreeReader {
 
   private JsonTree object(int start) {
     List<JsonTree.Member> members = new ArrayList<>();
-    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-      int nameStart = start();
-      String name = parser.currentName();
-      JsonTree value = value(parser.nextToken());
-      members.add(new JsonTree.Member(nameStart, stringEnd(nameStart), name, value));
+    while (tokens.next() == JsonToken.PROPERTY_NAME) {
+      int nameStart = tokens.start();
+      String name = tokens.text();
+      JsonTree value = value(tokens.next());
+      members.add(new JsonTree.Member(nameStart, stringEnd(nameStart, name), name, value));
     }
-    return new JsonTree.Obj(start, start() + 1, members);
+    return new JsonTree.Obj(start, tokens.start() + 1, members);
   }
 
   private JsonTree array(int start) {
     List<JsonTree> elements = new ArrayList<>();
-    for (JsonToken next = parser.nextToken();
-        next != JsonToken.END_ARRAY;
-        next = parser.nextToken()) {
+    for (JsonToken next = tokens.next(); next != JsonToken.END_ARRAY; next = tokens.next()) {
       elements.add(value(next));
     }
-    return new JsonTree.Arr(start, start() + 1, elements);
+    return new JsonTree.Arr(start, tokens.start() + 1, elements);
   }
 
   /** Returns the position after the string's closing quote. */
-  private int stringEnd(int start) {
+  private int stringEnd(int start, String content) {
+    // Escapes only make a string longer, so an unescaped quote at this place is the closing one.
+    int earliest = start + content.length() + 1;
+    if (text.charAt(earliest) == '"' && text.charAt(earliest - 1) != '\\') {
+      return earliest + 1;
+    }
     int at = start + 1;
     while (text.charAt(at) != '"') {
       at += text.charAt(at) == '\\' ? 2 : 1;

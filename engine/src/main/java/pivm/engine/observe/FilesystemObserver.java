@@ -131,7 +131,7 @@ final class FilesystemObserver implements Observer {
         guestStatus == null ? 0 : orNone(guestStatus.uptime()),
         pools.get(vmid),
         new TreeSet<>(),
-        ha.get(location.serviceId()),
+        ha.isEmpty() ? null : ha.get(location.serviceId()),
         null,
         null,
         guestStatus == null || !visible || location.type() != GuestType.LXC

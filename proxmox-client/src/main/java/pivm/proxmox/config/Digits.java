@@ -21,4 +21,9 @@ public final class Digits {
     }
     return length > 0 && length <= most;
   }
+
+  /** True for a whole number without a sign or leading zeros, which has no shorter spelling. */
+  public static boolean isPlainNumber(String text) {
+    return only(text, OF_LONG) && (text.length() == 1 || text.charAt(0) != '0');
+  }
 }

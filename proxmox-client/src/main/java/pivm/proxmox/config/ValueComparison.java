@@ -137,7 +137,9 @@ public final class ValueComparison {
 
   private static String number(String value) {
     try {
-      return new BigDecimal(value).stripTrailingZeros().toPlainString();
+      return Digits.isPlainNumber(value)
+          ? value
+          : new BigDecimal(value).stripTrailingZeros().toPlainString();
     } catch (NumberFormatException notANumber) {
       return value;
     }

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
-import java.util.StringTokenizer;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +16,15 @@ public final class WordList {
   public static List<String> split(@Nullable String text) {
     List<String> words = new ArrayList<>();
     if (text != null) {
-      String separators = text.indexOf('\0') >= 0 ? "\0" : ",; \t\r\n";
-      var tokens = new StringTokenizer(text, separators);
-      while (tokens.hasMoreTokens()) {
-        words.add(tokens.nextToken());
+      boolean byNul = text.indexOf('\0') >= 0;
+      int start = 0;
+      for (int at = 0; at <= text.length(); at++) {
+        if (at == text.length() || separates(text.charAt(at), byNul)) {
+          if (at > start) {
+            words.add(text.substring(start, at));
+          }
+          start = at + 1;
+        }
       }
     }
     return words;
@@ -38,5 +42,12 @@ public final class WordList {
   /** Returns the tags as one string, as Proxmox would store them. */
   public static String joinTags(Collection<String> tags) {
     return String.join(";", tags(String.join(";", tags)));
+  }
+
+  private static boolean separates(char character, boolean byNul) {
+    return switch (character) {
+      case ',', ';', ' ', '\t', '\r', '\n' -> !byNul;
+      default -> character == '\0';
+    };
   }
 }

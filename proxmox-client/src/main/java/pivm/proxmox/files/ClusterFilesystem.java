@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import pivm.proxmox.json.JsonText;
 public record ClusterFilesystem(Path root) {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----");
+  private static final int USUAL_SIZE = 1024;
   private static final Pattern CONFIG = Pattern.compile("([1-9]\\d{2,8})\\.conf");
 
   /** The location of a guest's config file. */
@@ -203,7 +205,14 @@ public record ClusterFilesystem(Path root) {
   /** A stream reads small files in half the time, but only {@link Files} tells why it can't. */
   private static byte[] read(Path file) throws IOException {
     try (var stream = new FileInputStream(file.toFile())) {
-      return stream.readAllBytes();
+      // Unlike readAllBytes, this doesn't ask the file system for the size and position first.
+      byte[] content = new byte[USUAL_SIZE];
+      int length = stream.readNBytes(content, 0, content.length);
+      while (length == content.length) {
+        content = Arrays.copyOf(content, Math.multiplyExact(length, 4));
+        length += stream.readNBytes(content, length, content.length - length);
+      }
+      return Arrays.copyOf(content, length);
     } catch (FileNotFoundException unopened) {
       return Files.readAllBytes(file);
     }

@@ -69,9 +69,11 @@ public final class StatusFile {
     int slash = line.indexOf('/');
     int colon = line.indexOf(':');
     // pve-vm-9.0/100 or the older pve2-vm/100: the kind is the word after the dash.
-    String[] kind = slash < 0 ? new String[0] : line.substring(0, slash).split("-", -1);
-    if (kind.length > 1 && colon > slash) {
-      lines.put(kind[1] + line.substring(slash, colon), line.substring(colon + 1));
+    int dash = line.indexOf('-');
+    if (dash >= 0 && dash < slash && slash < colon) {
+      int version = line.indexOf('-', dash + 1, slash);
+      String kind = line.substring(dash + 1, version < 0 ? slash : version);
+      lines.put(kind + line.substring(slash, colon), line.substring(colon + 1));
     }
   }
 

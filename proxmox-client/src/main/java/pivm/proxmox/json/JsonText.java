@@ -2,21 +2,17 @@ package pivm.proxmox.json;
 
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** Parses and writes {@link Json}. */
 public final class JsonText {
-
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private JsonText() {}
 
@@ -33,8 +29,8 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON
    */
   public static Json read(String text) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
-      return read(parser);
+    try {
+      return JsonTokens.read(text, JsonTokens.Syntax.STRICT, JsonText::first);
     } catch (JacksonException malformed) {
       throw new Malformed(malformed);
     }
@@ -46,8 +42,20 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON
    */
   public static Json read(byte[] utf8) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), utf8)) {
-      return read(parser);
+    String text = new String(utf8, StandardCharsets.UTF_8);
+    try {
+      // Decoding replaces invalid bytes, which must be reported.
+      return text.indexOf('\uFFFD') < 0
+          ? first(new QuickTokens(text, JsonTokens.Syntax.STRICT))
+          : readUnusual(utf8);
+    } catch (QuickTokens.Unusual unusual) {
+      return readUnusual(utf8);
+    }
+  }
+
+  private static Json readUnusual(byte[] utf8) {
+    try (var tokens = new JacksonTokens(utf8)) {
+      return first(tokens);
     } catch (JacksonException malformed) {
       throw new Malformed(malformed);
     }
@@ -59,40 +67,38 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON, or the stream fails
    */
   public static Json read(InputStream utf8) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), utf8)) {
-      return read(parser);
+    try (var tokens = new JacksonTokens(utf8)) {
+      return first(tokens);
     } catch (JacksonException malformed) {
       throw new Malformed(malformed);
     }
   }
 
-  private static Json read(JsonParser parser) {
-    JsonToken token = parser.nextToken();
-    Json value = token == null ? Json.Null.NULL : value(parser, token);
+  private static Json first(JsonTokens tokens) {
+    JsonToken token = tokens.next();
+    Json value = value(tokens, token);
     ReadValues.report(() -> value);
     return value;
   }
 
-  private static Json value(JsonParser parser, JsonToken token) {
+  private static Json value(JsonTokens tokens, JsonToken token) {
     return switch (token) {
       case START_OBJECT -> {
         var members = new LinkedHashMap<String, Json>();
-        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-          members.put(name, value(parser, parser.nextToken()));
+        for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
+          members.put(name, value(tokens, tokens.next()));
         }
         yield new Json.Obj(members);
       }
       case START_ARRAY -> {
         List<Json> values = new ArrayList<>();
-        for (JsonToken next = parser.nextToken();
-            next != JsonToken.END_ARRAY;
-            next = parser.nextToken()) {
-          values.add(value(parser, next));
+        for (JsonToken next = tokens.next(); next != JsonToken.END_ARRAY; next = tokens.next()) {
+          values.add(value(tokens, next));
         }
         yield new Json.Arr(values);
       }
-      case VALUE_STRING -> new Json.Str(parser.getString());
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Num(parser.getString());
+      case VALUE_STRING -> new Json.Str(tokens.text());
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Num(tokens.text());
       case VALUE_TRUE -> new Json.Bool(true);
       case VALUE_FALSE -> new Json.Bool(false);
       default -> Json.Null.NULL;
@@ -102,7 +108,8 @@ public final class JsonText {
   /** Writes the value on one line. */
   public static String write(Json json) {
     var text = new StringWriter();
-    try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+    try (JsonGenerator generator =
+        JacksonTokens.STRICT.createGenerator(ObjectWriteContext.empty(), text)) {
       write(generator, json);
     }
     return InvisibleCharacters.escaped(text.toString());

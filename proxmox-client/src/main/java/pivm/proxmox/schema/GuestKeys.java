@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
@@ -13,7 +14,9 @@ import pivm.proxmox.GuestType;
 public final class GuestKeys {
 
   private static final class Tables {
-    static final Map<GuestType, GuestKeys> ALL = read();
+    private static final Map<GuestType, GuestKeys> ALL = read();
+    static final GuestKeys QEMU = Objects.requireNonNull(ALL.get(GuestType.QEMU));
+    static final GuestKeys LXC = Objects.requireNonNull(ALL.get(GuestType.LXC));
 
     private static Map<GuestType, GuestKeys> read() {
       var qemu = new LinkedHashMap<String, List<String>>();
@@ -45,11 +48,7 @@ public final class GuestKeys {
   }
 
   public static GuestKeys of(GuestType type) {
-    GuestKeys keys = Tables.ALL.get(type);
-    if (keys == null) {
-      throw new IllegalStateException("no table for " + type);
-    }
-    return keys;
+    return type == GuestType.QEMU ? Tables.QEMU : Tables.LXC;
   }
 
   /**

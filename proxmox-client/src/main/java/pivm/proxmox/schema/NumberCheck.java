@@ -24,15 +24,24 @@ public final class NumberCheck {
     if (!(integer ? INTEGER : NUMBER).matcher(value).matches()) {
       return "'" + value + "' is not a " + (integer ? "whole number" : "number");
     }
-    var number = new BigDecimal(value);
+
     String minimum = constraint.minimum();
-    if (minimum != null && number.compareTo(new BigDecimal(minimum)) < 0) {
+    if (minimum != null && compare(value, minimum) < 0) {
       return value + " is less than the minimum " + minimum;
     }
     String maximum = constraint.maximum();
-    if (maximum != null && number.compareTo(new BigDecimal(maximum)) > 0) {
+    if (maximum != null && compare(value, maximum) > 0) {
       return value + " is greater than the maximum " + maximum;
     }
     return null;
+  }
+
+  /** Avoids {@link BigDecimal} where possible, because its first use takes 15 ms. */
+  private static int compare(String value, String limit) {
+    try {
+      return Long.compare(Long.parseLong(value), Long.parseLong(limit));
+    } catch (NumberFormatException notLong) {
+      return new BigDecimal(value).compareTo(new BigDecimal(limit));
+    }
   }
 }

@@ -246,7 +246,7 @@ public sealed interface DiskSetting {
    *     form
    */
   static DiskSetting parse(GuestType type, String key, String text) {
-    return new DiskText(type, key, text).parse();
+    return DiskText.parse(type, key, text);
   }
 
   private static SequencedMap<String, String> frozen(SequencedMap<String, String> options) {

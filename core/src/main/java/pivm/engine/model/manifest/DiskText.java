@@ -28,18 +28,36 @@ public final class DiskText {
           "iops_rd_length", "iops_rd_max_length",
           "iops_wr_length", "iops_wr_max_length");
 
+  /**
+   * Recent results by their text's hash, since many guests declare the same disks. The entries are
+   * immutable, so threads can share them without a lock.
+   */
+  private static final @Nullable Parsed[] RECENT = new Parsed[256];
+
+  private record Parsed(GuestType type, String key, String text, DiskSetting disk) {}
+
   private final GuestType type;
   private final String key;
   private final String text;
   private final SequencedMap<String, String> options = new LinkedHashMap<>();
 
-  DiskText(GuestType type, String key, String text) {
+  private DiskText(GuestType type, String key, String text) {
     this.type = type;
     this.key = key;
     this.text = text;
   }
 
-  DiskSetting parse() {
+  static DiskSetting parse(GuestType type, String key, String text) {
+    int slot = (text.hashCode() + key.hashCode()) & (RECENT.length - 1);
+    Parsed known = RECENT[slot];
+    if (known == null || known.type != type || !known.text.equals(text) || !known.key.equals(key)) {
+      known = new Parsed(type, key, text, new DiskText(type, key, text).parse());
+      RECENT[slot] = known;
+    }
+    return known.disk;
+  }
+
+  private DiskSetting parse() {
     String file = split();
     Long bytes = takeSize();
     String media = options.remove("media");

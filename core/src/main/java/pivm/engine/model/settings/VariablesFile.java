@@ -11,13 +11,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.text.JsonFault;
+import pivm.proxmox.json.JsonTokens;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonReadFeature;
 
 /**
  * The content of a {@code variables.json}.
@@ -45,14 +42,13 @@ public record VariablesFile(
 
   /** Parses the file. Accepts comments and trailing commas. */
   public static VariablesFile read(String file, String text) {
+    return JsonTokens.read(text, JsonTokens.Syntax.LENIENT, tokens -> of(file, tokens));
+  }
+
+  private static VariablesFile of(String file, JsonTokens tokens) {
     var reader = new Reader(file);
-    JsonFactory factory =
-        JsonFactory.builder()
-            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-            .build();
-    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-      reader.root(parser);
+    try {
+      reader.root(tokens);
     } catch (JacksonException malformed) {
       TokenStreamLocation at = malformed.getLocation();
       reader.error(
@@ -76,37 +72,37 @@ public record VariablesFile(
       this.file = file;
     }
 
-    void root(JsonParser parser) {
-      if (parser.nextToken() != JsonToken.START_OBJECT) {
-        error(place(parser), "the file must contain an object with sections");
+    void root(JsonTokens tokens) {
+      if (tokens.next() != JsonToken.START_OBJECT) {
+        error(place(tokens), "the file must contain an object with sections");
         return;
       }
-      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-        Place place = place(parser);
-        JsonToken token = parser.nextToken();
+      for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
+        Place place = place(tokens);
+        JsonToken token = tokens.next();
         if (name.equals("$schema") || name.equals("//")) {
-          parser.skipChildren();
+          tokens.skip(token);
         } else if (token == JsonToken.START_OBJECT) {
           if (sections.put(name, place) != null) {
             error(place, "the section " + name + " is a duplicate");
           }
-          section(parser, name);
+          section(tokens, name);
         } else {
           error(place, name + " must be an object with the section's settings");
-          parser.skipChildren();
+          tokens.skip(token);
         }
       }
     }
 
-    private void section(JsonParser parser, String section) {
-      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-        Place place = place(parser);
-        JsonToken token = parser.nextToken();
+    private void section(JsonTokens tokens, String section) {
+      for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
+        Place place = place(tokens);
+        JsonToken token = tokens.next();
         String path = section + "." + name;
         String text =
             token == JsonToken.START_ARRAY && LISTS.contains(path)
-                ? list(parser)
-                : token.isStructStart() ? reference(parser, token) : parser.getString();
+                ? list(tokens)
+                : token.isStructStart() ? reference(tokens, token) : tokens.text();
         if (name.equals("//") || token == JsonToken.VALUE_NULL) {
           continue;
         }
@@ -119,41 +115,38 @@ public record VariablesFile(
     }
 
     /** Joins the items of a list with commas; null if one is neither a string nor a number. */
-    private static @Nullable String list(JsonParser parser) {
+    private static @Nullable String list(JsonTokens tokens) {
       var items = new StringJoiner(",").setEmptyValue("none");
       boolean plain = true;
-      for (JsonToken item = parser.nextToken();
-          item != JsonToken.END_ARRAY;
-          item = parser.nextToken()) {
+      for (JsonToken item = tokens.next(); item != JsonToken.END_ARRAY; item = tokens.next()) {
         plain &= item == JsonToken.VALUE_STRING || item == JsonToken.VALUE_NUMBER_INT;
-        items.add(parser.getString());
-        parser.skipChildren();
+        items.add(tokens.text());
+        tokens.skip(item);
       }
       return plain ? items.toString() : null;
     }
 
     /** Returns the reference in {@code {"secret": "env:NAME"}}; null for any other structure. */
-    private static @Nullable String reference(JsonParser parser, JsonToken start) {
+    private static @Nullable String reference(JsonTokens tokens, JsonToken start) {
       if (start != JsonToken.START_OBJECT) {
-        parser.skipChildren();
+        tokens.skip(start);
         return null;
       }
       String found = null;
       int members = 0;
-      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-        JsonToken token = parser.nextToken();
+      for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
+        JsonToken token = tokens.next();
         if (name.equals("secret") && token == JsonToken.VALUE_STRING) {
-          found = parser.getString();
+          found = tokens.text();
         }
-        parser.skipChildren();
+        tokens.skip(token);
         members++;
       }
       return members == 1 ? found : null;
     }
 
-    private Place place(JsonParser parser) {
-      TokenStreamLocation at = parser.currentTokenLocation();
-      return new Place(file, at.getLineNr(), at.getColumnNr());
+    private Place place(JsonTokens tokens) {
+      return new Place(file, tokens.line(), tokens.column());
     }
 
     void error(Place place, String message) {

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -127,7 +126,10 @@ public final class History {
    */
   private List<String> newestFirst() {
     return store.journals().stream()
-        .sorted(Comparator.comparing(History::second).thenComparing(this::began).reversed())
+        .sorted((one, other) -> {
+          int order = second(other).compareTo(second(one));
+          return order != 0 ? order : began(other).compareTo(began(one));
+        })
         .toList();
   }
 

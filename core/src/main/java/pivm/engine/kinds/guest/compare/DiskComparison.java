@@ -26,9 +26,6 @@ final class DiskComparison {
   private final DiskFormats formats;
   private final OmittedParts omitted;
   private final VolumeComparison volumes;
-  private @Nullable ParsedDisk last;
-
-  private record ParsedDisk(String name, String text, DiskSetting disk) {}
 
   /**
    * @param running true if the guest will be running when the changes are made
@@ -67,7 +64,7 @@ final class DiskComparison {
     return declared instanceof Setting.Value(String text)
         && DiskSetting.isDisk(type, name)
         && now != null
-        && now.equals(config.next(name))
+        && (config.pending().isEmpty() || now.equals(config.next(name)))
         && isReadable(name, text)
         && parseDisk(name, text) instanceof DiskSetting.Allocate wanted
         && isReadable(name, now)
@@ -208,18 +205,12 @@ final class DiskComparison {
   }
 
   /**
-   * Parses a disk's value from the config. Caches the last result, since the same value is
-   * requested several times in a row.
+   * Parses a disk's value from the config.
    *
    * @throws IllegalArgumentException if the value can't be parsed
    */
   private DiskSetting parseDisk(String name, String text) {
-    ParsedDisk known = last;
-    if (known == null || !known.text().equals(text) || !known.name().equals(name)) {
-      known = new ParsedDisk(name, text, DiskSetting.parse(type, name, text));
-      last = known;
-    }
-    return known.disk();
+    return DiskSetting.parse(type, name, text);
   }
 
   private boolean isReadable(String name, @Nullable String text) {

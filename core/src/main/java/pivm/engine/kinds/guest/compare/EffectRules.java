@@ -1,6 +1,5 @@
 package pivm.engine.kinds.guest.compare;
 
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.proxmox.GuestType;
@@ -22,12 +21,10 @@ public final class EffectRules {
 
   private final GuestConfig config;
   private final boolean running;
-  private final Set<String> hotplug;
 
   EffectRules(GuestConfig config, boolean running) {
     this.config = config;
     this.running = running;
-    this.hotplug = HotplugFeatures.parse(config.value("hotplug"));
   }
 
   /**
@@ -50,8 +47,7 @@ public final class EffectRules {
 
   private String why(ApplyRule rule) {
     return switch (rule) {
-      case VM_MEMORY ->
-          hotplug.contains("memory") ? "memory hotplug needs numa: 1" : missing("memory");
+      case VM_MEMORY -> hotplugs("memory") ? "memory hotplug needs numa: 1" : missing("memory");
       case VCPUS -> missing("cpu");
       case TABLET, USB -> missing("usb");
       case VM_NET -> missing("network");
@@ -60,8 +56,12 @@ public final class EffectRules {
     };
   }
 
+  private boolean hotplugs(String feature) {
+    return HotplugFeatures.parse(config.value("hotplug")).contains(feature);
+  }
+
   private String missing(String feature) {
-    return hotplug.contains(feature) ? "" : feature + " is not in hotplug";
+    return hotplugs(feature) ? "" : feature + " is not in hotplug";
   }
 
   /**

@@ -15,6 +15,7 @@ final class DeclaredSettings {
   private final EntryLayers layers;
   private final Findings findings;
   private final SequencedMap<String, Setting> all = new TreeMap<>();
+  private final SortedMap<String, String> values = new TreeMap<>();
 
   /** The text that each value comes from. */
   private final Map<String, JsonTree> sources = new HashMap<>();
@@ -28,6 +29,11 @@ final class DeclaredSettings {
     return all;
   }
 
+  /** The settings that are neither secret nor unset. */
+  SortedMap<String, String> values() {
+    return values;
+  }
+
   /**
    * Adds a setting. If a key is declared in several places, the value from the highest layer wins.
    */
@@ -35,6 +41,11 @@ final class DeclaredSettings {
     JsonTree before = sources.get(key);
     if (before == null || layers.height(value) > layers.height(before)) {
       all.put(key, setting);
+      if (setting instanceof Setting.Value(String text)) {
+        values.put(key, text);
+      } else {
+        values.remove(key);
+      }
       sources.put(key, value);
     } else if (layers.height(value) == layers.height(before)) {
       findings.error(value.start(), shown + " is declared twice in this entry; remove one");
@@ -47,14 +58,15 @@ final class DeclaredSettings {
 
   /** Finds settings that conflict with each other. */
   void checkTogether(GuestType type, Origin origin, UnknownKeyFindings unknownKeys) {
-    SortedMap<String, String> values = Setting.values(all);
+    SortedMap<String, String> checked = values;
     boolean blank = !(origin instanceof Origin.Existing || origin instanceof Origin.Clone);
     if (blank && type == GuestType.QEMU) {
       // These are the default values for a new VM.
-      values.putIfAbsent("memory", "512");
-      values.putIfAbsent("cores", "1");
+      checked = new TreeMap<>(values);
+      checked.putIfAbsent("memory", "512");
+      checked.putIfAbsent("cores", "1");
     }
-    ContradictionCheck.in(type, values)
+    ContradictionCheck.in(type, checked)
         .forEach(found -> unknownKeys.contradiction(found, place(found.keys().getFirst())));
   }
 }

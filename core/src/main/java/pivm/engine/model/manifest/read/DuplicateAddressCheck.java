@@ -5,7 +5,6 @@ import java.util.Map;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Place;
-import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.Subnet;
 
 /**
@@ -28,7 +27,7 @@ final class DuplicateAddressCheck {
         || guest.power() == DesiredGuest.Power.TEMPLATE) {
       return;
     }
-    for (NetworkCard card : NetworkCard.of(guest.type(), Setting.values(guest.settings()))) {
+    for (NetworkCard card : NetworkCard.of(guest.type(), entry.values())) {
       int at = entry.place(card.key());
       var mine = new Holder(card.key(), guest, findings.source().place(at));
       card.warnings().forEach(warning -> findings.warning(at, card.key() + " " + warning));

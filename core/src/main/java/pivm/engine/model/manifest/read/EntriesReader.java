@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -182,12 +181,12 @@ final class EntriesReader {
 
   /** Builds a name like {@code lxc 210 proxy-01} from whichever parts could be read. */
   private static String join(String... parts) {
-    var name = new StringJoiner(" ");
+    String name = "";
     for (String part : parts) {
       if (!part.isEmpty()) {
-        name.add(part);
+        name = name.isEmpty() ? part : name + " " + part;
       }
     }
-    return name.toString();
+    return name;
   }
 }

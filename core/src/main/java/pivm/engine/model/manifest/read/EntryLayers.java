@@ -26,8 +26,8 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
 
   /** Returns a field from the highest layer that contains it; null if none does. */
   public JsonTree.@Nullable Member find(String name) {
-    for (EntryLayer layer : all.reversed()) {
-      JsonTree.Member member = layer.fields().get(name);
+    for (int i = all.size() - 1; i >= 0; i--) {
+      JsonTree.Member member = all.get(i).fields().get(name);
       if (member != null) {
         return member;
       }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -166,6 +167,10 @@ final class EntryReader {
    */
   int place(String key) {
     return settings.place(key);
+  }
+
+  SortedMap<String, String> values() {
+    return settings.values();
   }
 
   private JsonTree.@Nullable Member required(String name, String hint) {

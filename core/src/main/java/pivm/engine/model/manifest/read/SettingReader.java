@@ -17,6 +17,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.ValueCheck;
 import pivm.proxmox.config.WordList;
@@ -250,6 +251,9 @@ public final class SettingReader {
 
   /** Returns a number without an exponent or trailing zeros. */
   private static String number(String literal) {
+    if (Digits.isPlainNumber(literal)) {
+      return literal;
+    }
     var number = new BigDecimal(literal);
     if (Math.abs((long) number.precision() - number.scale()) > 40) {
       return literal;

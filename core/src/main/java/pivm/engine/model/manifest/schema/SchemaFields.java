@@ -292,7 +292,7 @@ public final class SchemaFields {
   public @Nullable SchemaField find(String name) {
     SchemaField field = byName.get(name);
     if (field != null) {
-      return name.endsWith(NUMBERED) ? null : field;
+      return name.charAt(name.length() - 1) == ']' ? null : field;
     }
     int digits = KeyNumber.start(name);
     return digits < name.length() ? byName.get(name.substring(0, digits) + NUMBERED) : null;
