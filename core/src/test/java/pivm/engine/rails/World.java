@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.ClusterObjects;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -327,7 +328,8 @@ public final class World {
         rights,
         List.of(),
         uses,
-        HostingFacts.UNREAD);
+        HostingFacts.UNREAD,
+        ClusterObjects.UNREAD);
   }
 
   Plan plan() {

@@ -190,7 +190,8 @@ final class FilesystemObserver implements Observer {
         inventory.rights(),
         unknown.stream().distinct().toList(),
         inventory.uses(),
-        inventory.hosting());
+        inventory.hosting(),
+        inventory.objects());
   }
 
   /** The config files of all nodes are available, even those of offline nodes. */
