@@ -372,7 +372,7 @@ public final class ClusterCollection {
   }
 
   /** Returns the reason why a new object can't have this id; null if it can. */
-  @Nullable String newIdProblem(String id) {
+  public @Nullable String newIdProblem(String id) {
     return isSingle() || key(id).matches(newIds) ? null : "use " + newIdsInWords;
   }
 

@@ -138,7 +138,8 @@ public record CollectionField(
         switch (form) {
           case FLAG -> flag(text);
           case WHOLE -> whole(text);
-          case TEXT, PROSE -> constraint.kind() == ValueKind.NUMBER ? decimal(text) : text;
+          case TEXT, PROSE ->
+              constraint.kind() == ValueKind.NUMBER ? decimal(text) : choice(constraint, text);
           case SECRET -> {
             ShownSecret shown = ShownSecret.of(name);
             yield shown == null ? "" : shown.mark(text);
@@ -153,6 +154,12 @@ public record CollectionField(
           case PARTS -> normalParts(text);
         };
     return normal.isEmpty() || form == Form.SECRET ? normal : format.normal().apply(normal);
+  }
+
+  private static String choice(ValueConstraint constraint, String text) {
+    return constraint.words().contains(text)
+        ? text
+        : constraint.words().stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
   }
 
   private static String whole(String text) {

@@ -200,6 +200,7 @@ public final class CollectionPlanner implements KindPlanner {
   @Override
   public boolean precedes(Step own, Step other) {
     if (!(own.operation() instanceof ObjectOperation write)
+        || own.after().contains(other.id())
         || write.action() == ChangeAction.DESTROY) {
       return false;
     }

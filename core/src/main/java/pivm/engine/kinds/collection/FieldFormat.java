@@ -53,8 +53,22 @@ public record FieldFormat(
     return normalized(text -> String.join("\n", normal.apply(text).lines().sorted().toList()));
   }
 
+  /** Variant of {@link #unordered} that also gives all spellings of a line the same text. */
+  public FieldFormat normalizedLines(UnaryOperator<String> spelling) {
+    return normalized(text -> String.join("\n", text.lines().map(spelling).toList())).unordered();
+  }
+
+  /** Returns a copy for a set of words that are sent as lines, and may be written with commas. */
+  public FieldFormat eachLine() {
+    return normalized(text -> String.join("\n", CollectionField.words(text)));
+  }
+
+  /** The pattern of a mail address or a user name. */
+  public static final String MAIL =
+      "[\\w+~-]+(\\.[\\w+~-]+)*+(@[a-zA-Z0-9-]+(\\.[a-zA-Z0-9-]+)*+)?";
+
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
-  private static final String DNS_NAME = LABEL + "(?:\\." + LABEL + ")*+";
+  public static final String DNS_NAME = LABEL + "(?:\\." + LABEL + ")*+";
   private static final String STORAGE_ID = "[a-zA-Z][a-zA-Z0-9._-]*[a-zA-Z0-9]";
   private static final String OCTET = "(25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)";
   private static final String IPV4 = OCTET + "(\\." + OCTET + "){3}";
@@ -150,11 +164,7 @@ public record FieldFormat(
       case "pve-node" -> matching(LABEL, "the name of a node");
       case "pve-node-list" -> matching(LABEL, "the name of a node").each();
       case "pve-vmid-list" -> matching("[1-9]\\d{2,8}", "a VMID").each();
-      case "email-or-username-list" ->
-          matching(
-                  "[\\w+~-]+(\\.[\\w+~-]+)*+(@[a-zA-Z0-9-]+(\\.[a-zA-Z0-9-]+)*+)?",
-                  "a mail address or a user name")
-              .each();
+      case "email-or-username-list" -> matching(MAIL, "a mail address or a user name").each();
       case "graphite-path" -> matching(DNS_NAME, "names joined by dots, such as proxmox.lab");
       case "pve-storage-path" -> matching(PATH, "an absolute path below /");
       case "pve-storage-options" -> matching("\\S+", "a list of mount options without spaces");

@@ -52,6 +52,7 @@ public final class ClusterApi {
     HaApi.register(router);
     BackupApi.register(router);
     PoolApi.register(router);
+    NotificationApi.register(router);
   }
 
   private static List<Doc> resources(Call call) {

@@ -1,13 +1,10 @@
 package pivm.simulator.api.cluster;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.config.Kind;
-import pivm.simulator.json.Doc;
 import pivm.simulator.schema.ApiTable;
 import pivm.simulator.settings.Answers;
 import pivm.simulator.settings.Table;
@@ -38,7 +35,7 @@ public final class SettingsApi {
             return answer.to(c.values());
           });
     });
-    router.get("/cluster/notifications/targets", SettingsApi::targets);
+
     for (var method : ApiTable.get().methods()) {
       if (method.isMissingHere()) {
         router.refuse(method.verb(), method.path());
@@ -89,24 +86,5 @@ public final class SettingsApi {
       throw new IllegalStateException(verb + " " + path + " is not in the table");
     }
     return new Table.TableRequest(call.cluster().settings(), method, call.values());
-  }
-
-  /** Returns the notification endpoints of all types. */
-  private static List<Doc> targets(Call call) {
-    List<Doc> found = new ArrayList<>();
-    for (String type : List.of("gotify", "sendmail", "smtp", "webhook")) {
-      call.cluster()
-          .settings()
-          .rows("/cluster/notifications/endpoints/" + type)
-          .forEach((name, row) ->
-              found.add(
-                  new Doc()
-                      .put("name", name)
-                      .put("type", type)
-                      .put("origin", row.has("origin") ? row.get("origin") : "user-created")
-                      .putIfPresent("comment", row.get("comment"))
-                      .putIfPresent("disable", row.get("disable"))));
-    }
-    return found;
   }
 }

@@ -1,0 +1,85 @@
+package pivm.engine.kinds.datacenter.notification;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.RequiredPrivileges;
+
+/** Keeps targets usable, and asks before errors reach nobody. */
+final class TargetRules extends NotificationRules {
+  private static final String NO_RECIPIENT = "it needs a recipient; set mailto or mailto-user";
+
+  TargetRules() {
+    super("mail-to-root");
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    return isMail(entry.value("type"))
+            && Stream.of("mailto", "mailto-user")
+                .allMatch(name -> entry.settings().get(name) instanceof Setting.Unset)
+        ? List.of(NO_RECIPIENT)
+        : super.faults(entry);
+  }
+
+  private static boolean isMail(@Nullable String type) {
+    return "sendmail".equals(type) || "smtp".equals(type);
+  }
+
+  /** Proxmox stores any server, and only fails when it sends. */
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    FieldFormat format =
+        switch (values.getOrDefault("type", "")) {
+          case "smtp" -> FieldFormat.named("address");
+          case "gotify" -> WebhookText.URL;
+          default -> FieldFormat.ANY;
+        };
+    String server = values.get("server");
+    String problem = server == null ? null : format.check().apply(server);
+    return problem == null ? Map.of() : Map.of("server", problem);
+  }
+
+  /** Proxmox also accepts Sys.Audit together with Sys.Modify, and PIVM always needs the first. */
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return change.removes()
+        ? List.of()
+        : List.of(
+            RequiredPrivileges.on(
+                "/", "change notification targets", "Sys.AccessNetwork", "Sys.Modify"));
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    checkName(change, NotificationRows.MATCHERS, facts, review);
+    Map<String, String> after = change.after();
+    if (isMail(after.get("type"))
+        && !after.containsKey("mailto")
+        && !after.containsKey("mailto-user")) {
+      review.block(NO_RECIPIENT);
+    }
+    if (change.changes("disable") && !ErrorRoutes.isEnabled(after)) {
+      review
+          .after()
+          .addAll(
+              facts.steps(one ->
+                  one instanceof ObjectOperation write
+                      && write.kind().equals(NotificationRows.MATCHERS.kind())));
+      var matchers = facts.objects(NotificationRows.MATCHERS).values();
+      Set<String> left = ErrorRoutes.enabled(facts.objects());
+      left.remove(change.id());
+      new ErrorRoutes(matchers, Set.of(change.id()))
+          .review(new ErrorRoutes(matchers, left), facts, review);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package pivm.engine.kinds.datacenter.notification;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.Base64Text;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.FieldFormat;
+
+/** Converts and checks a webhook's URL and headers. */
+final class WebhookText {
+  private static final String CREDENTIALS =
+      "(?i)(.*-)?(authorization|token|api-?key|gotify-key|secret|password|cookie): (?!.*\\{\\{).*";
+
+  /** The problem doesn't repeat the URL, which may contain a password. */
+  static final FieldFormat URL =
+      new FieldFormat(
+          "a URL such as https://HOST/PATH",
+          url ->
+              isUrl(url)
+                  ? null
+                  : "is not a URL that Proxmox accepts; write https://HOST/PATH, without a user, and with templates and ? only after the slash");
+
+  static final FieldFormat HEADERS =
+      new FieldFormat("a list such as [\"Content-Type: application/json\"]", WebhookText::problem)
+          .normalizedLines(WebhookText::plain)
+          .sentAs(text -> text.lines().map(WebhookText::stored).collect(Collectors.joining("\n")));
+
+  private WebhookText() {}
+
+  static boolean isUrl(String url) {
+    return url.matches(
+        "https?://("
+            + FieldFormat.DNS_NAME
+            + "|\\[[\\p{XDigit}:.]+])(:(\\d{1,4}|[1-5]\\d{4}|6[0-4]\\d{3}|65[0-4]\\d\\d|655[0-2]\\d|6553[0-5]))?(/[^\\t]*)?");
+  }
+
+  /**
+   * Returns a header as {@code NAME: VALUE}, also if it is in Proxmox's form. Credentials are
+   * hidden.
+   */
+  static String plain(String header) {
+    Map<String, String> parts = CollectionField.parts(header);
+    String plain =
+        header.matches("(name|value)=.*")
+            ? parts.getOrDefault("name", "")
+                + ": "
+                + Base64Text.decoded(parts.getOrDefault("value", "")).strip().replace('\n', ' ')
+            : header.replaceFirst("\\s*:\\s*", ": ");
+    return plain.matches(CREDENTIALS) ? name(plain) + ": (hidden)" : plain;
+  }
+
+  private static String name(String header) {
+    return header.substring(0, header.indexOf(':'));
+  }
+
+  private static String stored(String header) {
+    return "name="
+        + name(header)
+        + ",value="
+        + Base64Text.encoded(header.substring(header.indexOf(':') + 1).strip());
+  }
+
+  private static @Nullable String problem(String header) {
+    if (!header.matches("[\\w!#$%&'*+.^`|~-]+: .+")) {
+      return "has an item that is not NAME: VALUE; write " + HEADERS.valid();
+    }
+    return header.matches(CREDENTIALS)
+        ? "has credentials that must not be stored in a manifest; write \""
+            + name(header)
+            + ": {{ secrets.NAME }}\", and declare NAME in secret"
+        : Base64Text.FORMAT.check().apply(header);
+  }
+}
