@@ -147,7 +147,16 @@ abstract class CollectionContract {
   }
 
   private String remove(ClusterCollection row) throws IOException, InterruptedException {
-    return apply(row, Json.object().put("state", "absent").build(), ChangeAction.DESTROY);
+    Json.Builder entry = Json.object().put("state", "absent");
+    for (String stage : List.of("first", "changed")) {
+      sample(row)
+          .get(stage)
+          .asObject()
+          .only(List.copyOf(row.secrets().keySet()))
+          .members()
+          .forEach(entry::put);
+    }
+    return apply(row, entry.build(), ChangeAction.DESTROY);
   }
 
   private void undo(String run) throws IOException, InterruptedException {
@@ -173,6 +182,7 @@ abstract class CollectionContract {
 
   private ClusterManager manager() {
     var environment = new HashMap<>(connection());
+    environment.put("SAMPLE_SECRET", "KEY=sample");
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     return ClusterManager.open(
         new Workspace(folder, folder, folder, environment, Map.of(), _ -> {}),

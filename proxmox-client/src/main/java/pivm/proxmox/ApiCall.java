@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.proxmox.schema.ApiTable;
 
 /**
@@ -12,8 +13,13 @@ import pivm.proxmox.schema.ApiTable;
  * @param path below {@code /api2/json}, starting with a slash, each segment unencoded
  * @param parameters sorted by name; booleans are {@code 0} and {@code 1}, the only spelling that
  *     forms and queries accept
+ * @param secrets null if it has none; only such a call may be stored
  */
-public record ApiCall(Method method, String path, SequencedMap<String, String> parameters) {
+public record ApiCall(
+    Method method,
+    String path,
+    SequencedMap<String, String> parameters,
+    @Nullable CallSecrets secrets) {
 
   /** HTTP methods supported by the API. */
   public enum Method {
@@ -28,6 +34,10 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
       throw new IllegalArgumentException("path does not start with a slash: " + path);
     }
     parameters = Collections.unmodifiableSequencedMap(new TreeMap<>(parameters));
+  }
+
+  public ApiCall(Method method, String path, SequencedMap<String, String> parameters) {
+    this(method, path, parameters, null);
   }
 
   public static ApiCall get(String path) {
@@ -54,7 +64,7 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   public ApiCall with(String name, String value) {
     var more = new TreeMap<>(parameters);
     more.put(name, value);
-    return new ApiCall(method, path, more);
+    return new ApiCall(method, path, more, secrets);
   }
 
   public ApiCall with(String name, long value) {
@@ -79,5 +89,44 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   /** Returns true if the call only reads, so that it can safely be repeated. */
   public boolean isRead() {
     return method == Method.GET;
+  }
+
+  /** Adds a parameter that appears neither in a command's arguments nor in error messages. */
+  public ApiCall withSecret(String name, String value) {
+    return with(name, value).hiding(List.of(name), value);
+  }
+
+  /** Returns a copy whose error messages hide a further secret that Proxmox knows. */
+  public ApiCall hiding(String secret) {
+    return hiding(List.of(), secret);
+  }
+
+  private ApiCall hiding(List<String> names, String secret) {
+    return new ApiCall(
+        method,
+        path,
+        parameters,
+        (secrets == null ? CallSecrets.NONE : secrets).and(names, secret));
+  }
+
+  public boolean isSecret(String parameter) {
+    return secrets != null && secrets.parameters().contains(parameter);
+  }
+
+  public boolean hasSecret() {
+    return secrets != null && !secrets.parameters().isEmpty();
+  }
+
+  /** Hides the call's secrets in a message or a log line of Proxmox. */
+  public String redacted(String message) {
+    return secrets == null ? message : secrets.hiddenIn(message);
+  }
+
+  /** Plan ids are made from this text, so it can't be reworded. */
+  @Override
+  public String toString() {
+    var shown = new TreeMap<>(parameters);
+    shown.replaceAll((name, value) -> isSecret(name) ? CallSecrets.HIDDEN : value);
+    return "ApiCall[method=" + method + ", path=" + path + ", parameters=" + shown + "]";
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if Proxmox refused a call, failed or could not be reached. The message contains Proxmox's
- * own error text.
+ * own error text, without the call's secrets.
  *
  * <p>The subclass identifies the kind of failure, and {@link #remedy} says how to resolve it.
  */
@@ -31,7 +31,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
 
   private ProxmoxException(
       @Nullable ApiCall call, String message, Remedy remedy, @Nullable Throwable cause) {
-    super(message, cause);
+    super(call == null ? message : call.redacted(message), cause);
     this.call = call;
     this.remedy = remedy;
   }
@@ -148,6 +148,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
     public InvalidParameters(ApiCall call, String message, Map<String, String> errors) {
       super(call, message, Remedy.PERSON, null);
       this.errors = new TreeMap<>(errors);
+      this.errors.replaceAll((_, reason) -> call.redacted(reason));
     }
 
     /** Reasons by parameter name. */

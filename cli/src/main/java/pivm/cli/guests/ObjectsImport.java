@@ -93,7 +93,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
         .flatMap(entry -> entry.members().values().stream())
         .anyMatch(Json.Obj.class::isInstance)) {
       call.printProgress(
-          "note: secrets are written as references. PIVM only needs a secret to re-create the object, to change the object's user name, or to compare an encryption key.");
+          "note: secrets are written as references, or encrypted. PIVM only needs a secret to re-create the object, to change the object's user name, or to compare a key.");
     }
     return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }

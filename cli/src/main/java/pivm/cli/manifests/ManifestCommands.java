@@ -53,13 +53,15 @@ public final class ManifestCommands {
             "for " + ResourceKinds.NETWORK.path()),
         CommandEntry.of(
             "secret encrypt",
-            "store a guest's password in its entry, encrypted",
-            "Only PIVM's key and your offline key can decrypt the password. PIVM only accepts the encrypted value for this guest, so it can't be copied to another entry.",
+            "store a password or key in its entry, encrypted",
+            "Only PIVM's key and your offline key can decrypt the password. PIVM only accepts the encrypted value for this guest or object, so it can't be copied to another entry.",
             SecretEncryptCommand::new,
             "pivm secret encrypt db-01",
             "asks for the password",
             "pivm secret encrypt 401-410 --from env:WEB_PASSWORD",
-            "the same password for several guests"),
+            "the same password for several guests",
+            "pivm secret encrypt storage nas password",
+            "a field of another object"),
         CommandEntry.of(
             "secret init",
             "create the key for encrypted secrets",

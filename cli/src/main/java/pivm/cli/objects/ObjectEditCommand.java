@@ -22,6 +22,8 @@ import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.model.manifest.ObjectSecret;
+import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.workspace.GuestManifests;
@@ -42,7 +44,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               1,
               Integer.MAX_VALUE,
               "fields as in the manifest; FIELD= removes a value")
-          .fields(name -> kind.format().fields().find(name) != null);
+          .fields(name -> isSecret(name) || kind.format().fields().find(name) != null);
     } else {
       options
           .parameters(
@@ -50,7 +52,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               verb == Edit.Verb.CHANGE ? 2 : 1,
               Integer.MAX_VALUE,
               "its id, and fields as in the manifest; FIELD= removes a value")
-          .fields(name -> kind.format().fields().find(name) != null);
+          .fields(name -> isSecret(name) || kind.format().fields().find(name) != null);
     }
     if (kind.equals(ResourceKinds.IMAGES) && verb == Edit.Verb.CREATE) {
       options.flag("--vm", "without fields: find a cloud image instead of a container template");
@@ -70,6 +72,8 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
         throw call.parsed().usage(field + " is not FIELD=VALUE; " + advice(words.getFirst()));
       }
     }
+    List<ManifestChange> secrets = secrets(asked);
+    asked = asked.with(asked.set().stream().filter(field -> !isSecret(field)).toList());
     if (followed.proposals(call) == null) {
       // Fails outside a manifest folder.
       GuestManifests.of(call.workspace()).main();
@@ -83,9 +87,38 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               : change(checked(call, ObjectListing.read(manager, kind), asked));
     }
     return flow.save(
-        List.of(change),
+        Stream.concat(Stream.of(change), secrets.stream()).toList(),
         call.parsed().command() + " " + String.join(" ", words),
         "Next: pivm apply " + kind.word());
+  }
+
+  private boolean isSecret(String field) {
+    return ClusterCollections.find(kind.word()) instanceof ClusterCollection row
+        && row.isSecret(field.split("=", 2)[0]);
+  }
+
+  private List<ManifestChange> secrets(Edit asked) {
+    List<ManifestChange> secrets = new ArrayList<>();
+    for (String field : asked.set().stream().filter(this::isSecret).toList()) {
+      String[] word = field.split("=", 2);
+      SecretReference reference = SecretReference.parse(word[1]);
+      if (reference == null) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            List.of(
+                word[0]
+                    + " is a secret; write "
+                    + word[0]
+                    + "=env:NAME, file:PATH or systemd:NAME. Nothing was changed.",
+                "To store it encrypted: pivm secret encrypt "
+                    + new ObjectSecret(kind.entry(), asked.id(), word[0])),
+            null);
+      }
+      secrets.add(
+          new ManifestChange.SetSecret(
+              kind.word(), asked.id(), word[0], reference, verb == Edit.Verb.CHANGE));
+    }
+    return secrets;
   }
 
   private static ManifestChange change(Edit edit) {

@@ -5,20 +5,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.secret.SealedSecret;
 import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
@@ -27,7 +34,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * {@code pivm secret encrypt}: adds an encrypted secret to a manifest. PIVM only accepts the
- * encrypted value for the guests and the field that it was created for.
+ * encrypted value for the guests or the object, and the field, that it was created for.
  */
 public final class SecretEncryptCommand implements Command {
   private static final String FROM = "--from";
@@ -38,7 +45,11 @@ public final class SecretEncryptCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("GUEST", 1, 1, "one or more declared guests")
+        .parameters(
+            "GUEST | NOUN ID FIELD",
+            1,
+            3,
+            "one or more declared guests, or the field of another object")
         .value(FROM, "REFERENCE", "read the secret from env:NAME or file:PATH instead of asking")
         .connection()
         .manifest();
@@ -48,6 +59,9 @@ public final class SecretEncryptCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException {
     List<String> words = call.parsed().parameters();
     List<String> recipients = SecretRecipients.read(call);
+    if (words.size() > 1) {
+      return ofObject(call, words, recipients);
+    }
     DesiredState desired = call.declared();
     SortedSet<Integer> vmids = guests(call, words);
     Field field = field(entry(desired, vmids.first()));
@@ -55,23 +69,12 @@ public final class SecretEncryptCommand implements Command {
       throw call.parsed()
           .usage("containers and VMs use different fields for the password; select only one type");
     }
-    SecretReference sealed = sealed(call, vmids, field, recipients);
-    Json value = Json.object().put("secret", sealed.toString()).build();
-    List<String> path = field.path();
-    List<Path> written =
-        ManifestTexts.write(
-                call.workspace(),
-                List.of(
-                    new ManifestChange.EditEntries(
-                        vmids.stream().map(vmid -> new EntryEdit(vmid, path, value)).toList())))
-            .files();
-    call.output()
-        .line(
-            "Stored the secret in "
-                + String.join(", ", written.stream().map(call.shell()::relative).toList())
-                + ", encrypted for "
-                + recipients.size()
-                + " keys.");
+    Json value = sealed(new SealedSecret(vmids, field.key(), value(call)), recipients).written();
+    store(
+        call,
+        new ManifestChange.EditEntries(
+            vmids.stream().map(vmid -> new EntryEdit(vmid, field.path(), value)).toList()),
+        recipients);
     if (entry(desired, vmids.first()).type() == GuestType.QEMU) {
       call.printProgress(
           "To set it on an existing VM: pivm guest set "
@@ -79,6 +82,71 @@ public final class SecretEncryptCommand implements Command {
               + " --secret-refresh cloud_init.password");
     }
     return ExitCode.DONE;
+  }
+
+  private static ExitCode ofObject(CommandCall call, List<String> words, List<String> recipients)
+      throws IOException {
+    Actors.needPerson(call, "do this");
+    ClusterCollection row = ClusterCollections.ofEntry(words.getFirst().replace('-', '_'));
+    if (row == null || row.secrets().isEmpty()) {
+      throw call.parsed()
+          .usage(
+              "name a guest, or begin with one of "
+                  + String.join(
+                      ", ",
+                      ClusterCollections.ALL.stream()
+                          .filter(one -> !one.secrets().isEmpty())
+                          .map(one -> ResourceKinds.of(one).command())
+                          .toList()));
+    }
+    if (words.size() < (row.isOnly() ? 2 : 3) || !row.isSecret(words.getLast())) {
+      throw call.parsed()
+          .usage("name the secret's field last: " + String.join(", ", row.secrets().keySet()));
+    }
+    ObjectSecret secret =
+        row.secretOf(row.isOnly() ? ObjectKind.ONLY : words.get(1), words.getLast());
+    if (!row.isOnly()
+        && new DeclaredResources(call.workspace()).of(ResourceKinds.of(row)).entry(row, secret.id())
+            == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "The "
+                  + row.subject(secret.id())
+                  + " is not in "
+                  + row.manifest()
+                  + ", so a secret can't be added.",
+              "Declare it first: pivm " + words.getFirst() + " add, or pivm import " + row.word()),
+          null);
+    }
+    String value = value(call);
+    String problem = row.secret(secret.field()).form().problem(value);
+    if (problem != null) {
+      throw new PivmException(ExitCode.FAILED, "Nothing was written: the secret " + problem);
+    }
+    store(
+        call,
+        new ManifestChange.SetSecret(
+            row.word(),
+            secret.id(),
+            secret.field(),
+            sealed(new SealedSecret(secret, value), recipients),
+            true),
+        recipients);
+    call.printProgress("Next: pivm apply " + row.word());
+    return ExitCode.DONE;
+  }
+
+  private static void store(CommandCall call, ManifestChange change, List<String> recipients)
+      throws IOException {
+    List<Path> written = ManifestTexts.write(call.workspace(), List.of(change)).files();
+    call.output()
+        .line(
+            "Stored the secret in "
+                + String.join(", ", written.stream().map(call.shell()::relative).toList())
+                + ", encrypted for "
+                + recipients.size()
+                + " keys.");
   }
 
   private static SortedSet<Integer> guests(CommandCall call, List<String> words) {
@@ -110,10 +178,9 @@ public final class SecretEncryptCommand implements Command {
         : new Field(List.of("password"), "password");
   }
 
-  private static SecretReference sealed(
-      CommandCall call, SortedSet<Integer> vmids, Field field, List<String> recipients) {
+  private static SecretReference sealed(SealedSecret secret, List<String> recipients) {
     try {
-      return new SealedSecret(vmids, field.key(), value(call)).seal(recipients);
+      return secret.seal(recipients);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,

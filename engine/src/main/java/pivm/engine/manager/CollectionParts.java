@@ -19,12 +19,15 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.workers.collection.CollectionKind;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.collection.ObjectWorker;
 import pivm.engine.workers.collection.SecretComparison;
+import pivm.engine.workers.collection.SecretSender;
+import pivm.engine.workers.collection.SecretVersions;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.Proxmox;
@@ -38,7 +41,9 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
 
   Map<ObjectKind, OperationWorker> workers() {
     var workers = new HashMap<ObjectKind, OperationWorker>();
-    ClusterCollections.ALL.forEach(row -> workers.put(row.kind(), new ObjectWorker(row, secrets)));
+    var versions = new SecretVersions();
+    ClusterCollections.ALL.forEach(row ->
+        workers.put(row.kind(), new ObjectWorker(row, new SecretSender(row, secrets, versions))));
     return workers;
   }
 
@@ -74,6 +79,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
                 objects,
                 guests,
                 new SecretComparison(row, secrets, workspace::remark),
+                workspace.settings().text(GitKeys.URL) != null,
                 request.requested()));
       }
     }

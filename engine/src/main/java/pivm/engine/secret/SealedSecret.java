@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
@@ -18,7 +19,7 @@ import pivm.proxmox.json.JsonText;
  * it is meant for.
  *
  * @param vmids guests that may use it
- * @param key the configuration key
+ * @param key the configuration key; without guests, the text of an {@link ObjectSecret}
  */
 public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
   /** Only a JSON number counts as a VMID; any other element grants nothing. */
@@ -29,6 +30,18 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
 
   public SealedSecret {
     vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+  }
+
+  public SealedSecret(ObjectSecret use, String value) {
+    this(new TreeSet<>(), use.toString(), value);
+  }
+
+  /** Says what it was encrypted for. */
+  @Override
+  public String toString() {
+    return vmids.isEmpty()
+        ? key
+        : key + " of guest " + String.join(", ", vmids.stream().map(String::valueOf).toList());
   }
 
   /**

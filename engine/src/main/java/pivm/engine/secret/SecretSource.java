@@ -10,8 +10,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
 
@@ -85,7 +87,7 @@ public final class SecretSource implements SecretReader {
           case AGE ->
               throw new SecretUnavailable(
                   reference,
-                  "an encrypted secret can only be used in a guest's settings",
+                  "an encrypted secret can only be used in a manifest",
                   "use another source here");
         };
     String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
@@ -97,7 +99,25 @@ public final class SecretSource implements SecretReader {
 
   @Override
   public String read(SecretReference reference, int vmid, String setting) {
-    if (reference.source() != SecretReference.Source.AGE) {
+    return read(
+        reference,
+        sealed -> sealed.vmids().contains(vmid) && sealed.key().equals(setting),
+        "guest",
+        Integer.toString(vmid));
+  }
+
+  @Override
+  public String read(SecretReference reference, ObjectSecret use) {
+    return read(
+        reference,
+        sealed -> sealed.vmids().isEmpty() && sealed.key().equals(use.toString()),
+        "field",
+        use.toString());
+  }
+
+  private String read(
+      SecretReference reference, Predicate<SealedSecret> isMeant, String noun, String words) {
+    if (!reference.isEncrypted()) {
       return read(reference);
     }
     SealedSecret opened;
@@ -107,16 +127,13 @@ public final class SecretSource implements SecretReader {
       throw new SecretUnavailable(
           reference,
           String.valueOf(unreadable.getMessage()),
-          "encrypt it again: pivm secret encrypt " + vmid);
+          "encrypt it again: pivm secret encrypt " + words);
     }
-    if (!opened.vmids().contains(vmid) || !opened.key().equals(setting)) {
+    if (!isMeant.test(opened)) {
       throw new SecretUnavailable(
           reference,
-          "it was encrypted for "
-              + opened.key()
-              + " of guest "
-              + String.join(", ", opened.vmids().stream().map(String::valueOf).toList()),
-          "encrypt a secret for this guest: pivm secret encrypt " + vmid);
+          "it was encrypted for " + opened,
+          "encrypt a secret for this " + noun + ": pivm secret encrypt " + words);
     }
     return opened.value();
   }

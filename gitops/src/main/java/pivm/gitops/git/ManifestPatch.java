@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.config.RedactedValue;
 
 /**
@@ -21,7 +22,13 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
   private static final int MOST_FILES = 20;
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?i)(\"[\\w-]*(?:password|token|secret|keyring|encryption-key|headers)\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
+          "(?i)(\"(?:[\\w-]*(?:password|token|secret)|"
+              + String.join(
+                  "|",
+                  ClusterCollections.ALL.stream()
+                      .flatMap(row -> row.secrets().keySet().stream())
+                      .toList())
+              + ")\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
 
   /**
    * Compares a commit with the one at which it left the watched branch.

@@ -75,7 +75,7 @@ public final class CommandProxmox implements Proxmox {
 
   /** Returns the command that executes a call. */
   public NodeCommand command(ApiCall call) {
-    boolean passedOn = !node(call).equals(localNode) && !NodeCommand.hasSecret(call);
+    boolean passedOn = !node(call).equals(localNode) && !call.hasSecret();
     return passedOn || HIDES_FAILURE.matcher(call.method() + " " + call.path()).matches()
         ? NodeCommand.pvesh(call)
         : NodeCommand.of(call);
@@ -99,14 +99,14 @@ public final class CommandProxmox implements Proxmox {
   @Override
   public Response answer(ApiCall call, Consumer<String> lines) {
     NodeCommand command = command(call);
-    if (command.exposesSecret(call)) {
+    if (!command.hidden().isEmpty() && !node(call).equals(localNode)) {
       throw ProxmoxErrors.of(
           call,
           501,
           "running this call as a command on the node would expose the secret to other users",
           Map.of());
     }
-    CommandRunner.Result result = run(call, command, lines);
+    CommandRunner.Result result = run(call, command, line -> lines.accept(call.redacted(line)));
     if (result.exitCode() != 0) {
       throw failure(call, result.errors());
     }
@@ -114,7 +114,9 @@ public final class CommandProxmox implements Proxmox {
     Json.Builder answer =
         pvesh
             ? Json.object().put("data", unwrapped(call, lastValue(result.output())))
-            : Json.object().put("data", Json.Null.NULL).put("log", lines(result.output()));
+            : Json.object()
+                .put("data", Json.Null.NULL)
+                .put("log", lines(call.redacted(result.output())));
     return new Response(answer.build());
   }
 
@@ -133,6 +135,9 @@ public final class CommandProxmox implements Proxmox {
         written.add(path);
         Files.writeString(path, file.getValue());
         words.set(file.getKey(), path.toString());
+      }
+      if (!command.hidden().isEmpty()) {
+        return runner.runHiding(words, command.hidden(), lines);
       }
       String node = node(call);
       if (node.equals(localNode) || command.input() == null) {

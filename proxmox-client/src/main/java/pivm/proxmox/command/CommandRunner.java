@@ -26,6 +26,12 @@ public interface CommandRunner {
   Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException;
 
+  /** Runs one of Proxmox's commands with further arguments that other processes can't read. */
+  default Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    throw new IOException("its arguments would expose the secret to other users");
+  }
+
   /** Runs a command without standard input. */
   default Result run(List<String> command) throws IOException, InterruptedException {
     return run(command, null, _ -> {});

@@ -13,6 +13,25 @@ record LocalRunner(@Nullable Path folder) implements CommandRunner {
    */
   private static final int MAX_OUTPUT = 64 << 20;
 
+  /** Proxmox's commands are Perl scripts, so Perl can add standard input to their arguments. */
+  private static final String WITH_INPUT =
+      "my $script = shift; push @ARGV, split /\\0/, join '', <STDIN>; $0 = $script;"
+          + " -r $script or die \"$script: $!\\n\"; do $script; die $@ if $@";
+
+  @Override
+  public Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    if (hidden.stream().anyMatch(argument -> argument.indexOf(0) >= 0)) {
+      throw new IOException("a secret contains a null character");
+    }
+    Path script = (folder == null ? Path.of("/usr/bin") : folder).resolve(command.getFirst());
+    List<String> line =
+        new ArrayList<>(
+            List.of("/usr/bin/perl", "-e", WITH_INPUT, script.toAbsolutePath().toString()));
+    line.addAll(command.subList(1, command.size()));
+    return new LocalRunner(null).run(line, String.join("\0", hidden), lines);
+  }
+
   @Override
   public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException {

@@ -27,18 +27,6 @@ public final class NodeCommand {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
 
   /**
-   * Secret parameters. They must not be passed as arguments, because any process can read a
-   * command's arguments. If no value is given, the direct commands prompt for the secret and read
-   * two lines of standard input, the value and its confirmation (pve-common, src/PVE/CLIHandler.pm
-   * pve-password and src/PVE/PTY.pm); {@code pvesh} does not prompt.
-   */
-  private static final Set<String> SECRETS = Set.of("password", "cipassword");
-
-  /** Secrets that none of the commands can prompt for. */
-  private static final Set<String> UNPROMPTED =
-      Set.of("token", "keyring", "encryption-key", "master-pubkey", "otel-headers");
-
-  /**
    * {@code qm} and {@code pct} read these values from files; {@code pvesh} takes them as arguments.
    */
   private static final Set<String> FILES = Set.of("sshkeys", "ssh-public-keys");
@@ -51,6 +39,7 @@ public final class NodeCommand {
   private final List<String> printed;
   private final SortedMap<String, String> left;
   private final SortedMap<Integer, String> files = new TreeMap<>();
+  private final List<String> hidden = new ArrayList<>();
   private final StringBuilder input = new StringBuilder();
 
   private NodeCommand(ApiCall call, String... start) {
@@ -63,19 +52,8 @@ public final class NodeCommand {
   /** Returns the shortest command for a call. The command must be run on the call's target node. */
   public static NodeCommand of(ApiCall call) {
     boolean files = call.parameters().keySet().stream().anyMatch(FILES::contains);
-    NodeCommand direct = files && !hasSecret(call) ? null : direct(call);
+    NodeCommand direct = files && !call.hasSecret() ? null : direct(call);
     return direct == null ? pvesh(call) : direct;
-  }
-
-  /** Returns true if the call contains a secret, which must not appear in a command's arguments. */
-  static boolean hasSecret(ApiCall call) {
-    return call.parameters().keySet().stream().anyMatch(SECRETS::contains);
-  }
-
-  /** True if the command for a call would have a secret in its arguments. */
-  boolean exposesSecret(ApiCall call) {
-    return (hasSecret(call) && input.isEmpty())
-        || call.parameters().keySet().stream().anyMatch(UNPROMPTED::contains);
   }
 
   /** Returns the {@code pvesh} command for a call, which works on any node of the cluster. */
@@ -104,6 +82,10 @@ public final class NodeCommand {
       return vmid == null
           ? create(call, type)
           : guest(call, type, vmid, guest.group(4) == null ? "" : guest.group(4));
+    }
+    if (call.hasSecret()) {
+      // Only qm and pct ask for all of their secrets.
+      return null;
     }
     Matcher content = CONTENT.matcher(call.path());
     if (content.matches()) {
@@ -274,7 +256,7 @@ public final class NodeCommand {
 
   private void option(String name, String... words) {
     boolean direct = !arguments.getFirst().equals("pvesh");
-    if (SECRETS.contains(name)) {
+    if (call.isSecret(name)) {
       secret(name, words, direct);
     } else if (FILES.contains(name) && direct) {
       file(name, words[words.length - 1]);
@@ -286,15 +268,20 @@ public final class NodeCommand {
     }
   }
 
+  /**
+   * Any process can read a command's arguments. If an option has no value, the direct commands read
+   * the secret and its confirmation from standard input (pve-common, src/PVE/CLIHandler.pm
+   * pve-password and src/PVE/PTY.pm); {@code pvesh} does not.
+   */
   private void secret(String name, String[] words, boolean direct) {
+    String value = words.length > 1 ? words[1] : words[0].substring(name.length() + 3);
     if (direct) {
-      String value = words.length > 1 ? words[1] : words[0].substring(name.length() + 3);
       arguments.add("--" + name);
       printed.add("--" + name);
       input.append(value).append('\n').append(value).append('\n');
     } else {
-      arguments.addAll(List.of(words));
-      printed.add("--" + name + " \"$" + name.toUpperCase(Locale.ROOT) + "\"");
+      hidden.add("--" + name + "=" + value);
+      printed.add("--" + name + " \"$" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "\"");
     }
   }
 
@@ -324,6 +311,11 @@ public final class NodeCommand {
    */
   SortedMap<Integer, String> files() {
     return files;
+  }
+
+  /** The further arguments that contain secrets. */
+  List<String> hidden() {
+    return hidden;
   }
 
   /** The standard input of the command; null for none. */

@@ -32,19 +32,21 @@ class NodeCommandTest {
             ApiCall.put(vm + "/config").with("digest", "ab").with("delete", "net1"),
             "qm set 310 --delete net1"),
         Arguments.of(
-            ApiCall.put(vm + "/config").with("cipassword", "canary").with("ciuser", "ops"),
+            ApiCall.put(vm + "/config").withSecret("cipassword", "canary").with("ciuser", "ops"),
             "qm set 310 --cipassword --ciuser ops"),
         Arguments.of(
             ApiCall.put(vm + "/config").with("description", "it's two\nlines"),
             "qm set 310 --description 'it'\\''s two\nlines'"),
         Arguments.of(
-            ApiCall.put(vm + "/config").with("args", "-S").with("cipassword", "-canary"),
+            ApiCall.put(vm + "/config").with("args", "-S").withSecret("cipassword", "-canary"),
             "qm set 310 --args=-S --cipassword"),
         Arguments.of(
             ApiCall.put(vm + "/config").with("sshkeys", "ssh%20x"),
             "pvesh set /nodes/a/qemu/310/config --sshkeys ssh%20x --output-format json"),
         Arguments.of(
-            ApiCall.put(vm + "/config").with("sshkeys", "ssh%20x%2By").with("cipassword", "canary"),
+            ApiCall.put(vm + "/config")
+                .with("sshkeys", "ssh%20x%2By")
+                .withSecret("cipassword", "canary"),
             "qm set 310 --cipassword --sshkeys <(printf %s 'ssh x+y')"),
         Arguments.of(
             ApiCall.post("/nodes/a/lxc")
@@ -128,14 +130,14 @@ class NodeCommandTest {
               }
             },
             folder);
-    proxmox.call(ApiCall.put("/nodes/a/qemu/310/config").with("cipassword", "-canary"));
+    proxmox.call(ApiCall.put("/nodes/a/qemu/310/config").withSecret("cipassword", "-canary"));
     proxmox.call(
         ApiCall.post("/nodes/a/lxc")
             .with("vmid", 210)
             .with("ostemplate", "local:vztmpl/d.tar.zst")
-            .with("password", "canary")
+            .withSecret("password", "canary")
             .with("ssh-public-keys", "ssh-ed25519 A+B me\n"));
-    proxmox.call(ApiCall.put("/nodes/b/qemu/310/config").with("cipassword", "canary"));
+    proxmox.call(ApiCall.put("/nodes/b/qemu/310/config").withSecret("cipassword", "canary"));
     assertThat(ran.getFirst()).isEqualTo("a qm set 310 --cipassword < -canary\n-canary\n");
     assertThat(ran.get(2))
         .startsWith(
@@ -145,7 +147,8 @@ class NodeCommandTest {
     assertThat(ran.get(4)).isEqualTo("b qm set 310 --cipassword < canary\ncanary\n");
     assertThat(folder).isEmptyDirectory();
 
-    assertThatThrownBy(() -> proxmox.call(ApiCall.post("/access/users").with("password", "canary")))
+    assertThatThrownBy(
+            () -> proxmox.call(ApiCall.post("/access/users").withSecret("password", "canary")))
         .hasMessageContaining("expose the secret");
     assertThat(ran).hasSize(5);
   }

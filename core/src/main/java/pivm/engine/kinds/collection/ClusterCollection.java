@@ -1,5 +1,6 @@
 package pivm.engine.kinds.collection;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.CountedNouns;
@@ -32,15 +34,6 @@ import pivm.proxmox.schema.ValueKind;
  * the API's schema lacks. The setters for these facts are only called where the row is defined.
  */
 public final class ClusterCollection {
-
-  /**
-   * A field whose value is only referred to in manifests.
-   *
-   * @param used determines from the other fields whether an object has this secret; used for
-   *     imports
-   * @param sentWith other fields; the secret is sent again whenever one of these fields changes
-   */
-  record Secret(Predicate<Json.Obj> used, List<String> sentWith) {}
 
   private final ObjectKind kind;
   private final String path;
@@ -59,7 +52,8 @@ public final class ClusterCollection {
   private @Nullable SequencedMap<String, CollectionField> fields;
 
   final SequencedMap<String, String> descriptions = new LinkedHashMap<>();
-  final Map<String, Secret> secrets = new TreeMap<>();
+  final Map<String, SecretField> secrets = new TreeMap<>();
+  final List<String> destination = new ArrayList<>();
   final Map<String, String> firstParts = new TreeMap<>();
   final Map<String, ObjectType> types = new TreeMap<>();
   final Map<String, FieldFormat> formats = new TreeMap<>();
@@ -209,10 +203,41 @@ public final class ClusterCollection {
     return this;
   }
 
+  /** Marks a secret that Proxmox never shows; see {@link SecretField}. */
   public ClusterCollection secret(
       String name, String description, Predicate<Json.Obj> used, String... sentWith) {
-    secrets.put(name, new Secret(used, List.of(sentWith)));
+    secrets.put(name, new SecretField(SecretForm.HIDDEN, used, List.of(sentWith)));
     return field(name, description);
+  }
+
+  /** Marks a secret of which Proxmox shows at least that it is set. */
+  public ClusterCollection secret(String name, String description, SecretForm form) {
+    secrets.put(
+        name, new SecretField(form, seen -> !form.mark(seen.get(name)).isEmpty(), List.of()));
+    return field(name, description);
+  }
+
+  /** Returns the secret field that a setting belongs to. */
+  public SecretField secret(String setting) {
+    return Objects.requireNonNull(secrets.get(SecretField.of(setting)), setting);
+  }
+
+  public boolean isSecret(String setting) {
+    return secrets.containsKey(SecretField.of(setting));
+  }
+
+  public Map<String, SecretField> secrets() {
+    return Collections.unmodifiableMap(secrets);
+  }
+
+  public ObjectSecret secretOf(String id, String setting) {
+    return new ObjectSecret(kind.entry(), id, setting);
+  }
+
+  /** Lists the fields that decide who gets the secrets. Changing one needs approval. */
+  public ClusterCollection secretsGoTo(String... names) {
+    destination.addAll(List.of(names));
+    return this;
   }
 
   /**
@@ -521,12 +546,12 @@ public final class ClusterCollection {
   }
 
   public CollectionField field(String name) {
-    return Objects.requireNonNull(fields().get(name), name);
+    return Objects.requireNonNull(fields().get(isSecret(name) ? SecretField.of(name) : name), name);
   }
 
   /**
-   * Normalizes the fields that Proxmox returned for an object. Of a {@link ShownSecret}, only its
-   * mark is kept; other secrets are left out.
+   * Normalizes the fields that Proxmox returned for an object. Of a secret, only its {@link
+   * SecretForm#mark} is kept.
    */
   public SortedMap<String, String> values(Json.Obj seen) {
     var values = new TreeMap<String, String>();

@@ -2,6 +2,11 @@ package pivm.engine.kinds.collection;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.config.BooleanText;
@@ -47,6 +52,44 @@ public final class CollectionEditor {
     return edited.text();
   }
 
+  /**
+   * Sets a secret, and adds the entry if there is none.
+   *
+   * @throws IllegalArgumentException if the id or the field is wrong
+   */
+  public static String set(ClusterCollection row, String text, ManifestChange.SetSecret change) {
+    String field = SecretField.of(change.field());
+    SecretField secret = row.secret(field);
+    if (secret.isNamed() == field.equals(change.field())) {
+      throw new IllegalArgumentException(
+          field
+              + (secret.isNamed()
+                  ? " holds several secrets; write " + field + ".NAME"
+                  : " is a single secret"));
+    }
+    DesiredObject entry =
+        CollectionReader.read(row, row.manifest(), text).value().entry(row, change.id());
+    var settings = new TreeMap<String, Setting>(entry == null ? Map.of() : entry.settings());
+    SecretReference reference = change.reference();
+    if (change.again() && !reference.isEncrypted() && !secret.form().isComparable()) {
+      reference =
+          reference.withVersion(
+              settings.get(change.field()) instanceof Setting.Secret(SecretReference old)
+                  ? old.version() + 1
+                  : 1);
+    }
+    settings.put(change.field(), new Setting.Secret(reference));
+    Json.Builder named = Json.object();
+    settings.forEach((name, setting) -> {
+      if (name.startsWith(field + ".") && setting instanceof Setting.Secret(SecretReference one)) {
+        named.put(SecretField.name(name), one.written());
+      }
+    });
+    var edited = new CollectionText(row, set(row, text, change.id(), List.of()));
+    edited.set(change.id(), field, secret.isNamed() ? named.build() : reference.written());
+    return edited.text();
+  }
+
   /** An empty value becomes null, which declares that the field must not be set. */
   private static Json value(ClusterCollection row, String name, String value) {
     if (name.equals(STATE)) {
@@ -56,16 +99,16 @@ public final class CollectionEditor {
       }
       return Json.of(value);
     }
+    if (row.isSecret(name)) {
+      throw new IllegalArgumentException(
+          name + " is a secret; a person has to edit it in " + row.manifest());
+    }
     CollectionField field = row.fields().get(name);
     if (field == null) {
       throw new IllegalArgumentException(
           name
               + " is not a field here"
               + NearestName.hint(name, List.copyOf(row.fields().keySet())));
-    }
-    if (row.secrets.containsKey(name)) {
-      throw new IllegalArgumentException(
-          name + " is a secret; a person has to edit it in " + row.manifest());
     }
     if (value.isEmpty()) {
       return Json.Null.NULL;

@@ -36,6 +36,7 @@ import pivm.proxmox.schema.ValueKind;
  * @param knownParts the parts of a property string, or of each line; empty if the schema has none
  * @param whenUnset the value in effect while it isn't set, if that isn't the schema's default
  * @param unicode true if Proxmox stores any text as it is
+ * @param secret only matters for the form {@code SECRET}
  */
 public record CollectionField(
     String name,
@@ -49,7 +50,8 @@ public record CollectionField(
     String description,
     Map<String, ApiTable.Parameter> knownParts,
     @Nullable String whenUnset,
-    boolean unicode) {
+    boolean unicode,
+    SecretForm secret) {
 
   /** The types of values. */
   public enum Form {
@@ -103,7 +105,8 @@ public record CollectionField(
               row.descriptions.getOrDefault(name, ""),
               parameter.parts(),
               row.unset.get(name),
-              row.unicode || row.prose.contains(name)));
+              row.unicode || row.prose.contains(name),
+              row.isSecret(name) ? row.secret(name).form() : SecretForm.HIDDEN));
     }
     return fields;
   }
@@ -140,10 +143,7 @@ public record CollectionField(
           case WHOLE -> whole(text);
           case TEXT, PROSE ->
               constraint.kind() == ValueKind.NUMBER ? decimal(text) : choice(constraint, text);
-          case SECRET -> {
-            ShownSecret shown = ShownSecret.of(name);
-            yield shown == null ? "" : shown.mark(text);
-          }
+          case SECRET -> secret.mark(value);
           case LINES ->
               text.lines()
                   .map(String::strip)
@@ -188,7 +188,7 @@ public record CollectionField(
 
   /** Returns a normalized value as it is sent to Proxmox. */
   public String sent(String normal) {
-    String value = format.sent().apply(normal);
+    String value = form == Form.SECRET ? NamedSecrets.kept(normal) : format.sent().apply(normal);
     if (unicode) {
       return value;
     }
@@ -371,7 +371,7 @@ public record CollectionField(
     }
     return switch (form) {
       case FLAG -> Boolean.toString(value.equals("1"));
-      case SECRET -> value.equals(ShownSecret.SET) ? "set" : value.substring(0, 23);
+      case SECRET -> secret.worded(value);
       case PROSE -> value.replace("\n", "\\n");
       case WHOLE, TEXT, SET, LINES, PARTS ->
           value.replace("\n", knownParts.isEmpty() ? "," : " | ");

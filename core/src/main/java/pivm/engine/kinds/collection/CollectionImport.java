@@ -7,9 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.ObjectSecret;
+import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.proxmox.json.Json;
@@ -32,12 +36,14 @@ public final class CollectionImport {
    * @param seen the objects as Proxmox returns them, by id
    * @param guests the declared guests; a guest whose entry names the object isn't listed again as a
    *     member
+   * @param encrypted encrypts a secret that Proxmox shows; it returns null if there is no key
    * @param leftOut is told about each object and field that a manifest can't declare
    */
   public static List<Json.Obj> entries(
       ClusterCollection row,
       SortedMap<String, Json.Obj> seen,
       DesiredState guests,
+      BiFunction<ObjectSecret, String, @Nullable SecretReference> encrypted,
       Consumer<UnreadPart> leftOut) {
     List<Json.Obj> entries = new ArrayList<>();
     seen.forEach((id, object) -> {
@@ -50,6 +56,7 @@ public final class CollectionImport {
                 id,
                 object,
                 guests,
+                encrypted,
                 reason -> leftOut.accept(new UnreadPart(row.asSubject(id), reason))));
       }
     });
@@ -62,6 +69,7 @@ public final class CollectionImport {
       String id,
       Json.Obj object,
       DesiredState guests,
+      BiFunction<ObjectSecret, String, @Nullable SecretReference> encrypted,
       Consumer<String> leftOut) {
     SortedMap<String, String> values = row.values(object);
     values.keySet().removeAll(row.secrets.keySet());
@@ -85,18 +93,30 @@ public final class CollectionImport {
     Json.Builder entry = Json.object().put("id", id);
     for (CollectionField field : row.fields().values()) {
       String value = values.get(field.name());
-      ClusterCollection.Secret secret = row.secrets.get(field.name());
+      SecretField secret = row.secrets.get(field.name());
       if (secret != null && secret.used().test(object)) {
-        String variable =
-            (row.subject(id) + " " + field.name())
-                .toUpperCase(Locale.ROOT)
-                .replaceAll("[^A-Z0-9]", "_");
-        entry.put(field.name(), Json.object().put("secret", "env:" + variable).build());
+        Json.Builder named = Json.object();
+        for (String setting : secret.settings(field.name(), object)) {
+          SecretReference sealed =
+              secret.form().shows() == SecretForm.Shown.SECRET
+                  ? encrypted.apply(row.secretOf(id, setting), object.text(setting, ""))
+                  : null;
+          named.put(
+              SecretField.name(setting),
+              (sealed == null ? variable(row, id, setting) : sealed).written());
+        }
+        entry.put(field.name(), secret.isNamed() ? named.build() : named.build().get(field.name()));
       } else if (value != null) {
         entry.put(field.name(), field.written(value));
       }
     }
     return entry.build();
+  }
+
+  private static SecretReference variable(ClusterCollection row, String id, String setting) {
+    return new SecretReference(
+        SecretReference.Source.ENV,
+        (row.subject(id) + " " + setting).toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"));
   }
 
   /**
@@ -148,7 +168,8 @@ public final class CollectionImport {
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
       for (var setting : object.settings().entrySet()) {
-        if (!ObjectDifference.isMet(row.field(setting.getKey()), setting.getValue(), values)) {
+        if (!ObjectDifference.isMet(row.field(setting.getKey()), setting.getValue(), values)
+            || isOutdated(setting.getValue(), entry.get(setting.getKey()))) {
           String value = values.get(setting.getKey());
           Json written =
               value == null || entry.has(setting.getKey())
@@ -157,11 +178,31 @@ public final class CollectionImport {
           if (!edited.has(object.id())) {
             edited.add(List.of(entry.only(List.of("id"))));
           }
-          edited.set(object.id(), setting.getKey(), written);
+          edited.set(
+              object.id(), setting.getKey(), withDeclared(written, object, setting.getKey()));
         }
       }
     }
     return edited.text();
+  }
+
+  private static boolean isOutdated(Setting declared, Json imported) {
+    return declared instanceof Setting.Secret(SecretReference old)
+        && old.isEncrypted()
+        && SecretReference.of(imported.asObject()) instanceof SecretReference now
+        && now.isEncrypted()
+        && !now.equals(old);
+  }
+
+  /** Keeps the references of the named secrets that an entry already has. */
+  private static Json withDeclared(Json imported, DesiredObject entry, String field) {
+    Json all = imported;
+    for (String name : imported.asObject().members().keySet()) {
+      if (entry.settings().get(field + "." + name) instanceof Setting.Secret(SecretReference own)) {
+        all = all.asObject().with(name, own.written());
+      }
+    }
+    return all;
   }
 
   private static DesiredObjects read(ClusterCollection row, String text) {

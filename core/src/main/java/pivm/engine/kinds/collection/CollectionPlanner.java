@@ -41,6 +41,7 @@ public final class CollectionPlanner implements KindPlanner {
   private final DesiredState guests;
   private final ObjectReader reader;
   private final RequestedFields fields;
+  private final DueSecrets secrets;
   private final FoundObjects found;
   private final SortedMap<String, SortedMap<String, String>> seen;
 
@@ -55,7 +56,9 @@ public final class CollectionPlanner implements KindPlanner {
       DesiredObjects declared,
       DesiredState guests,
       ObjectReader reader,
-      RequestedFields fields) {
+      RequestedFields fields,
+      DueSecrets secrets) {
+    this.secrets = secrets;
     this.row = row;
     this.declared = declared.onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
@@ -122,7 +125,10 @@ public final class CollectionPlanner implements KindPlanner {
   private @Nullable ObjectDifference difference(DesiredObject object, ObjectFacts facts) {
     SortedMap<String, String> present = facts.objects().get(object.id());
     DesiredObject entry = isHidden(object.id()) ? null : requested().entry(object, present);
-    return entry == null ? null : ObjectDifference.of(row, entry, present);
+    return entry == null
+        ? null
+        : ObjectDifference.of(
+            row, entry, present, requested().secrets(object.id(), secrets.of(object.id())));
   }
 
   /** Notes the manual changes that a request for some fields keeps or overwrites. */
@@ -336,6 +342,11 @@ public final class CollectionPlanner implements KindPlanner {
     List<ApiCall> calls = row.shape().calls(row, difference, facts);
     List<RequiredPrivileges> needs = new ArrayList<>(List.of(row.toChange(difference.id())));
     needs.addAll(row.rules().privileges(difference));
+    var sent = new SecretReview(row, difference);
+    needs.addAll(sent.privileges());
+    if (secrets.fromGit()) {
+      sent.sending(review);
+    }
     var operation =
         new ObjectOperation(
             kind(),
@@ -366,7 +377,32 @@ public final class CollectionPlanner implements KindPlanner {
     List<FieldChange> fields = new ArrayList<>();
     for (CollectionField field : row.fields().values()) {
       Setting setting = difference.written().get(field.name());
-      if (setting != null) {
+      difference
+          .written()
+          .forEach((name, one) -> {
+            if (name.startsWith(field.name() + ".")
+                && one instanceof Setting.Secret(SecretReference reference)) {
+              boolean had =
+                  CollectionField.words(difference.before().get(field.name()))
+                      .contains(SecretField.name(name));
+              fields.add(
+                  new FieldChange(
+                      name,
+                      had ? "set" : null,
+                      "(" + reference.shown() + ")",
+                      ChangeEffect.NONE,
+                      ""));
+            }
+          });
+      if (setting instanceof Setting.Secret(SecretReference reference)
+          && difference.action() == ChangeAction.CHANGE
+          && field.secret().shows() == SecretForm.Shown.NOTHING
+          && field.secret().isRecorded(reference)) {
+        fields.add(
+            new FieldChange(
+                field.name(), "(hidden)", "(" + reference.shown() + ")", ChangeEffect.NONE, ""));
+      } else if (setting != null
+          && !setting.equals(Setting.of(difference.before().getOrDefault(field.name(), "")))) {
         String to =
             switch (setting) {
               case Setting.Value(String text) -> field.shown(text);

@@ -151,8 +151,15 @@ public final class CollectionReader {
     found.setSubject(id == null ? Subject.plain("") : row.asSubject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
     var settings = new TreeMap<>(defaults);
+    settings
+        .keySet()
+        .removeIf(name -> row.isSecret(name) && members.containsKey(SecretField.of(name)));
     settings.putAll(settings(members));
     boolean absent = "absent".equals(reader.choice(members.get("state")));
+    if (absent) {
+      // An undo needs the secrets to bring the object back.
+      settings.values().removeIf(setting -> !(setting instanceof Setting.Secret));
+    }
     if (id == null) {
       if (!members.containsKey("id")) {
         found.error(
@@ -164,9 +171,7 @@ public final class CollectionReader {
       }
       return;
     }
-    var object =
-        new DesiredObject(
-            found.source().place(entry.start()), id, absent, absent ? new TreeMap<>() : settings);
+    var object = new DesiredObject(found.source().place(entry.start()), id, absent, settings);
     // Earlier releases imported the source pool, and those manifests stay valid.
     if (row.rules().isOwn(id) && !id.equals(Cluster.SOURCE_POOL)) {
       found.error(entry.start(), "PIVM uses this name itself; choose another");
@@ -198,7 +203,7 @@ public final class CollectionReader {
           field == null
               ? null
               : field.form() == CollectionField.Form.SECRET
-                  ? secret(field, member)
+                  ? secret(field, member, settings)
                   : setting(field, member.value());
       if (setting != null) {
         settings.put(name, setting);
@@ -207,19 +212,42 @@ public final class CollectionReader {
     return settings;
   }
 
-  private @Nullable Setting secret(CollectionField field, JsonTree.Member member) {
+  private @Nullable Setting secret(
+      CollectionField field, JsonTree.Member member, Map<String, Setting> further) {
     if (member.value() instanceof JsonTree.Null && CollectionSchema.isNullable(row, field)) {
       return new Setting.Unset();
     }
-    Json.Obj written = json(member.value()).asObject();
-    SecretReference reference =
-        written.members().size() == 1 ? SecretReference.parse(written.text("secret", "")) : null;
-    if (reference == null || reference.source() == SecretReference.Source.AGE) {
+    if (!row.secret(field.name()).isNamed()) {
+      return secret(field.name(), member.value());
+    }
+    Map<String, Json> named = json(member.value()).asObject().members();
+    if (!(member.value() instanceof JsonTree.Obj object)
+        || named.get("secret") instanceof Json.Str
+        || !named.keySet().stream().allMatch(name -> name.matches(NamedSecrets.NAME))) {
       found.error(
           member.value().start(),
-          member.name()
-              + " must not be stored in a manifest; write {\"secret\": \"env:NAME\"} (or"
-              + " file:PATH, systemd:NAME) and store the value there");
+          field.name() + " holds secrets by name; write {\"token\": {\"secret\": \"env:NAME\"}}");
+      return null;
+    }
+    check
+        .read(object, _ -> null)
+        .forEach((name, one) ->
+            further.compute(
+                field.name() + "." + name, (setting, _) -> secret(setting, one.value())));
+    return named.isEmpty() ? new Setting.Unset() : Setting.of(field.normal(json(object)));
+  }
+
+  private @Nullable Setting secret(String name, JsonTree value) {
+    Json.Obj written = json(value).asObject();
+    SecretReference reference = SecretReference.of(written);
+    if (reference == null) {
+      found.error(
+          value.start(),
+          SecretReference.parse(written.text("secret", "")) != null
+              ? name + " only takes secret and version, which is a whole number from 1"
+              : name
+                  + " must not be stored in a manifest; write {\"secret\": \"env:NAME\"} (or"
+                  + " file:PATH, systemd:NAME) and store the value there, or use pivm secret encrypt");
       return null;
     }
     return new Setting.Secret(reference);

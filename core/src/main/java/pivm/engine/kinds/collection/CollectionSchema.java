@@ -17,7 +17,7 @@ import pivm.proxmox.schema.ValueKind;
  * Schema (2020-12).
  */
 public final class CollectionSchema {
-  private static final String SECRET_FORM = "(env|file|systemd):.+";
+  private static final String SECRET_FORM = "(env|file|systemd|age):.+";
 
   /** Returns the setting {@code others}, also under the name of each list. */
   static SchemaFields top(Family family) {
@@ -56,7 +56,8 @@ public final class CollectionSchema {
 
   static boolean isNullable(ClusterCollection row, CollectionField field) {
     return !field.needed()
-        && (field.form() != CollectionField.Form.SECRET || ShownSecret.of(field.name()) != null)
+        && (field.form() != CollectionField.Form.SECRET
+            || field.secret().shows() != SecretForm.Shown.NOTHING)
         && !row.alwaysSet.contains(field.name());
   }
 
@@ -64,7 +65,9 @@ public final class CollectionSchema {
     return (field.description().isEmpty()
             ? "The Proxmox option with this name"
             : field.description())
-        + (field.form() == CollectionField.Form.SECRET ? ", as a secret" : "")
+        + (field.form() == CollectionField.Form.SECRET
+            ? (row.secret(field.name()).isNamed() ? ", as secrets by name" : ", as a secret")
+            : "")
         + (field.fixed() ? "; can't be changed later" : "")
         + (row.onlyRoot.contains(field.name()) ? "; compared, but never written" : "");
   }
@@ -108,7 +111,11 @@ public final class CollectionSchema {
                 field.constraint().kind() == ValueKind.NUMBER
                     ? types("number", "string", "null")
                     : null;
-            case FLAG, WHOLE, PROSE, SECRET -> null;
+            case SECRET ->
+                row.secret(field.name()).isNamed()
+                    ? types("object", "null").with("additionalProperties", reference("secret"))
+                    : null;
+            case FLAG, WHOLE, PROSE -> null;
           };
       if (wider != null) {
         properties.put(field.name(), wider.with("description", Json.of(description(row, field))));
@@ -155,6 +162,7 @@ public final class CollectionSchema {
                 Json.object()
                     .put(
                         "secret", types("string").with("pattern", Json.of("^" + SECRET_FORM + "$")))
+                    .put("version", types("integer").with("minimum", Json.of(1)))
                     .build())
             .put("required", names("secret"))
             .build();

@@ -56,7 +56,7 @@ final class EntryCheck {
       String name,
       Setting setting,
       Map<String, String> values) {
-    if (type.fields().contains(name)) {
+    if (type.fields().contains(row.field(name).name())) {
       return setting instanceof Setting.Unset && type.required().contains(name)
           ? "is always set for the type " + type.name() + "; give it a value, or leave it out"
           : null;

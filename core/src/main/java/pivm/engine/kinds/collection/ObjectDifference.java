@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,15 @@ public record ObjectDifference(
   /**
    * Compares an object with its entry.
    *
-   * @param wanted has a {@link ShownSecret} only if it must be sent
+   * @param due the secrets that an existing object must be sent
    * @param seen null if it doesn't exist
    * @return null if they are the same
    */
   public static @Nullable ObjectDifference of(
-      ClusterCollection row, DesiredObject wanted, @Nullable SortedMap<String, String> seen) {
+      ClusterCollection row,
+      DesiredObject wanted,
+      @Nullable SortedMap<String, String> seen,
+      Set<String> due) {
     if (wanted.absent()) {
       return seen == null
           ? null
@@ -48,8 +52,7 @@ public record ObjectDifference(
     written
         .entrySet()
         .removeIf(one ->
-            !isShownSecret(one.getKey(), one.getValue())
-                && isMet(row.field(one.getKey()), one.getValue(), seen));
+            !due.contains(one.getKey()) && isMet(row.field(one.getKey()), one.getValue(), seen));
     // Proxmox can't unset every flag, but setting the default value has the same effect.
     written.replaceAll((name, setting) ->
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
@@ -57,17 +60,15 @@ public record ObjectDifference(
             : setting);
     row.secrets.forEach((name, secret) -> {
       Setting declared = wanted.settings().get(name);
-      if (declared != null && secret.sentWith().stream().anyMatch(written::containsKey)) {
+      if (declared != null
+          && (secret.sentWith().stream().anyMatch(written::containsKey)
+              || written.keySet().stream().map(SecretField::of).anyMatch(name::equals))) {
         written.put(name, declared);
       }
     });
     return written.isEmpty()
         ? null
         : new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written);
-  }
-
-  private static boolean isShownSecret(String name, Setting setting) {
-    return setting instanceof Setting.Secret && ShownSecret.of(name) != null;
   }
 
   /** Secrets count as met, because they can't be compared without reading them. */
@@ -86,8 +87,8 @@ public record ObjectDifference(
     after.keySet().removeIf(name -> removes() || written.containsKey(name));
     after.putAll(Setting.values(written));
     written.forEach((name, setting) -> {
-      if (isShownSecret(name, setting)) {
-        after.put(name, ShownSecret.SET);
+      if (setting instanceof Setting.Secret) {
+        after.put(name, SecretForm.SET);
       }
     });
     return after;

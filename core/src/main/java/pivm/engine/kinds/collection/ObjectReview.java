@@ -25,6 +25,9 @@ public record ObjectReview(
     try {
       if (!change.removes()) {
         review.fields(row, change);
+        var secrets = new SecretReview(row, change);
+        secrets.redirection(review);
+        secrets.dropped(review);
       }
       new ReferenceCheck(row, facts, review).check(change);
       row.rules().review(change, facts, review);

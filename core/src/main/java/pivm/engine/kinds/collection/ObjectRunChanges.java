@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -31,6 +33,13 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
           field(ID, change.removes() ? change.id() : null, change.removes() ? null : change.id()));
     }
     SortedMap<String, String> after = change.after();
+    change
+        .written()
+        .forEach((name, setting) -> {
+          if (setting instanceof Setting.Secret(SecretReference reference)) {
+            after.put(name, "(" + reference.shown() + ")");
+          }
+        });
     var names = new TreeSet<>(after.keySet());
     names.addAll(change.before().keySet());
     names.forEach(name -> fields.add(field(name, change.before().get(name), after.get(name))));
@@ -61,8 +70,8 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
         .toList();
   }
 
-  /** Returns the names of the secrets that were visibly set, replaced or removed. */
+  /** Returns the names of the secrets that were set, replaced or removed. */
   List<String> secrets() {
-    return fields.stream().map(FieldChange::path).filter(row.secrets::containsKey).toList();
+    return fields.stream().map(FieldChange::path).filter(row::isSecret).toList();
   }
 }

@@ -76,11 +76,9 @@ public final class ObjectUndo {
     Json.Builder former = Json.object();
     done.values().forEach(one -> former.put(one.path(), Objects.requireNonNull(one.from())));
     Json.Obj fields = former.build();
-    if (now == null
-        && (!done.secrets().isEmpty()
-            || row.secrets.values().stream().anyMatch(secret -> secret.used().test(fields)))) {
+    if (now == null && !addSecrets()) {
       remain(
-          "it can't be restored, because its secret isn't stored in the history",
+          "it can't be restored, because its secret isn't stored in the history or in its entry",
           "declare it again, then run: pivm apply " + row.word());
       return;
     }
@@ -98,10 +96,27 @@ public final class ObjectUndo {
     values.forEach((name, value) -> settings.put(name, Setting.of(value)));
     if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
       edits.add("state=present");
-      if (entry == null || entry.settings().isEmpty()) {
+      if (entry == null || Setting.values(entry.settings()).isEmpty()) {
         values.forEach((name, value) -> edits.add(name + "=" + value));
       }
     }
+  }
+
+  /** Takes the secrets of a removed object from its entry; false if one is missing there. */
+  private boolean addSecrets() {
+    Json.Builder fields = Json.object();
+    done.fields().forEach(one -> fields.put(one.path(), Objects.requireNonNull(one.from())));
+    Json.Obj former = fields.build();
+    for (String field : row.secrets.keySet()) {
+      for (String name : row.secret(field).settings(field, former)) {
+        if (entry == null || !(entry.settings().get(name) instanceof Setting.Secret secret)) {
+          return false;
+        }
+        settings.put(name, secret);
+        settings.putIfAbsent(field, Setting.of(former.text(field, "")));
+      }
+    }
+    return true;
   }
 
   private void change(Json.Obj object, boolean named) {

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
@@ -72,7 +73,11 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
           switch (setting) {
             case Setting.Value(String text) -> put(values, name, text);
             case Setting.Unset _ -> put(values, name, row.field(name).unset());
-            case Setting.Secret(var reference) -> values.put(name, reference.toString());
+            case Setting.Secret(var reference) ->
+                values.merge(
+                    SecretField.of(name),
+                    reference + (reference.version() == 0 ? "" : " " + reference.version()),
+                    String::concat);
           }
         });
     return values;
@@ -81,7 +86,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   private Map<String, String> actual(DesiredObject entry, Map<String, String> seen) {
     var values = new HashMap<String, String>();
     entry.settings().keySet().stream()
-        .filter(name -> !(entry.settings().get(name) instanceof Setting.Secret))
+        .filter(name -> !row.isSecret(name) || entry.settings().get(name) instanceof Setting.Unset)
         .forEach(name -> put(values, name, seen.getOrDefault(name, row.field(name).unset())));
     return values;
   }
@@ -144,15 +149,17 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
             settings.compute(
                 name,
                 (_, _) ->
-                    requested.has(name) || isSentAlong(name, setting)
+                    requested.has(name) || setting instanceof Setting.Secret
                         ? setting
                         : partly(name, setting, requested.parts(name), seen)));
     return new DesiredObject(full.place(), full.id(), false, settings);
   }
 
-  /** True for a secret that is only sent together with other fields. */
-  private static boolean isSentAlong(String name, Setting setting) {
-    return setting instanceof Setting.Secret && ShownSecret.of(name) == null;
+  /** Returns the requested ones of an object's secrets. */
+  Set<String> secrets(String id, Set<String> due) {
+    return due.stream()
+        .filter(name -> asked(id).has(SecretField.of(name)))
+        .collect(Collectors.toSet());
   }
 
   private @Nullable Setting partly(

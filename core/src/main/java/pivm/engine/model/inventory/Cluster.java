@@ -48,6 +48,9 @@ public record Cluster(
   /** The pool whose comment says that the cluster follows git. */
   public static final String SOURCE_POOL = "pivm-source";
 
+  /** The pool whose comment says which versions of secrets have been sent. */
+  public static final String SECRETS_POOL = "pivm-secret-versions";
+
   public Cluster {
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));

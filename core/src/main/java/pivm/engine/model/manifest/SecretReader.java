@@ -22,4 +22,9 @@ public interface SecretReader {
   default String read(SecretReference reference, int vmid, String key) {
     return read(reference);
   }
+
+  /** Reads a secret for an object's field. An encrypted secret only works for that one. */
+  default String read(SecretReference reference, ObjectSecret use) {
+    return read(reference);
+  }
 }

@@ -1,14 +1,20 @@
 package pivm.engine.model.manifest;
 
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.Json;
 
 /**
  * The location of a secret. The secret is only read by the step that sends it.
  *
  * @param locator the variable, path or credential name; for an encrypted secret, the ciphertext in
  *     Base64
+ * @param version a person changes it to have the secret sent again; 0 if there is none
  */
-public record SecretReference(Source source, String locator) {
+public record SecretReference(Source source, String locator, int version) {
+
+  public SecretReference(Source source, String locator) {
+    this(source, locator, 0);
+  }
 
   /** The types of secret sources. */
   public enum Source {
@@ -52,7 +58,34 @@ public record SecretReference(Source source, String locator) {
    * reader, so it isn't shown.
    */
   public String shown() {
-    return source == Source.AGE ? "encrypted" : toString();
+    return (isEncrypted() ? "encrypted" : toString())
+        + (version == 0 ? "" : ", version " + version);
+  }
+
+  public boolean isEncrypted() {
+    return source == Source.AGE;
+  }
+
+  public SecretReference withVersion(int other) {
+    return new SecretReference(source, locator, other);
+  }
+
+  /** Reads the result of {@link #written}; null for anything else. */
+  public static @Nullable SecretReference of(Json.Obj written) {
+    SecretReference reference = parse(written.text("secret", ""));
+    String version = written.text("version", "");
+    if (reference == null || written.members().size() == 1) {
+      return reference;
+    }
+    return written.members().size() == 2 && version.matches("[1-9]\\d{0,8}")
+        ? reference.withVersion(Integer.parseInt(version))
+        : null;
+  }
+
+  /** Returns the field's value in a manifest: <code>{"secret": "env:NAME", "version": 2}</code>. */
+  public Json.Obj written() {
+    Json.Obj plain = Json.object().put("secret", toString()).build();
+    return version == 0 ? plain : plain.with("version", Json.of(version));
   }
 
   /** Returns the reference as it is written in manifests: {@code env:NAME}. */

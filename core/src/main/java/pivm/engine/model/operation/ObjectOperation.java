@@ -165,12 +165,15 @@ public record ObjectOperation(
     var command = new StringBuilder(NodeCommand.of(call).printable());
     values.forEach((name, value) -> {
       if (value instanceof Setting.Secret) {
-        command
-            .append(" --")
-            .append(name)
-            .append(" \"$")
-            .append(name.toUpperCase(Locale.ROOT).replace('-', '_'))
-            .append('"');
+        String variable = "$" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+        String[] named = name.split("\\.", 2);
+        String item = named.length < 2 ? "" : " --" + named[0] + " name=" + named[1] + " ";
+        int start = item.isEmpty() ? -1 : command.indexOf(item);
+        if (start < 0) {
+          command.append(" --").append(name).append(" \"").append(variable).append('"');
+        } else {
+          command.insert(start + item.length() - 1, ",value=\"" + variable + "_BASE64\"");
+        }
       }
     });
     return Stream.concat(

@@ -201,7 +201,7 @@ public final class OperationCalls {
           switch (entry.getValue()) {
             case Setting.Value(String text) -> more.with(entry.getKey(), text);
             case Setting.Secret(SecretReference reference) ->
-                more.with(entry.getKey(), secrets.read(reference, vmid, entry.getKey()));
+                more.withSecret(entry.getKey(), secrets.read(reference, vmid, entry.getKey()));
             case Setting.Unset _ -> more;
           };
     }

@@ -96,7 +96,8 @@ public record Fingerprint(String text) {
     switch (value) {
       case null -> hash.add("null");
       case Setting.Value(String text) -> add(hash, text);
-      case Setting.Secret secret -> hash.add("secret").add(secret.reference().toString());
+      case Setting.Secret(var secret) ->
+          hash.add("secret").add(secret + (secret.version() == 0 ? "" : " " + secret.version()));
       case Setting.Unset _ -> hash.add("unset");
       case ObjectKind kind -> add(hash, kind.word());
       case GuestType type -> add(hash, type.apiName());

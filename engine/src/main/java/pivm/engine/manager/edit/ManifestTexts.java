@@ -153,6 +153,13 @@ public final class ManifestTexts {
               CollectionImport.empty(row),
               text -> CollectionEditor.set(row, text, id, fields));
         }
+        case ManifestChange.SetSecret secret -> {
+          ClusterCollection row = ClusterCollections.get(secret.collection());
+          kinds.edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionEditor.set(row, text, secret));
+        }
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
         case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
           ClusterCollection row = ClusterCollections.get(word);

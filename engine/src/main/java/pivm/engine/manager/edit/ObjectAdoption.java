@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
@@ -15,9 +16,15 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.ObjectSecret;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.secret.ClusterKey;
+import pivm.engine.secret.SealedSecret;
 import pivm.engine.workers.collection.CollectionReading;
+import pivm.engine.workers.collection.SecretComparison;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -77,11 +84,35 @@ public record ObjectAdoption(
               declared.entry(row, id) instanceof DesiredObject entry
                   && (entry.absent() || !updated.contains(row)));
       List<Json.Obj> entries =
-          CollectionImport.entries(row, seen, manager.declared().guests(), leftOut::add);
+          CollectionImport.entries(
+              row,
+              seen,
+              manager.declared().guests(),
+              (secret, value) -> encrypted(manager, row, secret, value),
+              leftOut::add);
       if (!entries.isEmpty()) {
         changes.add(new ManifestChange.DeclareObjects(row.word(), entries, updated.contains(row)));
       }
     }
     return new ObjectAdoption(changes, unread, leftOut);
+  }
+
+  /**
+   * Encrypts for the cluster's own keys, because anyone who can commit could add a key to the list
+   * in the repository. An entry keeps a value that is still right.
+   */
+  private static @Nullable SecretReference encrypted(
+      ClusterManager manager, ClusterCollection row, ObjectSecret secret, String value) {
+    ClusterKey key = ClusterKey.read(manager.context().store());
+    if (key == null) {
+      return null;
+    }
+    DesiredObject entry = manager.declared().of(ResourceKinds.of(row)).entry(row, secret.id());
+    return entry != null
+            && entry.settings().get(secret.field()) instanceof Setting.Secret(SecretReference old)
+            && !new SecretComparison(row, manager.context().services().secrets(), _ -> {})
+                .differs(secret, old, value)
+        ? old
+        : new SealedSecret(secret, value).seal(key.recipients());
   }
 }

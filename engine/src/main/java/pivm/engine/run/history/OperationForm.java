@@ -57,15 +57,14 @@ public final class OperationForm {
   private static Json setting(Setting setting) {
     return switch (setting) {
       case Setting.Value(String text) -> Json.of(text);
-      case Setting.Secret(SecretReference reference) ->
-          Json.object().put("secret", reference.toString()).build();
+      case Setting.Secret(SecretReference reference) -> reference.written();
       case Setting.Unset _ -> Json.Null.NULL;
     };
   }
 
   private static Setting setting(Json json) {
     if (json instanceof Json.Obj form) {
-      SecretReference secret = SecretReference.parse(form.text("secret", ""));
+      SecretReference secret = SecretReference.of(form);
       if (secret == null) {
         throw new IllegalArgumentException("unknown location for a secret: " + form.text("secret"));
       }

@@ -4,6 +4,7 @@ import java.util.function.Function;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
@@ -26,6 +27,7 @@ public record CollectionKind(
     DesiredObjects declared,
     DesiredState guests,
     SecretComparison secrets,
+    boolean fromGit,
     RequestedFields fields)
     implements KindObserver {
   @Override
@@ -38,7 +40,12 @@ public record CollectionKind(
     ObjectReader reader = reading.apply(inventory);
     try {
       return new CollectionPlanner(
-          row, secrets.withoutMet(declared, reader.objects(row).objects()), guests, reader, fields);
+          row,
+          declared,
+          guests,
+          reader,
+          fields,
+          new DueSecrets(secrets.due(declared, reader), fromGit));
     } catch (ProxmoxException refused) {
       return new UnreadableKind(kind(), ObjectReader.reason(refused));
     }

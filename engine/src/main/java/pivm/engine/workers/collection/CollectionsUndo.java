@@ -10,6 +10,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
@@ -84,7 +85,8 @@ public record CollectionsUndo(
               new DesiredObjects(wanted, DesiredGuest.Others.IGNORE),
               NO_GUESTS,
               reading,
-              RequestedFields.ALL));
+              RequestedFields.ALL,
+              DueSecrets.NONE));
     }
     Inventory then = inventory;
     for (CollectionPlanner planner : planners) {

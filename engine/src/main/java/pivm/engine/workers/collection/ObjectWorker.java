@@ -10,10 +10,6 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.kinds.collection.ShownSecret;
-import pivm.engine.model.manifest.SecretReader;
-import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
@@ -34,7 +30,7 @@ import pivm.proxmox.schema.ApiTable;
  * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker
  * reads the object and reviews the change again right before the call.
  */
-public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
+public record ObjectWorker(ClusterCollection row, SecretSender secrets) implements OperationWorker {
 
   @Override
   public WorkEnd work(Step step, WorkContext context) {
@@ -47,7 +43,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
                     .seemsMissing(row.path(row.owner(write.id())), row.key(write.id()), reading)
             ? null
             : reading.object(row, write.id());
-    if (isDone(write, seen) && !created) {
+    if (!created && isDone(write, seen, reading, false)) {
       return WorkEnd.done(write.subject() + " is already as declared");
     }
     if (!isUntouched(write, seen)) {
@@ -66,7 +62,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
               + " showed; plan again");
     }
     try {
-      String unusable = unusableSecret(write);
+      String unusable = secrets.problem(write);
       if (unusable != null) {
         return WorkEnd.refused(write.subject() + " was left unchanged: " + unusable);
       }
@@ -103,14 +99,16 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     return new CollectionReading(context.proxmox(), context.observer());
   }
 
-  private static WorkEnd send(List<ApiCall> calls, ObjectOperation write, WorkContext context) {
+  private WorkEnd send(List<ApiCall> calls, ObjectOperation write, WorkContext context) {
     for (ApiCall call : calls) {
       Upid task = Upid.parse(context.proxmox().call(call).asText());
-      TaskEnd end = task == null ? null : context.follow(task);
+      TaskEnd end =
+          task == null ? null : context.follow(task, line -> context.log(call.redacted(line)));
       if (end != null && !end.ok()) {
-        return WorkEnd.failed(write.subject() + ": " + end.exitStatus());
+        return WorkEnd.failed(write.subject() + ": " + call.redacted(end.exitStatus()));
       }
     }
+    secrets.sent(write, context);
     return WorkEnd.done(write.subject() + " " + write.description().done());
   }
 
@@ -119,29 +117,9 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         write.subject() + " was changed by someone else after the plan was made; plan again");
   }
 
-  private @Nullable String unusableSecret(ObjectOperation write) {
-    for (var value : write.values().entrySet()) {
-      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
-        ShownSecret kind = ShownSecret.of(value.getKey());
-        String problem = kind == null ? null : kind.problem(secrets.read(reference));
-        if (problem != null) {
-          return "the secret " + reference.shown() + " " + problem;
-        }
-      }
-    }
-    return null;
-  }
-
   /** Adds the secrets and the digest. */
   private ApiCall completed(ApiCall bare, ObjectOperation write, Json.@Nullable Obj seen) {
-    ApiCall call = bare;
-    for (var value : write.values().entrySet()) {
-      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
-        String secret = secrets.read(reference);
-        ShownSecret kind = ShownSecret.of(value.getKey());
-        call = call.with(value.getKey(), kind == null ? secret : kind.sent(secret));
-      }
-    }
+    ApiCall call = secrets.addTo(bare, write, seen);
     String digest = seen == null ? null : seen.text("digest");
     ApiTable.Call known = ApiTable.find(call.method(), call.path());
     return digest != null && known != null && known.parameters().containsKey("digest")
@@ -162,23 +140,13 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         && difference(write, seen).basis().equals(write.basis());
   }
 
-  private boolean isDone(ObjectOperation write, Json.@Nullable Obj seen) {
+  private boolean isDone(
+      ObjectOperation write, Json.@Nullable Obj seen, ObjectReader reading, boolean arrived) {
     return write.action() == ChangeAction.DESTROY
         ? seen == null
-        : seen != null && difference(write, seen).isApplied(row) && hasSecrets(write, seen);
-  }
-
-  /**
-   * A secret that can't be compared only counts as sent if the object has changed since the plan.
-   */
-  private boolean hasSecrets(ObjectOperation write, Json.Obj seen) {
-    List<String> uncompared = new ArrayList<>();
-    var comparison = new SecretComparison(row, secrets, uncompared::add);
-    return write.values().entrySet().stream()
-            .filter(one ->
-                one.getValue() instanceof Setting.Secret && ShownSecret.of(one.getKey()) != null)
-            .allMatch(one -> comparison.isMet(write.id(), one.getKey(), one.getValue(), seen))
-        && (uncompared.isEmpty() || !isUntouched(write, seen));
+        : seen != null
+            && difference(write, seen).isApplied(row)
+            && secrets.areSent(write, seen, reading, arrived);
   }
 
   @Override
@@ -191,13 +159,19 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
       if (end != null && !end.ok()) {
         return new CallSettlement.Failed("its task failed", end.exitStatus(), end.log());
       }
-      seen = reading(context).object(row, write.id());
+      ObjectReader reading = reading(context);
+      seen = reading.object(row, write.id());
+      boolean arrived =
+          !isUntouched(write, seen)
+              && (write.action() == ChangeAction.CREATE
+                  || !write.values().keySet().stream().allMatch(row::isSecret));
+      if (isDone(write, seen, reading, arrived)) {
+        secrets.sent(write, context);
+        return new CallSettlement.Done(write.subject() + " is as declared", List.of());
+      }
     } catch (ProxmoxException unread) {
       return new CallSettlement.OutOfReach(
           write.subject() + " can't be read: " + unread.getMessage());
-    }
-    if (isDone(write, seen)) {
-      return new CallSettlement.Done(write.subject() + " is as declared", List.of());
     }
     // A retry reads the object first, and is refused if the object has changed.
     return new CallSettlement.NotDone(

@@ -1,12 +1,18 @@
 package pivm.engine.workers.collection;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.ShownSecret;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.SecretField;
+import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -14,51 +20,81 @@ import pivm.engine.secret.SecretUnavailable;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares declared secrets with what Proxmox shows of them, so that planners never see a secret.
+ * Compares declared secrets with what Proxmox shows of them, or with the versions that were sent,
+ * so that planners never see a secret.
  *
  * @param warnings is told about each secret that is set, but couldn't be compared
  */
 public record SecretComparison(
     ClusterCollection row, SecretReader secrets, Consumer<String> warnings) {
 
-  /** Returns the entries without the {@link ShownSecret}s that need not be sent. */
-  DesiredObjects withoutMet(DesiredObjects declared, Map<String, Json.Obj> objects) {
-    var entries = new TreeMap<>(declared.objects());
-    entries.replaceAll((id, entry) -> {
-      Json.Obj seen = objects.get(id);
-      var settings = new TreeMap<>(entry.settings());
-      settings
-          .entrySet()
-          .removeIf(one -> seen != null && isMet(id, one.getKey(), one.getValue(), seen));
-      return new DesiredObject(entry.place(), id, entry.absent(), settings);
-    });
-    return new DesiredObjects(entries, declared.others());
+  /** Returns the secrets that existing objects must be sent, by id. */
+  Map<String, Set<String>> due(DesiredObjects declared, ObjectReader reader) {
+    var due = new TreeMap<String, Set<String>>();
+    if (!row.secrets().isEmpty()) {
+      reader
+          .objects(row)
+          .objects()
+          .forEach((id, seen) -> {
+            if (declared.entry(row, id) instanceof DesiredObject entry && !entry.absent()) {
+              due.put(id, due(id, entry.settings(), seen, reader));
+            }
+          });
+    }
+    return due;
   }
 
-  /** True for a {@link ShownSecret} that is set and isn't known to differ. */
-  boolean isMet(String id, String field, Setting setting, Json.Obj seen) {
-    ShownSecret kind = ShownSecret.of(field);
-    String shown = seen.text(field, "");
-    if (kind == null
-        || shown.isEmpty()
-        || !(setting instanceof Setting.Secret(SecretReference reference))) {
-      return false;
-    } else if (!kind.isComparable()) {
+  /** Returns the secrets that an object lacks, or that are known to differ. */
+  Set<String> due(String id, Map<String, Setting> settings, Json.Obj seen, ObjectReader reader) {
+    var due = new TreeSet<String>();
+    settings.forEach((name, setting) -> {
+      if (setting instanceof Setting.Secret(SecretReference reference)
+          && isDue(row.secretOf(id, name), reference, seen, reader)) {
+        due.add(name);
+      }
+    });
+    return due;
+  }
+
+  private boolean isDue(
+      ObjectSecret secret, SecretReference reference, Json.Obj seen, ObjectReader reader) {
+    String name = secret.field();
+    SecretForm form = row.secret(name).form();
+    if (form.shows() != SecretForm.Shown.NOTHING
+        && !row.secret(name).settings(SecretField.of(name), seen).contains(name)) {
       return true;
     }
-    String unknown;
-    try {
-      ShownSecret.Comparison result = kind.compare(secrets.read(reference), shown);
-      if (result != ShownSecret.Comparison.UNKNOWN) {
-        return result == ShownSecret.Comparison.SAME;
-      }
-      unknown = "one of the two keys has no fingerprint";
-    } catch (SecretUnavailable missing) {
-      unknown = missing.getMessage();
+    if (form.isComparable()) {
+      return differs(secret, reference, seen.text(name, ""));
     }
+    if (!form.isRecorded(reference) || SecretVersions.isSent(secret, reference, reader)) {
+      return false;
+    }
+    if (SecretVersions.isReadable(reader)) {
+      return true;
+    }
+    warn(secret, "reading its version requires Pool.Audit on /pool/" + Cluster.SECRETS_POOL);
+    return false;
+  }
+
+  /** True if a secret is known to differ from what Proxmox shows. */
+  public boolean differs(ObjectSecret secret, SecretReference reference, String shown) {
+    try {
+      SecretForm.Comparison result =
+          row.secret(secret.field()).form().compare(secrets.read(reference, secret), shown);
+      if (result == SecretForm.Comparison.UNKNOWN) {
+        warn(secret, "one of the two keys has no fingerprint");
+      }
+      return result == SecretForm.Comparison.DIFFERENT;
+    } catch (SecretUnavailable missing) {
+      warn(secret, String.valueOf(missing.getMessage()));
+      return false;
+    }
+  }
+
+  private void warn(ObjectSecret secret, String reason) {
     warnings.accept(
         "warning: %s: %s is set, but wasn't compared with the declared one: %s"
-            .formatted(row.subject(id), field, unknown));
-    return true;
+            .formatted(row.subject(secret.id()), secret.field(), reason));
   }
 }

@@ -1,10 +1,12 @@
 package pivm.engine.kinds.datacenter.metrics;
 
 import java.util.List;
+import pivm.engine.kinds.collection.Base64Secret;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.kinds.collection.SecretForm;
 
 /** Metric servers. */
 public final class MetricRows {
@@ -28,7 +30,16 @@ public final class MetricRows {
               seen -> seen.text("influxdbproto", "").startsWith("http"),
               "organization")
           .secret(
-              "otel-headers", "HTTP headers for OpenTelemetry", seen -> seen.has("otel-headers"))
+              "otel-headers",
+              "HTTP headers for OpenTelemetry",
+              new Base64Secret(SecretForm.Shown.SECRET, "{"))
+          .secretsGoTo(
+              "server",
+              "port",
+              "influxdbproto",
+              "verify-certificate",
+              "otel-protocol",
+              "otel-verify-ssl")
           .types(
               List.of(
                   ObjectType.of("graphite", "server* port* disable mtu proto timeout path"),

@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectShape;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.kinds.collection.SecretForm;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -45,10 +46,8 @@ public final class NotificationRows {
           .field("method", "HTTP method of a webhook")
           .field("header", "Its headers, as plain text: Content-Type: application/json")
           .field("body", "Its body, as plain text with templates such as {{ escape message }}")
-          .secret(
-              "secret",
-              "Values for its templates {{ secrets.NAME }}",
-              seen -> !seen.list("secret").isEmpty())
+          .secret("secret", "Values for its templates {{ secrets.NAME }}", SecretForm.NAMED)
+          .secretsGoTo("server", "port", "mode", "url")
           .format(
               "mailto",
               FieldFormat.matching(

@@ -21,7 +21,8 @@ final class PoolRules implements CollectionRules {
   public boolean isOwn(String id) {
     return id.startsWith(Cluster.LOCK_POOLS)
         || id.startsWith(Cluster.MAINTENANCE_POOL)
-        || id.equals(Cluster.SOURCE_POOL);
+        || id.equals(Cluster.SOURCE_POOL)
+        || id.equals(Cluster.SECRETS_POOL);
   }
 
   /** This call lists all members, including those that the user isn't allowed to see. */

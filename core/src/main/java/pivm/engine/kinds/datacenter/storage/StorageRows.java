@@ -1,9 +1,11 @@
 package pivm.engine.kinds.datacenter.storage;
 
+import pivm.engine.kinds.collection.Base64Secret;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.collection.SecretForm;
 
 /** Storages. */
 public final class StorageRows {
@@ -31,19 +33,18 @@ public final class StorageRows {
           .field("disable", "true: the storage is disabled")
           .field("prune-backups", "Backups to keep: keep-daily=7,keep-weekly=4")
           .secret("password", "Password of that user", StorageRules::hasPassword, "username")
-          .secret(
-              "encryption-key",
-              "Key for encrypted backups on pbs",
-              seen -> seen.has("encryption-key"))
+          .secret("encryption-key", "Key for encrypted backups on pbs", new EncryptionKey())
           .secret(
               "master-pubkey",
               "Public key that encrypts a copy of that key",
-              seen -> seen.has("master-pubkey"))
+              new Base64Secret(SecretForm.Shown.PRESENCE, "-----BEGIN"))
           .secret(
               "keyring",
               "Keyring of an external Ceph cluster",
               seen -> seen.has("monhost"),
               "username")
+          .secretsGoTo(
+              "server", "port", "monhost", "fingerprint", "skip-cert-verification", "options")
           .alwaysSet("content")
           .format("bwlimit", FieldFormat.BANDWIDTH)
           .format("is_mountpoint", FieldFormat.MOUNT_POINT)

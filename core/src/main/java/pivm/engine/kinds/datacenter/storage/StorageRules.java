@@ -15,7 +15,7 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
-import pivm.engine.kinds.collection.ShownSecret;
+import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -162,7 +162,7 @@ final class StorageRules implements CollectionRules {
     if (change.changes("encryption-key") && key != null) {
       review.risk(
           "delete the cluster's copy of {}, without which the backups that it encrypts can't be restored",
-          key.equals(ShownSecret.SET)
+          key.equals(SecretForm.SET)
               ? "the encryption key"
               : "the key " + StorageRows.STORAGES.field("encryption-key").shown(key));
     }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.json.Json;
 
 /**
@@ -172,6 +173,16 @@ public sealed interface ManifestChange {
       fields = List.copyOf(fields);
     }
   }
+
+  /**
+   * Sets a secret of an object. Only a person's command may make this change, because it decides
+   * where a secret is sent.
+   *
+   * @param again true to give it a new version if Proxmox wouldn't get it otherwise
+   */
+  record SetSecret(
+      String collection, String id, String field, SecretReference reference, boolean again)
+      implements ManifestChange {}
 
   /** Changes the settings for container or host updates. */
   record SetUpdates(boolean nodes, List<String> fields) implements ManifestChange {

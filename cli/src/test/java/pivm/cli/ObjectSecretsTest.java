@@ -1,0 +1,163 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.ExitCode;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.api.call.SimResponse;
+
+/** When the secrets of storages and other objects are sent, and where to. */
+class ObjectSecretsTest extends CollectionsFixture {
+  private static final String SHARE =
+      "'type': 'cifs', 'server': 'a', 'share': 'b', 'username': 'c'";
+  private static final String OTEL = "'id': 'otel', 'type': 'opentelemetry', 'port': 1";
+
+  private void share(String password) throws IOException {
+    declare("storages", "{'id': 'smb', " + SHARE + ", 'password': {" + password + "}}");
+  }
+
+  private void secret(String text) throws IOException {
+    SafeFile.write(folder.resolve("secret"), text);
+  }
+
+  private String password() {
+    return simulation
+        .cluster()
+        .with(cluster -> cluster.storages().get("smb").options().getOrDefault("password", ""));
+  }
+
+  private InProcess with(String variable, String value) {
+    var environment = new HashMap<>(here().environment());
+    environment.put(variable, value);
+    return here().with(environment);
+  }
+
+  private String manifest(String word) throws IOException {
+    return Files.readString(folder.resolve("cluster/" + word + ".json"));
+  }
+
+  @Test
+  void aNewVersionIsSentOnceWhicheverManagerPlans() throws IOException {
+    secret("first");
+    pivm(
+        "storage",
+        "add",
+        "smb",
+        "type=cifs",
+        "server=a",
+        "share=b",
+        "username=c",
+        "password=file:secret");
+    applied(here().run("apply", "--yes"));
+    secret("second");
+    applied(here().run("apply", "--yes"));
+    assertThat(password()).isEqualTo("first");
+    assertThat(pools()).doesNotContain("pivm-secret-versions");
+
+    pivm("storage", "set", "smb", "password=file:secret");
+    assertThat(pivm("plan")).contains("password", "file:secret, version 1");
+    applied(here().run("apply", "--yes"));
+    assertThat(password()).isEqualTo("second");
+    assertThat(
+            with("PIVM_SETUP_STATE_DIR", folder.resolve("other").toString())
+                .run("plan", "--detailed-exitcode")
+                .exit())
+        .isEqualTo(ExitCode.DONE);
+    assertThat(pivm("undo", "--yes")).contains("password is not reverted");
+  }
+
+  @Test
+  void aTypedPasswordIsRefusedWithoutBeingRepeated() {
+    assertThat(pivm("storage", "add", "smb", "type=cifs", "password=hunter2"))
+        .contains("password=env:NAME", "pivm secret encrypt storage smb password")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void anEncryptedValueIsSentWhenItChangesAndOnlyToItsObject() throws IOException {
+    share("'secret': 'env:NAS'");
+    pivm("secret", "init");
+    for (String value : List.of("first", "second")) {
+      secret(value);
+      assertThat(pivm("secret", "encrypt", "storage", "smb", "password", "--from", "file:secret"))
+          .contains("Stored");
+      applied(here().run("apply", "--yes"));
+      assertThat(password()).isEqualTo(value);
+    }
+
+    SafeFile.write(
+        folder.resolve("cluster/storages.json"),
+        manifest("storages").replace("\"smb\"", "\"copy\""));
+    assertThat(pivm("apply", "--yes")).contains("it was encrypted for storage smb password");
+    assertThat(hasStorage("copy")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVersionOnlyCountsAsSentAfterItsAnswer(boolean arrives) throws IOException {
+    share("'secret': 'env:NAS'");
+    applied(here().run("apply", "--yes"));
+    var lost = new AtomicBoolean();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (!request.parameters().containsKey("password") || lost.getAndSet(true)) {
+            return answer.apply(request);
+          }
+          if (arrives) {
+            var _ = answer.apply(request);
+          }
+          return SimResponse.lost(arrives);
+        });
+    secret("second");
+    share("'secret': 'file:secret', 'version': 2");
+
+    pivm("apply", "--yes");
+    applied(here().run("apply", "--yes"));
+    assertThat(password()).isEqualTo("second");
+  }
+
+  @Test
+  void aRemovedObjectComesBackWithTheSecretOfItsEntry() throws IOException {
+    share("'secret': 'env:NAS', 'version': 3");
+    applied(here().run("apply", "--yes"));
+    pivm("storage", "remove", "smb");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pools()).doesNotContain("pivm-secret-versions");
+
+    applied(here().run("undo", "--yes"));
+    assertThat(password()).isEqualTo("hunter2");
+  }
+
+  @Test
+  void aSecretThatProxmoxReturnsIsComparedImportedEncryptedAndNotRedirected() throws IOException {
+    secret("{\"Authorization\": \"first\"}");
+    declare(
+        "metric-servers",
+        "{" + OTEL + ", 'server': 'a', 'otel-headers': {'secret': 'file:secret'}}");
+    applied(here().run("apply", "--yes"));
+    secret("{\"Authorization\": \"second\"}");
+    assertThat(pivm("plan")).contains("otel-headers");
+
+    declare("metric-servers", "");
+    pivm("secret", "init");
+    applied(here().run("import", "metric-servers"));
+    String imported = manifest("metric-servers");
+    assertThat(imported).contains("\"age:");
+    assertThat(pivm("import", "metric-servers") + pivm("plan")).doesNotContain("wasn't compared");
+    assertThat(manifest("metric-servers")).isEqualTo(imported);
+
+    declare("metric-servers", "{" + OTEL + ", 'server': 'elsewhere'}");
+    assertThat(pivm("apply", "--yes"))
+        .containsIgnoringCase("use its otel-headers with server elsewhere")
+        .contains("--confirm");
+  }
+}

@@ -1,0 +1,82 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.proxmox.json.Json;
+
+/** Asks a person before a secret reaches a server that somebody else may have chosen. */
+record SecretReview(ClusterCollection row, ObjectDifference change) {
+
+  /** Proxmox keeps an object's secrets when its address changes, and uses them there. */
+  void redirection(ObjectReview review) {
+    if (row.destination.stream().noneMatch(change::changes)) {
+      return;
+    }
+    Json.Builder fields = Json.object();
+    change.before().forEach(fields::put);
+    Json.Obj before = fields.build();
+    change.after().forEach(fields::put);
+    Json.Obj after = fields.build();
+    row.secrets.forEach((name, secret) -> {
+      if ((secret.used().test(before) || secret.used().test(after))
+          && !(change.written().get(name) instanceof Setting.Unset)) {
+        review.risk("use its {}" + destination(), name);
+      }
+    });
+  }
+
+  /** Proxmox deletes the named secrets that a change doesn't list. */
+  void dropped(ObjectReview review) {
+    row.secrets.forEach((field, secret) -> {
+      if (secret.isNamed()) {
+        Set<String> names = CollectionField.words(change.before().get(field));
+        names.removeAll(CollectionField.words(change.after().get(field)));
+        names.forEach(name -> review.risk("delete {}, which can't be undone", field + "." + name));
+      }
+    });
+  }
+
+  /** Whoever can commit could otherwise name a secret together with a server of their own. */
+  void sending(ObjectReview review) {
+    change
+        .written()
+        .forEach((name, setting) -> {
+          if (setting instanceof Setting.Secret(SecretReference reference)) {
+            review.risk(
+                "use {}" + destination(),
+                reference.isEncrypted() ? "the encrypted " + name : "the secret " + reference);
+          }
+        });
+  }
+
+  private String destination() {
+    SortedMap<String, String> after = change.after();
+    List<String> values =
+        row.destination.stream()
+            .filter(after::containsKey)
+            .map(name -> name + " " + row.field(name).shown(after.getOrDefault(name, "")))
+            .toList();
+    return values.isEmpty() ? "" : " with " + String.join(", ", values);
+  }
+
+  /** Returns what it takes to record the versions of the secrets that are sent. */
+  List<RequiredPrivileges> privileges() {
+    boolean recorded =
+        change.written().entrySet().stream()
+            .anyMatch(one ->
+                one.getValue() instanceof Setting.Secret(SecretReference reference)
+                    && row.secret(one.getKey()).form().isRecorded(reference));
+    return Stream.of("Pool.Allocate", "Pool.Audit")
+        .filter(_ -> recorded)
+        .map(one ->
+            RequiredPrivileges.on(
+                "/pool/" + Cluster.SECRETS_POOL, "record the versions of secrets", one))
+        .toList();
+  }
+}

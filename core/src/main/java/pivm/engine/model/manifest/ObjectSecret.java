@@ -1,0 +1,16 @@
+package pivm.engine.model.manifest;
+
+/**
+ * Names one secret of an object.
+ *
+ * @param entry the singular name of the object's collection: {@code metric_server}
+ * @param field the field, followed by a dot and a name if it holds several secrets
+ */
+public record ObjectSecret(String entry, String id, String field) {
+
+  /** Returns the words for {@code pivm secret encrypt}. Encrypted values are bound to this text. */
+  @Override
+  public String toString() {
+    return entry.replace('_', '-') + " " + id + " " + field;
+  }
+}
