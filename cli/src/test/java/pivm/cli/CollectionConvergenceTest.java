@@ -1,6 +1,7 @@
 package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static pivm.engine.kinds.FieldValues.SEED;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,28 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.FieldValues;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
-import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
 /**
  * Whatever passes {@code validate} is in sync after one apply, both when it is created and when it
- * is changed, and importing it gives an empty plan. The normal build always uses the same values;
- * {@code -Dpivm.seed=N} tests others.
+ * is changed, and importing it gives an empty plan. This covers each type of the collections below;
+ * {@code SimulatedCollectionTest} varies the samples of all collections.
  */
 @Tag("long")
 class CollectionConvergenceTest extends CollectionsFixture {
-  static final List<ClusterCollection> ALL = ClusterCollections.BASIC;
-
-  private static final long USUAL_SEED = 1;
-  private static final long SEED = Long.getLong("pivm.seed", USUAL_SEED);
   private static final int OBJECTS = 14;
 
   /** By collection, the fields that each kind of object is created with and keeps. */
@@ -51,6 +48,12 @@ class CollectionConvergenceTest extends CollectionsFixture {
               "'type': 'iscsidirect', 'portal': 'san', 'target': 't'",
               "'type': 'zfs', 'portal': 'san', 'target': 't', 'pool': 'p', 'blocksize': '8k', 'iscsiprovider': 'LIO'",
               "'type': 'esxi', 'server': 'esx', 'username': 'u', 'password': {'secret': 'env:NAS'}"),
+          "notification-targets",
+          List.of(
+              "'type': 'sendmail', 'mailto-user': 'root@pam'",
+              "'type': 'smtp', 'server': 'a', 'from-address': 'a@b', 'mailto': 'c@d'",
+              "'type': 'gotify', 'server': 'https://a', 'token': {'secret': 'env:NAS'}",
+              "'type': 'webhook', 'url': 'https://a', 'method': 'put'"),
           "pools",
           List.of("'state': 'present'"),
           "backup-jobs",
@@ -65,24 +68,10 @@ class CollectionConvergenceTest extends CollectionsFixture {
   private static final String NEEDS_MORE =
       "base|nodes?|pool|master-pubkey|encryption-key|script|dumpdir|tmpdir";
 
-  /** Any of these is tried for any field. */
-  private static final List<String> VALUES =
-      """
-      null|true|false|0|1|4|-1|600|'007'|'0'|''|'yes'|'no'|'word'|'two words'|'a,b'|'a\\nb'|' à '
-      'Büro'|'Büro – х'|'/'|'/mnt/x'|'/mnt/x/'|'8k'|'3k'|'raw'|'qcow2'|'subvol'|'stop'|'zstd'|'tcp'
-      'images'|'backup'|'none'|['iso', 'snippets']|'images,rootdir'|'import'|['/a,b', '', '/–']
-      'iso=i,backup=b'|{'images': 'disks'}|'iso=../x'|'keep-last=0'|'keep-all=0,keep-daily=02'
-      'keep-all=true'|'keep-all=1,keep-last=1'|'keep-last=1, keep-yearly=0'|'default=1.5'
-      'max-workers=2'|'storage=local'|'on,storage=local'|'02:00'|'*/15'|'sat..mon 1:5 UTC'|'24:00'
-      'semi-annually'|'{{node}}\\\\n'|'{{name}}'|'C:\\\\x'|'a@b.c;root'|'10.0.0.1 10.0.0.2:6789'
-      {'secret': 'env:NAS'}|102|'LONG'
-      """
-          .replace("LONG", "ü".repeat(100))
-          .lines()
-          .flatMap(line -> Stream.of(line.split("\\|")))
-          .toList();
+  static final List<ClusterCollection> ALL =
+      BASES.keySet().stream().sorted().map(ClusterCollections::get).toList();
 
-  private final Random random = new Random(SEED);
+  private final FieldValues values = new FieldValues();
 
   @ParameterizedTest
   @FieldSource("ALL")
@@ -110,24 +99,17 @@ class CollectionConvergenceTest extends CollectionsFixture {
   /** Tries random values for every field, and keeps those that validate. */
   private String entry(ClusterCollection row, int number, boolean creating) {
     List<String> bases = Objects.requireNonNull(BASES.get(row.word()));
-    String entry = "{'id': 'x" + number + "', " + bases.get(number % bases.size());
+    String base = "{'id': 'x" + number + "', " + bases.get(number % bases.size()) + "}";
+    Json.Obj entry = JsonText.read(base.replace('\'', '"')).asObject();
     for (CollectionField field : row.fields().values()) {
       String name = field.name();
       boolean fixed = field.fixed() || name.matches("snapshot-as-volume-chain|server");
       int tries = field.needed() ? Integer.MAX_VALUE : 8;
-      if (entry.contains("'" + name + "':") || name.matches(NEEDS_MORE) || (fixed && !creating)) {
-        continue;
-      }
-      for (int i = 0; i < tries; i++) {
-        String longer = entry + ", '" + name + "': " + VALUES.get(random.nextInt(VALUES.size()));
-        String text = ("{'" + row.list() + "': [" + longer + "}]}").replace('\'', '"');
-        if (!CollectionReader.read(row, "", text).hasErrors()) {
-          entry = longer;
-          break;
-        }
+      if (!entry.has(name) && !name.matches(NEEDS_MORE) && (creating || !fixed)) {
+        entry = values.vary(row, entry, field, tries);
       }
     }
-    return entry + "}";
+    return JsonText.write(entry);
   }
 
   /** The changes that need no approval run first, which can change what the others cause. */

@@ -81,7 +81,14 @@ abstract class CollectionsFixture {
     ClusterCollection row = ClusterCollections.get(word);
     SafeFile.write(
         folder.resolve(row.manifest()),
-        ("{" + top + "'" + row.list() + "': [" + entries + "]}").replace('\'', '"'));
+        ("{"
+                + top
+                + "'"
+                + row.list()
+                + "': "
+                + (row.isOnly() ? entries : "[" + entries + "]")
+                + "}")
+            .replace('\'', '"'));
   }
 
   InProcess here() {
@@ -133,10 +140,13 @@ abstract class CollectionsFixture {
         .atWrite(1, new Fault.ConcurrentChange("by somebody else", change));
   }
 
-  List<String> asked(Actor actor) throws InterruptedException {
+  ClusterManager manager(Actor actor) {
     var site = new Workspace(folder, folder, folder, here().environment(), Map.of(), _ -> {});
-    try (ClusterManager manager =
-        ClusterManager.open(site, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY))) {
+    return ClusterManager.open(site, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
+  }
+
+  List<String> asked(Actor actor) throws InterruptedException {
+    try (ClusterManager manager = manager(actor)) {
       return manager
           .plan(Request.Reconcile.usual())
           .planned()

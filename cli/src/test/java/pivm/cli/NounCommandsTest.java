@@ -282,7 +282,7 @@ class NounCommandsTest {
     for (ClusterCollection row : ClusterCollections.ALL) {
       String noun = ResourceKinds.of(row).command();
       String example = row.isOnly() ? row.example().split(" ", 2)[1] : row.example();
-      done(noun + (row.isSingle() ? " set " : " add ") + example.replace("'", ""));
+      done(noun + (row.isPermanent() ? " set " : " add ") + example.replace("'", ""));
       assertThat(done("validate")).contains("1 " + row.kind().noun());
     }
   }

@@ -1,6 +1,7 @@
 package pivm.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +23,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import pivm.engine.kinds.FieldValues;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ApplyClient;
@@ -83,7 +87,7 @@ abstract class CollectionContract {
     undo(apply(row, sample.get("changed"), ChangeAction.CHANGE));
     assertThat(values(row)).isEqualTo(first);
     String change = apply(row, sample.get("changed"), ChangeAction.CHANGE);
-    if (row.isSingle()) {
+    if (row.isPermanent()) {
       cleanups.push(() -> undo(change));
     }
 
@@ -95,15 +99,60 @@ abstract class CollectionContract {
     }
     assertThat(folder.resolve(row.manifest()))
         .content()
-        .contains(row.isOnly() ? row.list() : sample.text("id", ""));
+        .containsAnyOf(
+            row.isOnly() ? row.list() : sample.text("id", ""),
+            row.forEveryNode(sample.text("id", "")));
     assertThat(plan(row).changes()).isEmpty();
 
-    if (!row.isSingle()) {
+    if (!row.isPermanent()) {
       Map<String, String> changed = values(row);
       String removal = remove(row);
       assertThat(values(row)).isNull();
       undo(removal);
       assertThat(values(row)).isEqualTo(changed);
+    }
+  }
+
+  /**
+   * Gives each field of the sample random values. Whatever is valid and isn't blocked must be in
+   * sync after one run, and be undone again.
+   */
+  final void varyEachField(ClusterCollection row) throws IOException, InterruptedException {
+    SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
+    create(row);
+    Map<String, String> first = values(row);
+    Json.Obj base = sample(row).get("first").asObject().with("id", sample(row).get("id"));
+    var values = new FieldValues();
+    Request request = Request.Reconcile.of(ResourceKinds.of(row));
+    List<Executable> trials = new ArrayList<>();
+    for (CollectionField field : row.fields().values()) {
+      Json.Obj entry =
+          field.fixed() || !row.isEditable(field) ? base : values.vary(row, base, field, 200);
+      if (!entry.equals(base)) {
+        trials.add(() ->
+            assertThatCode(
+                    () -> {
+                      declare(row, entry.without("id"));
+                      if (hasSteps(request)) {
+                        String run = run(request);
+                        assertThat(plan(row).changes()).isEmpty();
+                        undo(run);
+                        assertThat(values(row)).isEqualTo(first);
+                      }
+                    })
+                .as(
+                    "seed %d: %s %s=%s",
+                    FieldValues.SEED, row, field.name(), entry.get(field.name()))
+                .doesNotThrowAnyException());
+      }
+    }
+    assertAll(trials);
+  }
+
+  private boolean hasSteps(Request request) throws InterruptedException {
+    try (ClusterManager manager = manager()) {
+      Plan plan = manager.plan(request).planned().plan();
+      return plan.obstacles().isEmpty() && !plan.steps().isEmpty();
     }
   }
 
@@ -131,7 +180,7 @@ abstract class CollectionContract {
     for (Json needed : sample(row).list("needs")) {
       create(ClusterCollections.get(String.valueOf(needed.asText())));
     }
-    if (row.isSingle()) {
+    if (row.isPermanent()) {
       declare(row, sample(row).get("first"));
       String run = run(Request.Reconcile.of(ResourceKinds.of(row)));
       cleanups.push(() -> undo(run));

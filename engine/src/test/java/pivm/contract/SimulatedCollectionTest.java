@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.simulator.Simulation;
 
 class SimulatedCollectionTest extends CollectionContract {
@@ -28,5 +32,13 @@ class SimulatedCollectionTest extends CollectionContract {
         simulation.token(),
         "PIVM_FINGERPRINT",
         simulation.fingerprint());
+  }
+
+  /** Random settings could break a real cluster, so only the simulator gets them. */
+  @Tag("long")
+  @ParameterizedTest
+  @FieldSource("ALL")
+  void whatValidatesConverges(ClusterCollection row) throws Exception {
+    varyEachField(row);
   }
 }

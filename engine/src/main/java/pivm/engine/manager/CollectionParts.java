@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -60,6 +61,13 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
       ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
       boolean requested = request.resources().contains(kind);
       DesiredObjects objects = requested ? declared.of(kind) : DesiredObjects.NONE;
+      if (!objects.isEmpty() || request.resources().contains(ResourceKinds.NETWORK)) {
+        DeclaredElsewhere network = declared.elsewhere(row);
+        if (!network.places().isEmpty()) {
+          ManifestFile.check(workspace, network.contradictions(declared.of(kind)));
+          objects = objects.besides(network);
+        }
+      }
       // A request for guests also covers what their entries say about a collection.
       DesiredState guests =
           requested

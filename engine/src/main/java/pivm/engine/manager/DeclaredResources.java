@@ -11,6 +11,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.DesiredState;
@@ -123,6 +125,10 @@ public final class DeclaredResources {
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
+  }
+
+  public DeclaredElsewhere elsewhere(ClusterCollection row) {
+    return DeclaredElsewhere.of(row, () -> of(ResourceKinds.NETWORK));
   }
 
   /**

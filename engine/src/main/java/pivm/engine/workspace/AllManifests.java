@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DeclaredElsewhere;
+import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -62,13 +65,17 @@ public record AllManifests(List<Manifest<?>> manifests) {
   public List<Finding> findings() {
     return Stream.concat(
             manifests.stream().flatMap(one -> one.read().findings().stream()),
-            ClusterCollections.ALL.stream()
-                .flatMap(row ->
-                    row
-                        .rules()
-                        .contradictions(value(ResourceKinds.GUESTS), value(ResourceKinds.of(row)))
-                        .stream()))
+            ClusterCollections.ALL.stream().flatMap(this::contradictions))
         .distinct()
         .toList();
+  }
+
+  private Stream<Finding> contradictions(ClusterCollection row) {
+    DesiredObjects declared = value(ResourceKinds.of(row));
+    return Stream.concat(
+        row.rules().contradictions(value(ResourceKinds.GUESTS), declared).stream(),
+        DeclaredElsewhere.of(row, () -> value(ResourceKinds.NETWORK))
+            .contradictions(declared)
+            .stream());
   }
 }

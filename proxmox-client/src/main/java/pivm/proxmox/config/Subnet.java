@@ -43,6 +43,21 @@ public record Subnet(String address, int prefix) {
     }
   }
 
+  /** Returns an IP address as people write it (RFC 5952); any other text is returned unchanged. */
+  public static String shortened(String text) {
+    String full = address(text);
+    if (full == null) {
+      return text;
+    }
+    for (int zeros = 8; zeros > 1 && full.contains(":"); zeros--) {
+      String shorter = full.replaceFirst("(^|:)0" + ":0".repeat(zeros - 1) + "(:|$)", "::");
+      if (!shorter.equals(full)) {
+        return shorter;
+      }
+    }
+    return full;
+  }
+
   private static int bits(String address) {
     return address.indexOf(':') < 0 ? 32 : 128;
   }

@@ -100,7 +100,7 @@ record DatacenterApi(ClusterCache cache) {
                 row.kind().noun(),
                 row.manifest(),
                 gap(listing, seesAll && row.toSee().holds(planned.inventory().rights())),
-                !row.isSingle() && row.toChange().holds(rights),
+                !row.isPermanent() && row.toChange().holds(rights),
                 row.fields().values().stream()
                     .filter(row::isEditable)
                     .map(DatacenterApi::field)

@@ -50,7 +50,7 @@ public final class ObjectForm {
       (field.description().isEmpty() && declared.isEmpty() ? advanced : common)
           .add(field(field, declared, observed, sent));
     }
-    if (object != null && !row.isSingle()) {
+    if (object != null && !row.isPermanent()) {
       common.add(
           field(
               new ObjectField(

@@ -71,6 +71,7 @@ public final class ClusterCollection {
   final Map<String, CollectionField.Form> forms = new TreeMap<>();
   final Map<String, String> unset = new TreeMap<>();
   boolean unicode;
+  private boolean permanent;
 
   /**
    * @param noun the name of one object: {@code backup job}
@@ -101,6 +102,12 @@ public final class ClusterCollection {
   /** Gives each object of another collection its own objects. */
   public ClusterCollection under(ClusterCollection parent) {
     scope = new ObjectScope.Under(parent);
+    return this;
+  }
+
+  /** Declares that objects can neither be created nor removed. */
+  public ClusterCollection permanent() {
+    permanent = true;
     return this;
   }
 
@@ -211,9 +218,11 @@ public final class ClusterCollection {
   }
 
   /** Marks a secret of which Proxmox shows at least that it is set. */
-  public ClusterCollection secret(String name, String description, SecretForm form) {
+  public ClusterCollection secret(
+      String name, String description, SecretForm form, String... sentWith) {
     secrets.put(
-        name, new SecretField(form, seen -> !form.mark(seen.get(name)).isEmpty(), List.of()));
+        name,
+        new SecretField(form, seen -> !form.mark(seen.get(name)).isEmpty(), List.of(sentWith)));
     return field(name, description);
   }
 
@@ -346,7 +355,7 @@ public final class ClusterCollection {
   public List<String> verbs() {
     return isOnly()
         ? List.of("show", "set")
-        : isSingle()
+        : isPermanent()
             ? List.of("list", "show", "set")
             : List.of("list", "show", "add", "set", "remove");
   }
@@ -360,6 +369,11 @@ public final class ClusterCollection {
   }
 
   /** True if its objects always exist, so that they can only be changed. */
+  public boolean isPermanent() {
+    return permanent || isSingle();
+  }
+
+  /** True if each owner has exactly one such object. */
   public boolean isSingle() {
     return shape instanceof SingleShape;
   }

@@ -93,7 +93,7 @@ public final class CollectionEditor {
   /** An empty value becomes null, which declares that the field must not be set. */
   private static Json value(ClusterCollection row, String name, String value) {
     if (name.equals(STATE)) {
-      if (row.isSingle()) {
+      if (row.isPermanent()) {
         throw new IllegalArgumentException(
             "the " + row.kind().noun() + " can only be changed; FIELD= unsets a field");
       }

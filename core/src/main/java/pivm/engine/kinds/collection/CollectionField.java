@@ -226,7 +226,11 @@ public record CollectionField(
     ApiTable.Parameter known = knownParts.get(key);
     return key
         + "="
-        + (known != null && known.constraint().kind() == ValueKind.BOOLEAN ? flag(value) : value);
+        + (known == null
+            ? value
+            : known.constraint().kind() == ValueKind.BOOLEAN
+                ? flag(value)
+                : choice(known.constraint(), value));
   }
 
   /** Splits a property string; a part without a name is stored under an empty key. */

@@ -63,7 +63,8 @@ public final class CollectionPlanner implements KindPlanner {
     this.declared = declared.onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
     this.reader = reader;
-    this.fields = fields;
+    this.fields =
+        new RequestedObjects(row, fields).onNodes(declared, reader.inventory().nodes().keySet());
     this.found = reader.objects(row);
     this.seen = found.values(row);
   }
@@ -166,6 +167,7 @@ public final class CollectionPlanner implements KindPlanner {
         .keySet()
         .removeIf(id ->
             row.rules().isOwn(id)
+                || declared.isElsewhere(row, id)
                 || row.rules().isBuiltIn(id, Objects.requireNonNull(found.objects().get(id))));
     return others;
   }

@@ -95,7 +95,7 @@ public final class CollectionReader {
     }
     return new DesiredObjects(
         objects,
-        others == null || row.isSingle()
+        others == null || row.isPermanent()
             ? DesiredGuest.Others.IGNORE
             : DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT)));
   }

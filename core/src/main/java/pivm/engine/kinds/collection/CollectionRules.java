@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.proxmox.json.Json;
@@ -120,6 +123,11 @@ public interface CollectionRules {
    */
   default List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
     return List.of();
+  }
+
+  /** Returns the places where the network manifest declares such objects, by id. */
+  default Map<String, Place> inNetwork(Supplier<DesiredNetwork> network) {
+    return Map.of();
   }
 
   /** True if any guest's entry refers to the object. */

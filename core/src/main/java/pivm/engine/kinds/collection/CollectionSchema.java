@@ -44,7 +44,7 @@ public final class CollectionSchema {
               ? "Name of the " + row.kind().noun()
               : row.idsInWords().replaceFirst("the name", "Name"));
     }
-    if (!row.isSingle()) {
+    if (!row.isPermanent()) {
       fields.plain(
           "state", new FieldShape.Choice(List.of("present", "absent")), false, "absent: remove it");
     }

@@ -70,9 +70,10 @@ final class CollectionText {
   void reportOthers() {
     JsonTree.Obj top = top();
     if (top.find(OTHERS) == null
-        && !row.isSingle()
+        && !row.isPermanent()
         && row.family().rows().stream()
-            .allMatch(one -> one.equals(row) || one.isSingle() || top.find(one.list()) == null)) {
+            .allMatch(
+                one -> one.equals(row) || one.isPermanent() || top.find(one.list()) == null)) {
       insert(OTHERS, Json.of("report"));
     }
   }

@@ -2,6 +2,7 @@ package pivm.engine.kinds.collection;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,27 @@ import pivm.engine.model.manifest.DesiredGuest;
  *
  * @param objects the objects, by id
  * @param others what to do with objects that the manifest doesn't declare
+ * @param elsewhere the ids that another manifest declares, which don't count as others
  */
-public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGuest.Others others) {
+public record DesiredObjects(
+    SortedMap<String, DesiredObject> objects, DesiredGuest.Others others, Set<String> elsewhere) {
   public static final DesiredObjects NONE =
       new DesiredObjects(new TreeMap<>(), DesiredGuest.Others.IGNORE);
 
   public DesiredObjects {
     objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
+  }
+
+  public DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGuest.Others others) {
+    this(objects, others, Set.of());
+  }
+
+  public DesiredObjects besides(DeclaredElsewhere other) {
+    return new DesiredObjects(objects, others, other.places().keySet());
+  }
+
+  public boolean isElsewhere(ClusterCollection row, String id) {
+    return elsewhere.contains(id) || elsewhere.contains(row.forEveryNode(id));
   }
 
   /** True if there is nothing to compare. */
@@ -51,6 +66,6 @@ public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGu
         nodes.forEach(node -> all.compute(row.id(node, row.key(id)), (own, _) -> entry(row, own)));
       }
     }
-    return new DesiredObjects(all, others);
+    return new DesiredObjects(all, others, elsewhere);
   }
 }

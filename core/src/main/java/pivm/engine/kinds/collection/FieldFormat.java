@@ -12,6 +12,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.text.calendar.ProxmoxSchedule;
@@ -56,6 +58,17 @@ public record FieldFormat(
   /** Variant of {@link #unordered} that also gives all spellings of a line the same text. */
   public FieldFormat normalizedLines(UnaryOperator<String> spelling) {
     return normalized(text -> String.join("\n", text.lines().map(spelling).toList())).unordered();
+  }
+
+  /** Returns a copy that gives all spellings of one part of a property string the same text. */
+  public FieldFormat normalizedPart(String name, UnaryOperator<String> spelling) {
+    return normalized(text ->
+        Stream.of(normal.apply(text).split(",", -1))
+            .map(part ->
+                part.startsWith(name + "=")
+                    ? name + "=" + spelling.apply(part.substring(name.length() + 1))
+                    : part)
+            .collect(Collectors.joining(",")));
   }
 
   /** Returns a copy for a set of words that are sent as lines, and may be written with commas. */

@@ -50,6 +50,11 @@ public final class ObjectFacts {
     return this;
   }
 
+  /** True while a plan is made; false right before a change. */
+  public boolean isPlanned() {
+    return planned != null;
+  }
+
   public Inventory inventory() {
     return planned == null ? reader.inventory() : planned;
   }

@@ -70,7 +70,12 @@ public interface ObjectReader {
       return found;
     }
     try {
-      found.objects().putAll(objects(row, owner));
+      String gap = row.shape().gap(row.path(owner), this);
+      if (gap == null) {
+        found.objects().putAll(objects(row, owner));
+      } else {
+        found.unread().put(owner, new UnreadPart(all, gap));
+      }
     } catch (ProxmoxException refused) {
       found.unread().put(owner, new UnreadPart(all, reason(refused)));
     }

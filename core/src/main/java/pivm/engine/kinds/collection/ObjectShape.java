@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -18,6 +19,11 @@ import pivm.proxmox.schema.ValueKind;
 public abstract class ObjectShape {
   /** Reads the objects, by key. Their members are named like the row's fields. */
   public abstract SortedMap<String, Json.Obj> list(String path, ObjectReader reader);
+
+  /** Returns the reason why an owner's list can't be relied on; null if it is complete. */
+  public @Nullable String gap(String path, ObjectReader reader) {
+    return null;
+  }
 
   /** Adds what the list omits of an object. */
   public Json.Obj complete(String path, String key, Json.Obj listed, ObjectReader reader) {

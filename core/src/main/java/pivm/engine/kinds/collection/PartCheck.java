@@ -27,6 +27,10 @@ final class PartCheck {
       if (problem == null) {
         problem = FieldFormat.named(one.constraint().format()).check().apply(part.getValue());
       }
+      String requires = one.requires();
+      if (problem == null && requires != null && !parts.containsKey(requires)) {
+        problem = "also requires the part '" + requires + "'";
+      }
       if (problem != null) {
         return "part '" + one.name() + "' " + problem;
       }

@@ -57,7 +57,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
         .flatMap(one -> one.objects().keySet().stream())
         .distinct()
         .flatMap(id -> Stream.ofNullable(manifest.entry(row, id)))
-        .forEach(entry -> all.put(entry.id(), declared(entry)));
+        .forEach(entry -> all.put(key(entry.id()), declared(entry)));
     if (manifest.others() == DesiredGuest.Others.REMOVE) {
       all.put(UNDECLARED, Map.of());
     }
@@ -111,7 +111,42 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns what is requested of an object, by its own entry and by that for every node. */
   public FieldSelection asked(String id) {
-    return fields.of(row.kind(), row.forEveryNode(id)).and(fields.of(row.kind(), id));
+    return fields.of(row.kind(), key(row.forEveryNode(id))).and(fields.of(row.kind(), key(id)));
+  }
+
+  /** In a request, a bare star would mean every field of every object. */
+  private static String key(String id) {
+    return id.equals(ObjectScope.EVERY_NODE) ? id + "/" : id;
+  }
+
+  /**
+   * Passes what is requested for every node on to each node, except what its own entry overrides.
+   */
+  RequestedFields onNodes(DesiredObjects declared, Set<String> nodes) {
+    if (fields.hasAll(row.kind()) || !(row.scope() instanceof ObjectScope.EachNode)) {
+      return fields;
+    }
+    var objects = new TreeMap<>(fields.objects(row.kind()));
+    for (DesiredObject general : declared.objects().values()) {
+      FieldSelection asked =
+          row.isForEveryNode(general.id()) ? objects.remove(key(general.id())) : null;
+      if (asked == null) {
+        continue;
+      }
+      for (String node : nodes) {
+        String id = row.id(node, row.key(general.id()));
+        FieldSelection inherited = asked;
+        if (declared.objects().get(id) instanceof DesiredObject own) {
+          var names = new TreeSet<>(general.settings().keySet());
+          names.removeAll(own.settings().keySet());
+          inherited = asked.within(names);
+        }
+        objects.put(id, inherited.and(fields.of(row.kind(), id)));
+      }
+    }
+    var kinds = new TreeMap<>(fields.kinds());
+    kinds.put(row.word(), objects);
+    return new RequestedFields(kinds, fields.commits());
   }
 
   /** True if an object that the manifest doesn't declare may be removed. */
@@ -237,7 +272,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
                     id.equals(UNDECLARED)
                         || subject.address().id().isEmpty()
                         || subject.address().id().equals(id)
-                        || row.forEveryNode(subject.address().id()).equals(id)));
+                        || key(row.forEveryNode(subject.address().id())).equals(id)));
     for (Step step : plan.steps()) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
         SortedSet<String> keys = new TreeSet<>(write.values().keySet());

@@ -2,15 +2,17 @@ package pivm.engine.kinds.network;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.config.Subnet;
+import pivm.proxmox.json.Json;
 
 /**
  * A node's {@code /etc/hosts}. Undeclared lines are kept unchanged.
@@ -19,29 +21,100 @@ import pivm.proxmox.config.Subnet;
  */
 public record HostsFile(String text, String digest) {
 
-  /** Returns the file's text with the declared entries updated. */
-  String with(List<DesiredNetwork.Host> hosts) {
-    List<String> lines = new ArrayList<>(text.lines().toList());
-    for (DesiredNetwork.Host host : hosts) {
-      if (!names(host.address()).equals(host.names())) {
-        write(lines, host);
-      }
-    }
-    return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
+  /** Parses the response to {@code GET /nodes/N/hosts}. */
+  public static HostsFile of(Json answer) {
+    return new HostsFile(answer.asObject().text("data", ""), answer.asObject().text("digest", ""));
   }
 
-  private static void write(List<String> lines, DesiredNetwork.Host host) {
+  /** Returns the file's text with the declared entries updated. */
+  String with(List<DesiredNetwork.Host> hosts) {
+    var entries = new LinkedHashMap<String, List<String>>();
+    hosts.forEach(host -> entries.put(host.address(), host.names()));
+    return with(entries).tidied().text();
+  }
+
+  /**
+   * @param entries names by address; an address without names is removed
+   */
+  public HostsFile with(Map<String, List<String>> entries) {
+    List<String> lines = new ArrayList<>(text.lines().toList());
+    Map<String, List<String>> present = byAddress();
+    entries.forEach((address, names) -> {
+      if (!names.equals(present.getOrDefault(normal(address), List.of()))) {
+        write(lines, address, names, present.containsKey(normal(address)));
+      }
+    });
+    return withLines(lines);
+  }
+
+  private HostsFile withLines(List<String> lines) {
+    return new HostsFile(lines.isEmpty() ? "" : String.join("\n", lines) + "\n", digest);
+  }
+
+  private static void write(
+      List<String> lines, String address, List<String> names, boolean present) {
     int first = -1;
-    for (int i = 0; i < lines.size(); i++) {
-      if (host.address().equals(address(lines.get(i)))) {
+    for (int i = 0; present && i < lines.size(); i++) {
+      if (normal(address).equals(address(lines.get(i)))) {
         first = first < 0 ? i : first;
         lines.remove(i--);
       }
     }
-    if (!host.names().isEmpty()) {
-      lines.add(
-          first < 0 ? lines.size() : first, host.address() + " " + String.join(" ", host.names()));
+    if (!names.isEmpty()) {
+      lines.add(first < 0 ? lines.size() : first, address + " " + String.join(" ", names));
     }
+  }
+
+  /**
+   * Proxmox refuses to write an entry that is indented or followed by a comment (pve-common, {@code
+   * write_etc_hosts} in INotify.pm), so such a comment moves above its entry.
+   */
+  public HostsFile tidied() {
+    List<String> lines = new ArrayList<>();
+    for (String line : text.lines().toList()) {
+      int comment = line.indexOf('#');
+      if (words(line).isEmpty()) {
+        lines.add(line);
+      } else if (comment < 0) {
+        lines.add(line.stripLeading());
+      } else {
+        lines.add(line.substring(comment));
+        lines.add(line.substring(0, comment).strip());
+      }
+    }
+    return withLines(lines);
+  }
+
+  /** Returns the reason why Proxmox wouldn't write this file; null if it would. */
+  public @Nullable String problem() {
+    return byAddress().entrySet().stream()
+        .filter(one ->
+            Subnet.address(one.getKey()) == null
+                || !one.getValue().stream().allMatch(DesiredNetwork.Host::isName))
+        .map(one ->
+            "Proxmox refuses to write /etc/hosts while it has the line '"
+                + one.getKey()
+                + " "
+                + String.join(" ", one.getValue())
+                + "'; correct or remove that line")
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Checks the node's own name in the next file; null if it is fine. Proxmox resolves this name to
+   * find the node's address, and its services don't start if that fails.
+   */
+  public @Nullable String ownNameProblem(
+      HostsFile next, String node, Predicate<String> isOwnAddress) {
+    List<String> now = addresses(node);
+    List<String> then = next.addresses(node);
+    return now.isEmpty() || now.equals(then) || then.stream().anyMatch(isOwnAddress)
+        ? null
+        : "the name "
+            + node
+            + " would no longer resolve to one of the node's own addresses, which Proxmox needs; keep "
+            + String.join(", ", now);
   }
 
   /** Returns the differences for each entry. */
@@ -70,24 +143,28 @@ public record HostsFile(String text, String digest) {
    * Returns the host names listed for an address, in the order in which they appear in the file.
    */
   List<String> names(String address) {
-    return text.lines()
-        .filter(line -> address.equals(address(line)))
-        .flatMap(line -> words(line).stream().skip(1))
-        .toList();
+    return byAddress().getOrDefault(address, List.of());
   }
 
-  /** The addresses of each name. */
-  SortedMap<String, List<String>> byName() {
-    var found = new TreeMap<String, List<String>>();
+  /** The names of each address, in the file's order. */
+  public Map<String, List<String>> byAddress() {
+    var found = new LinkedHashMap<String, List<String>>();
     for (String line : text.lines().toList()) {
       String address = address(line);
       if (address != null) {
         words(line).stream()
             .skip(1)
-            .forEach(name -> found.computeIfAbsent(name, _ -> new ArrayList<>()).add(address));
+            .forEach(name -> found.computeIfAbsent(address, _ -> new ArrayList<>()).add(name));
       }
     }
     return found;
+  }
+
+  public List<String> addresses(String name) {
+    return byAddress().entrySet().stream()
+        .filter(one -> one.getValue().stream().anyMatch(name::equalsIgnoreCase))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static List<String> words(String line) {
@@ -98,8 +175,11 @@ public record HostsFile(String text, String digest) {
 
   private static @Nullable String address(String line) {
     List<String> words = words(line);
-    return words.isEmpty()
-        ? null
-        : Objects.requireNonNullElse(Subnet.address(words.getFirst()), words.getFirst());
+    return words.isEmpty() ? null : normal(words.getFirst());
+  }
+
+  /** Returns an address in the spelling that this class returns. */
+  public static String normal(String address) {
+    return Objects.requireNonNullElse(Subnet.address(address), address);
   }
 }

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
 /**
@@ -36,6 +38,15 @@ public record NodeNetwork(
    */
   public static NodeNetwork of(Json listed, @Nullable String pending) {
     return new NodeNetwork(interfaces(listed), listed, pending);
+  }
+
+  /** The IP addresses of all interfaces. */
+  public List<String> addresses() {
+    return interfaces.values().stream()
+        .flatMap(
+            one -> Stream.of("cidr", "cidr6").flatMap(key -> Stream.ofNullable(one.subnet(key))))
+        .map(Subnet::address)
+        .toList();
   }
 
   /** A hash of the interfaces' configuration. */

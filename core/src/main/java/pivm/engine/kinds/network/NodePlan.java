@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -257,34 +258,18 @@ record NodePlan(
         return;
       }
       var next = new HostsFile(file.with(desired.hosts()), file.digest());
-      ownName(file, next);
+      Stream.of(
+              next.problem(),
+              file.ownNameProblem(
+                  next, node, address -> after.values().stream().anyMatch(one -> one.has(address))))
+          .filter(Objects::nonNull)
+          .forEach(problem -> obstacles.add(obstacle("hosts", problem)));
       otherChanges.add(change("hosts", ChangeAction.CHANGE, "declared", fields, List.of()));
       others.put(
           "hosts",
           ApiCall.post("/nodes/" + node + "/hosts")
               .with("data", next.text())
               .with("digest", file.digest()));
-    }
-
-    /**
-     * Checks the node's own name in the hosts file. Proxmox resolves this name to find the node's
-     * address, and its services don't start if that fails.
-     */
-    private void ownName(HostsFile now, HostsFile next) {
-      List<String> currentAddresses = now.byName().getOrDefault(node, List.of());
-      List<String> has = next.byName().getOrDefault(node, List.of());
-      boolean here =
-          has.stream().anyMatch(one -> after.values().stream().anyMatch(each -> each.has(one)));
-      if (!currentAddresses.isEmpty() && !here && !currentAddresses.equals(has)) {
-        obstacles.add(
-            obstacle(
-                "hosts",
-                "the name "
-                    + node
-                    + " would no longer resolve to one of the node's own addresses, which Proxmox"
-                    + " needs; keep "
-                    + String.join(", ", currentAddresses)));
-      }
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,11 @@ public record DesiredNetwork(
     public Host {
       names = List.copyOf(names);
     }
+
+    /** True if Proxmox accepts the name in a hosts file. */
+    public static boolean isName(String name) {
+      return name.matches("[a-zA-Z0-9.-]+");
+    }
   }
 
   public DesiredNetwork {
@@ -100,5 +106,13 @@ public record DesiredNetwork(
       return own;
     }
     return own == null ? everywhere : own.over(everywhere);
+  }
+
+  /** Passes on each node's own declaration, and the one for every node under the name {@code *}. */
+  public void forEach(BiConsumer<String, OfNode> each) {
+    nodes.forEach(each);
+    if (everywhere != null) {
+      each.accept("*", everywhere);
+    }
   }
 }

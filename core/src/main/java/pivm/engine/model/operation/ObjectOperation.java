@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -169,7 +171,13 @@ public record ObjectOperation(
         String[] named = name.split("\\.", 2);
         String item = named.length < 2 ? "" : " --" + named[0] + " name=" + named[1] + " ";
         int start = item.isEmpty() ? -1 : command.indexOf(item);
-        if (start < 0) {
+        Matcher url =
+            Pattern.compile(Pattern.quote(" --" + name.replace("_login", "")) + " ('?)http://")
+                .matcher(command);
+        if (url.find()) {
+          // The secret FIELD_login is a part of the URL in FIELD.
+          command.insert(url.end(), url.group(1) + "\"" + variable + "\"@" + url.group(1));
+        } else if (start < 0) {
           command.append(" --").append(name).append(" \"").append(variable).append('"');
         } else {
           command.insert(start + item.length() - 1, ",value=\"" + variable + "_BASE64\"");

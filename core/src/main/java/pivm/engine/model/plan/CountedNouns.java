@@ -16,6 +16,9 @@ public final class CountedNouns {
 
   /** Nouns such as {@code node options} and {@code node DNS} stay as they are. */
   public static String plural(String noun) {
+    if (noun.endsWith("entry")) {
+      return noun.substring(0, noun.length() - 1) + "ies";
+    }
     return noun.endsWith("s") || noun.endsWith("S") ? noun : noun + "s";
   }
 

@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.manager.ClusterManager;
@@ -78,7 +79,9 @@ public record ObjectAdoption(
           unread.add(new UnreadPart(row.asSubject(), reason));
         }
       }
-      DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
+      DesiredObjects declared =
+          manager.declared().of(ResourceKinds.of(row)).besides(manager.declared().elsewhere(row));
+      seen.keySet().removeIf(id -> declared.isElsewhere(row, id));
       seen.keySet()
           .removeIf(id ->
               declared.entry(row, id) instanceof DesiredObject entry
@@ -90,6 +93,7 @@ public record ObjectAdoption(
               manager.declared().guests(),
               (secret, value) -> encrypted(manager, row, secret, value),
               leftOut::add);
+      entries = new EveryNode(row, declared, reading.inventory().nodes().keySet()).entries(entries);
       if (!entries.isEmpty()) {
         changes.add(new ManifestChange.DeclareObjects(row.word(), entries, updated.contains(row)));
       }

@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.DueSecrets;
+import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
@@ -64,6 +65,7 @@ public record CollectionsUndo(
       }
       FoundObjects found = reading.objects(row);
       var wanted = new TreeMap<String, DesiredObject>();
+      List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
       for (ObjectRunChanges one : own) {
         UnreadPart unread = found.unread().get(row.owner(one.id()));
         if (unread != null) {
@@ -77,8 +79,10 @@ public record CollectionsUndo(
         var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), entries);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
-        Optional.ofNullable(undo.edit()).ifPresent(edits::add);
+        Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add);
       }
+      edits.addAll(
+          new EveryNode(row, declared.apply(row), inventory.nodes().keySet()).edits(ownEdits));
       planners.add(
           new CollectionPlanner(
               row,

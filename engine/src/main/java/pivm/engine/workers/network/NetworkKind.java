@@ -181,8 +181,7 @@ public final class NetworkKind implements KindObserver {
   }
 
   private static HostsFile hosts(Proxmox proxmox, String node) {
-    Json.Obj file = proxmox.call(ApiCall.get("/nodes/" + node + "/hosts")).asObject();
-    return new HostsFile(file.text("data", ""), file.text("digest", ""));
+    return HostsFile.of(proxmox.call(ApiCall.get("/nodes/" + node + "/hosts")));
   }
 
   /** The nodes' addresses, and what each address is used for. */

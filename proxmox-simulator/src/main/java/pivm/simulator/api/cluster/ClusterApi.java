@@ -3,44 +3,25 @@ package pivm.simulator.api.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Figures;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.api.storage.StorageApi;
 import pivm.simulator.json.Doc;
-import pivm.simulator.schema.ApiTable;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Node;
 
 /** {@code /cluster}: cluster-wide information. */
 public final class ClusterApi {
-  /** Options that the API returns as objects. */
-  private static final Set<String> OBJECTS =
-      Set.of(
-          "crs",
-          "ha",
-          "migration",
-          "next-id",
-          "notify",
-          "replication",
-          "tag-style",
-          "u2f",
-          "user-tag-access",
-          "webauthn");
-
   private ClusterApi() {}
 
   public static void register(Router router) {
     router.get("/cluster/resources", ClusterApi::resources);
     router.get("/cluster/status", ClusterApi::status);
     router.get("/cluster/nextid", ClusterApi::nextId);
-    router.get("/cluster/options", ClusterApi::options);
-    router.put("/cluster/options", ClusterApi::setOptions);
+    OptionsApi.register(router);
     router.get("/cluster/config/nodes", ClusterApi::configNodes);
     router.post("/cluster/config/nodes/{node}", ClusterApi::refuse);
     router.delete("/cluster/config/nodes/{node}", ClusterApi::refuse);
@@ -174,45 +155,6 @@ public final class ClusterApi {
       id++;
     }
     return Integer.toString(id);
-  }
-
-  private static Doc options(Call call) {
-    var doc = new Doc().put("mac_prefix", call.cluster().macPrefix());
-    var tags = new TreeSet<String>();
-    for (var guest : call.cluster().guests()) {
-      tags.addAll(Call.list(guest.config().get("tags")));
-    }
-    doc.put("allowed-tags", new ArrayList<>(tags)).put("description", "");
-    call.cluster().options().forEach((name, value) -> doc.put(name, shown(name, value)));
-    return doc;
-  }
-
-  /**
-   * Converts a value as Proxmox does when it reads the file (pve-cluster,
-   * src/PVE/DataCenterConfig.pm).
-   */
-  private static Object shown(String name, String value) {
-    if (name.equals("description")) {
-      return value.endsWith("\n") ? value : value + "\n";
-    }
-    if (name.equals("registered-tags")) {
-      return List.of(value.split(";"));
-    }
-    if (!OBJECTS.contains(name)) {
-      return value;
-    }
-    var parts = ApiTable.get().propertyStringOf("PUT", "/cluster/options", name).read(value);
-    var tags = parts.text("user-allow-list");
-    return tags == null ? parts : parts.put("user-allow-list", List.of(tags.split(";")));
-  }
-
-  private static @Nullable Void setOptions(Call call) {
-    var deletes = Call.list(call.take("delete"));
-    call.cluster().checkWritable("", "datacenter_cfg");
-    deletes.forEach(call.cluster().options()::remove);
-    call.cluster().options().putAll(call.rest());
-    call.cluster().changed();
-    return null;
   }
 
   private static List<Doc> configNodes(Call call) {

@@ -95,10 +95,10 @@ public final class NodeApi {
     int servers = 0;
     for (String name : List.of("search", "dns1", "dns2", "dns3")) {
       var value = call.get(name);
-      if (value == null || value.isEmpty() || dns.containsValue(value)) {
+      if (value == null || value.isEmpty() || value.equals("0.0.0.0") || dns.containsValue(value)) {
         continue;
       }
-      dns.put(name.equals("search") ? name : "dns" + ++servers, value);
+      dns.put(name.equals("search") ? name : "dns" + ++servers, value.strip().split("\\s", 2)[0]);
     }
     return null;
   }

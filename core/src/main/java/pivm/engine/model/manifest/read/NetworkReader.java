@@ -24,7 +24,6 @@ public final class NetworkReader {
   private static final List<String> TOP = List.of("nodes");
   private static final List<String> NODE = List.of("interfaces", "dns", "hosts");
   private static final Pattern NAME = Pattern.compile(SchemaFields.NODE_NAME);
-  private static final Pattern HOST_NAME = Pattern.compile("[.\\-a-zA-Z0-9]+");
 
   private final Findings found;
   private final SortedMap<String, DesiredNetwork.OfNode> nodes = new TreeMap<>();
@@ -286,7 +285,7 @@ public final class NetworkReader {
       names.addAll(List.of(text.trim().split("\\s+")));
     }
     for (String name : Set.copyOf(names)) {
-      if (!HOST_NAME.matcher(name).matches()) {
+      if (!DesiredNetwork.Host.isName(name)) {
         found.error(entry.start(), "'" + name + "' is not a valid host name");
       }
     }

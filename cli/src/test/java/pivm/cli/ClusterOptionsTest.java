@@ -1,0 +1,129 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.datacenter.options.OptionRows;
+
+/** The datacenter's options, and Proxmox's notifications. */
+class ClusterOptionsTest extends CollectionsFixture {
+  private static final String CHAT =
+      "{'id': 'chat', 'type': 'webhook', 'url': 'https://chat.invalid/', 'method': 'post', 'body': 'Hi', 'header': 'X-A: b'}";
+  private static final String NO_MAIL = "{'id': 'mail-to-root', 'disable': true}";
+
+  private void notifications(String targets, String matchers) throws IOException {
+    declare("notification-matchers", "'targets': [" + targets + "], ", matchers);
+  }
+
+  private String proxy() {
+    return simulation.cluster().with(all -> all.options().getOrDefault("http_proxy", ""));
+  }
+
+  @Test
+  void aNewClusterHasNothingToImport() {
+    assertThat(pivm("import", "notifications", "datacenter-options"))
+        .contains("Nothing to import")
+        .doesNotContain("left out");
+  }
+
+  @Test
+  void onePlanMovesErrorsToAnotherTargetWithoutApproval() throws IOException {
+    notifications(
+        CHAT + "," + NO_MAIL, "{'id': 'default-matcher', 'target': 'mail-to-root, chat'}");
+    applied(here().run("apply", "--yes"));
+    String stored =
+        simulation.cluster().with(all -> all.settings().rows("/cluster/notifications").toString());
+    assertThat(stored).contains("SGk=", "name=X-A,value=Yg==");
+
+    notifications("{'id': 'chat', 'state': 'absent'}", "");
+    assertThat(pivm("plan")).contains("default-matcher uses it");
+
+    notifications(
+        "{'id': 'chat', 'disable': true}, {'id': 'mail-to-root', 'disable': false}",
+        "{'id': 'default-matcher', 'target': 'mail-to-root'}");
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aChangeAfterWhichErrorsReachNobodyNeedsApproval() throws IOException {
+    notifications(NO_MAIL, "");
+    assertThat(pivm("plan"))
+        .contains("nobody about failed backups, failed replications, fenced nodes");
+    notifications("", "{'id': 'default-matcher', 'match-field': 'type=vzdump, fencing'}");
+    assertThat(pivm("plan")).contains("nobody about failed replications, by");
+    String days = "'target': 'mail-to-root', 'match-calendar': 'mon..fri 8-17'}";
+    notifications("", "{'id': 'default-matcher', " + days);
+    assertThat(pivm("plan")).contains("nobody about some failed backups");
+
+    notifications(
+        "",
+        "{'id': 'default-matcher', 'match-severity': 'Error', "
+            + days
+            + ", {'id': 'nights', 'invert-match': true, "
+            + days);
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void dangerousOptionsNeedApproval() throws IOException {
+    declare(
+        "datacenter-options",
+        "{'keyboard': 'DE', 'ha': 'migrate', 'registered-tags': 'b;a', 'mac_prefix': 'bc:24:11'}");
+    applied(here().run("apply", "--yes"));
+
+    declare(
+        "datacenter-options",
+        "{'migration': 'insecure,network=192.0.2.0/24', 'ha': null, 'registered-tags': ['a'], 'fencing': 'hardware', 'webauthn': 'id=a.example'}");
+    assertThat(pivm("plan"))
+        .contains(
+            "unencrypted",
+            "no address of pve-1, pve-2",
+            "stop HA guests",
+            "the tag b",
+            "rely on hardware",
+            "lock out");
+    assertThat(here().run("apply", "--yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+  }
+
+  @Test
+  void theCredentialsOfAProxyAreNeitherShownNorLost() throws IOException {
+    simulation
+        .cluster()
+        .change(all -> all.options().put("http_proxy", "http://me:hunter1@old.invalid:3128/"));
+    assertThat(pivm("import", "datacenter-options") + pivm("datacenter-options", "show", "--json"))
+        .contains("http://old.invalid")
+        .doesNotContain("hunter");
+    assertThat(folder.resolve(OptionRows.FAMILY.manifest()))
+        .content()
+        .contains("http_proxy_login")
+        .doesNotContain("hunter");
+
+    declare("datacenter-options", "{'http_proxy': 'http://new.invalid'}");
+    assertThat(pivm("plan")).contains("credentials would be lost").doesNotContain("hunter");
+    for (String host : List.of("new.invalid", "next.invalid")) {
+      declare(
+          "datacenter-options",
+          "{'http_proxy': 'http://" + host + "', 'http_proxy_login': {'secret': 'env:NAS'}}");
+      assertThat(pivm("plan", "--json") + pivm("plan", "--commands"))
+          .contains("\"$HTTP_PROXY_LOGIN\"@")
+          .doesNotContain("hunter");
+      applied(here().confirmed("apply", "--yes"));
+      assertThat(proxy()).isEqualTo("http://hunter2@" + host);
+    }
+    declare("datacenter-options", "{'http_proxy_login': null}");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(proxy()).isEqualTo("http://next.invalid");
+    try (Stream<Path> files = Files.walk(folder)) {
+      assertThat(files.filter(Files::isRegularFile))
+          .allSatisfy(file ->
+              assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("hunter"));
+    }
+  }
+}

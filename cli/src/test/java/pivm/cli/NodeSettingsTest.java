@@ -1,0 +1,195 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionReader;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.kinds.datacenter.node.NodeRows;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.Actor;
+import pivm.engine.workspace.SafeFile;
+
+/** The nodes' options, name servers, hosts files and package sources. */
+class NodeSettingsTest extends CollectionsFixture {
+  private static final List<String> NODES = List.of("pve-1", "pve-2");
+
+  private List<String> searchDomains() {
+    return NODES.stream()
+        .map(node ->
+            simulation.cluster().with(all -> all.node(node).dns().getOrDefault("search", "")))
+        .toList();
+  }
+
+  private String hosts(String node) {
+    return simulation.cluster().with(all -> all.node(node).network().hosts());
+  }
+
+  private void addToHosts(String node, String lines) {
+    String text = hosts(node) + lines;
+    simulation.cluster().change(all -> all.node(node).network().hosts(text));
+  }
+
+  private String manifest() throws IOException {
+    return Files.readString(folder.resolve(NodeRows.FAMILY.manifest()));
+  }
+
+  private DesiredObjects declared(ClusterCollection row) throws IOException {
+    return CollectionReader.read(row, "", manifest()).value();
+  }
+
+  @Test
+  void anEntryForEveryNodeIsAppliedAndUndoneInPlace() throws IOException {
+    List<String> before = searchDomains();
+    declare("node-dns", "{'id': '*', 'search': 'all.example'}");
+    applied(here().run("apply", "--yes"));
+    assertThat(searchDomains()).containsOnly("all.example");
+
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(searchDomains()).isEqualTo(before);
+    assertThat(manifest()).doesNotContain("pve-", "all.example");
+
+    declare(
+        "node-dns",
+        "{'id': '*', 'search': 'all.example'}, {'id': 'pve-2', 'search': 'own.example'}");
+    applied(here().run("apply", "--yes"));
+    assertThat(searchDomains()).containsExactly("all.example", "own.example");
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(searchDomains()).isEqualTo(before);
+  }
+
+  @Test
+  void aCommitToTheEntryForEveryNodeOnlyChangesItsFields() throws Exception {
+    String own = ", {'id': 'pve-2', 'dns1': '10.9.0.2'}";
+    declare("node-dns", "{'id': '*', 'search': 'drifted.example', 'dns1': '10.9.0.1'}" + own);
+
+    assertThat(committed("{'id': '*', 'search': 'drifted.example', 'dns1': '10.9.0.3'}" + own))
+        .containsExactly("pve-1 [dns1]");
+    assertThat(committed("{'id': '*', 'search': 'new.example', 'dns1': '10.9.0.3'}" + own))
+        .containsExactly("pve-1 [search]", "pve-2 [search]");
+    assertThat(committed("{'id': '*', 'search': 'new.example', 'dns1': '10.9.0.3'}"))
+        .containsExactly("pve-2 [dns1]");
+  }
+
+  /** Returns what a commit of these entries would write. */
+  private List<String> committed(String entries) throws Exception {
+    DesiredObjects before = declared(NodeRows.DNS);
+    declare("node-dns", entries);
+    RequestedFields fields = RequestedObjects.between(NodeRows.DNS, before, declared(NodeRows.DNS));
+    try (ClusterManager manager = manager(new Actor.Human("test"))) {
+      return manager.plan(Request.Reconcile.usual().only(fields)).planned().plan().steps().stream()
+          .map(step -> (ObjectOperation) step.operation())
+          .map(write -> write.id() + " " + write.values().keySet())
+          .toList();
+    }
+  }
+
+  @Test
+  void anImportWritesOneEntryWhereAllNodesAgree() throws IOException {
+    addToHosts("pve-1", "10.9.0.5 nas\n10.9.0.6 only\n");
+    addToHosts("pve-2", "10.9.0.5\tnas\n");
+    applied(here().run("import", "nodes"));
+    assertThat(declared(NodeRows.DNS).objects()).containsOnlyKeys("*");
+    assertThat(declared(NodeRows.HOSTS).objects()).containsOnlyKeys("*/10.9.0.5", "pve-1/10.9.0.6");
+    assertThat(declared(NodeRows.PACKAGE_SOURCES).objects())
+        .containsOnlyKeys("*/enterprise", "*/ceph-squid-enterprise");
+
+    simulation.cluster().change(all -> all.node("pve-2").dns().put("search", "own.example"));
+    simulation
+        .cluster()
+        .change(all ->
+            all.node("pve-2")
+                .packageSources()
+                .enable("/etc/apt/sources.list.d/ceph.sources", 0, false, null));
+    applied(here().run("import", "nodes"));
+    assertThat(declared(NodeRows.DNS).objects()).containsOnlyKeys("*", "pve-2");
+  }
+
+  @Test
+  void aHostsFileKeepsItsCommentsAndOtherLines() throws IOException {
+    String installed = hosts("pve-1");
+    addToHosts("pve-1", "\n# Büro\n  10.9.0.1\tprinter # upstairs\n10.9.0.2 old\n");
+    declare(
+        "hosts-entries",
+        "{'id': '*/10.9.0.5', 'names': 'nas.example nas'}, {'id': '*/fd00::5', 'names': ['six']}, {'id': '*/10.9.0.2', 'state': 'absent'}");
+
+    applied(here().confirmed("apply", "--yes"));
+    String kept = installed + "\n# Büro\n# upstairs\n10.9.0.1\tprinter\n";
+    assertThat(hosts("pve-1")).isEqualTo(kept + "10.9.0.5 nas.example nas\nfd00::5 six\n");
+
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(hosts("pve-1")).contains("10.9.0.2 old");
+    assertThat(hosts("pve-2")).doesNotContain("old");
+  }
+
+  @Test
+  void theNamesThatANodeNeedsAreProtected() throws IOException {
+    String address = simulation.cluster().with(all -> all.node("pve-1").address());
+    declare(
+        "hosts-entries",
+        "{'id': 'pve-1/"
+            + address
+            + "', 'names': 'other'}, {'id': 'pve-1/127.0.0.1', 'state': 'absent'}, {'id': 'pve-2/127.0.1.1', 'names': 'PVE-2'}");
+    assertThat(pivm("plan"))
+        .contains(
+            "pve-1 would no longer resolve",
+            "need the name localhost",
+            "pve-2 doesn't have the address 127.0.1.1");
+  }
+
+  @Test
+  void whatTheNetworkManifestDeclaresIsLeftToIt() throws IOException {
+    addToHosts("pve-1", "10.9.0.5 nas\n");
+    SafeFile.write(
+        folder.resolve(ResourceKinds.NETWORK.path()),
+        ("{'nodes': {'pve-1': {'dns': {'search': '"
+                + searchDomains().getFirst()
+                + "'}, 'hosts': [{'address': '10.9.0.5', 'names': ['nas']}]}}}")
+            .replace('\'', '"'));
+    declare("hosts-entries", "'others': 'remove', ", "");
+    applied(here().run("import", "nodes"));
+    assertThat(declared(NodeRows.DNS).objects()).containsOnlyKeys("pve-2");
+    assertThat(declared(NodeRows.HOSTS).objects()).isEmpty();
+
+    declare("node-dns", "{'id': '*', 'search': 'all.example'}");
+    for (String command : List.of("validate", "plan", "plan network")) {
+      assertThat(pivm(command.split(" ", -1)))
+          .as(command)
+          .contains("nodes.json:1", "also declared in " + ResourceKinds.NETWORK.path());
+    }
+  }
+
+  @Test
+  void sourcesAreSwitchedWithoutDuplicatesAndTheLastOneNeedsApproval() throws IOException {
+    String both =
+        "{'id': '*/enterprise', 'enabled': %s}, {'id': '*/no-subscription', 'enabled': %s}";
+    for (boolean paid : List.of(false, true, false)) {
+      declare(
+          "package-sources",
+          both.formatted(paid, !paid) + ", {'id': '*/ceph-squid-enterprise', 'enabled': false}");
+      applied(here().run("apply", "--yes"));
+    }
+    String files =
+        simulation.cluster().with(all -> all.node("pve-1").packageSources().all().toString());
+    assertThat(files).containsOnlyOnce("pve-no-subscription");
+
+    declare(
+        "package-sources",
+        both.formatted(false, false)
+            + ", {'id': 'pve-1/debian.sources:1', 'enabled': false}, {'id': 'pve-2/ceph-reef-test', 'enabled': true}");
+    assertThat(pivm("plan"))
+        .contains(
+            "pve-2 without updates of Proxmox VE",
+            "updates from http://security.debian.org",
+            "pve-2 has no such source");
+  }
+}

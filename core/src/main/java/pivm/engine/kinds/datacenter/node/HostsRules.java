@@ -1,0 +1,86 @@
+package pivm.engine.kinds.datacenter.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.network.HostsFile;
+import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.manifest.Place;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.Subnet;
+import pivm.proxmox.json.Json;
+
+/** Protects the names in a hosts file that the node itself needs. */
+final class HostsRules implements CollectionRules {
+  /** True for the lines that the installer writes. */
+  @Override
+  public boolean isBuiltIn(String id, Json.Obj seen) {
+    return seen.text("names", "")
+        .lines()
+        .anyMatch(name ->
+            name.matches("localhost|ip6-(loopback|local(host|net)|mcastprefix|all[a-z]+)")
+                || name.equalsIgnoreCase(NodeRows.HOSTS.owner(id)));
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    String written = NodeRows.HOSTS.key(entry.id());
+    if (Subnet.address(written) == null) {
+      return List.of(written + " is not an IP address");
+    }
+    String address = Subnet.shortened(written);
+    return written.equals(address) ? List.of() : List.of("write the address as " + address);
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (!review.obstacles().isEmpty()) {
+      return;
+    }
+    String node = NodeRows.HOSTS.owner(change.id());
+    String address = HostsFile.normal(NodeRows.HOSTS.key(change.id()));
+    HostsFile now = HostsShape.before(change, facts);
+    HostsFile next = HostsShape.after(now, change);
+    Optional.ofNullable(next.problem()).ifPresent(review::block);
+    if (address.equals("127.0.0.1")
+        && now.addresses("localhost").contains(address)
+        && !next.addresses("localhost").contains(address)) {
+      review.block("Proxmox's services need the name localhost; keep it");
+    }
+    if (!now.addresses(node).equals(next.addresses(node))) {
+      List<String> own =
+          NodeNetwork.of(facts.reader().call(ApiCall.get("/nodes/" + node + "/network")), null)
+              .addresses();
+      Optional.ofNullable(now.ownNameProblem(next, node, own::contains)).ifPresent(review::block);
+      if (next.addresses(node).contains(address) && !own.contains(address)) {
+        review.block(
+            node
+                + " doesn't have the address "
+                + address
+                + ", and Proxmox finds its own address by this name");
+      }
+      review.risk("change the address by which {} finds itself", node);
+    }
+  }
+
+  @Override
+  public Map<String, Place> inNetwork(Supplier<DesiredNetwork> network) {
+    var places = new TreeMap<String, Place>();
+    network
+        .get()
+        .forEach((node, own) ->
+            own.hosts()
+                .forEach(host ->
+                    places.put(
+                        NodeRows.HOSTS.id(node, Subnet.shortened(host.address())), host.place())));
+    return places;
+  }
+}

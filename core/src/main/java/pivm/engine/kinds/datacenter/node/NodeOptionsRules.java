@@ -1,0 +1,43 @@
+package pivm.engine.kinds.datacenter.node;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.model.operation.RequiredPrivileges;
+
+/** The formats and privileges of a node's options. */
+final class NodeOptionsRules implements CollectionRules {
+  static final FieldFormat TIME_ZONE =
+      FieldFormat.of(
+              zone -> zones().anyMatch(zone::equals), "a time zone such as Europe/Vienna or UTC")
+          .normalized(zone -> zones().filter(zone::equalsIgnoreCase).findFirst().orElse(zone));
+
+  static final FieldFormat WAKE_ON_LAN =
+      FieldFormat.of(
+              value ->
+                  CollectionField.parts(value)
+                      .getOrDefault("bind-interface", "any")
+                      .matches("(?i)[a-z]\\w{1,20}([:.]\\d+)?"),
+              "MAC,bind-interface=INTERFACE,broadcast-address=ADDRESS")
+          .normalizedPart("mac", mac -> mac.toUpperCase(Locale.ROOT).replace('-', ':'));
+
+  /** Java's list differs from that of tzdata in a few old names. */
+  private static Stream<String> zones() {
+    return Stream.concat(
+        ZoneId.getAvailableZoneIds().stream().filter(zone -> !zone.startsWith("SystemV/")),
+        Stream.of("EST", "HST", "MST", "ROC", "GMT+0", "GMT-0"));
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return change.written().keySet().equals(Set.of(NodeOptionsShape.ZONE))
+        ? List.of()
+        : List.of(RequiredPrivileges.on("/", "change node options", "Sys.Modify"));
+  }
+}

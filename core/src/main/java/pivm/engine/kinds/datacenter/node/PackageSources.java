@@ -1,0 +1,111 @@
+package pivm.engine.kinds.datacenter.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/**
+ * A node's package sources (proxmox-rs, {@code proxmox-apt/src/repositories}). Those of Proxmox are
+ * known by their handles, and count as disabled while no file has them. All others are known by
+ * their position.
+ */
+record PackageSources(Json.Obj answer) {
+  /** Marks a source of Proxmox that is in a file. */
+  static final String CONFIGURED = "configured";
+
+  /** A line of a .list file, or a paragraph of a .sources file. */
+  record Entry(String path, int index, Json.Obj fields) {
+    String position() {
+      return path.substring(path.lastIndexOf('/') + 1) + ":" + index;
+    }
+
+    boolean isEnabled() {
+      return fields.flag("Enabled");
+    }
+
+    List<String> words(String field) {
+      return fields.list(field).stream().map(one -> String.valueOf(one.asText())).toList();
+    }
+
+    /** Returns the addresses without their credentials. */
+    String uri() {
+      return String.join(" ", words("URIs")).replaceAll("//\\S*@", "//");
+    }
+
+    boolean provides(String handle) {
+      String product = product(handle);
+      List<String> components = words("Components");
+      return words("Types").contains("deb")
+          && (product.equals("pve")
+              ? components.contains("pve-" + handle) || components.contains("pve" + handle)
+              : uri().contains(product)
+                  && components.contains(handle.substring(product.length() + 1)));
+    }
+  }
+
+  static PackageSources read(String path, ObjectReader reader) {
+    return new PackageSources(reader.call(ApiCall.get(path)).asObject());
+  }
+
+  /** Returns {@code pve} or a release such as {@code ceph-squid}; empty for a position. */
+  static String product(String key) {
+    return key.contains(":")
+        ? ""
+        : key.startsWith("ceph-") ? key.replaceFirst("(ceph-[a-z]+).*", "$1") : "pve";
+  }
+
+  SortedMap<String, Json.Obj> objects() {
+    var objects = new TreeMap<String, Json.Obj>();
+    List<Entry> others = entries();
+    for (Json.Obj standard : answer.get("standard-repos").objects()) {
+      String handle = standard.text("handle", "");
+      objects.put(
+          handle, object(standard.flag("status")).put(CONFIGURED, isConfigured(handle)).build());
+      others.removeAll(entries(handle));
+    }
+    others.forEach(
+        one -> objects.put(one.position(), object(one.isEnabled()).put("uri", one.uri()).build()));
+    return objects;
+  }
+
+  private Json.Builder object(boolean enabled) {
+    return Json.object().put("enabled", enabled).putIfPresent("digest", answer.text("digest"));
+  }
+
+  boolean isConfigured(String handle) {
+    return answer.get("standard-repos").objects().stream()
+        .anyMatch(one -> handle.equals(one.text("handle")) && !one.get("status").isNull());
+  }
+
+  /** Returns the entries of a source, which may be in the files more than once. */
+  List<Entry> entries(String key) {
+    return entries().stream()
+        .filter(one ->
+            one.position().equals(key)
+                || (isConfigured(key) && one.provides(key) && !isForOtherRelease(one)))
+        .toList();
+  }
+
+  private boolean isForOtherRelease(Entry entry) {
+    return answer.get("infos").objects().stream()
+        .anyMatch(info ->
+            entry.path().equals(info.text("path"))
+                && info.integer("index", -1) == entry.index()
+                && "Suites".equals(info.text("property")));
+  }
+
+  private List<Entry> entries() {
+    List<Entry> all = new ArrayList<>();
+    for (Json.Obj file : answer.get("files").objects()) {
+      List<Json.Obj> entries = file.get("repositories").objects();
+      for (int index = 0; index < entries.size(); index++) {
+        all.add(new Entry(file.text("path", ""), index, entries.get(index)));
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,118 @@
+package pivm.engine.kinds.datacenter.node;
+
+import java.util.List;
+import java.util.Map;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/** Asks before a node loses its updates, or gets riskier ones. */
+final class SourcesRules implements CollectionRules {
+  static boolean isEnabled(Map<String, String> values) {
+    return "1".equals(values.get("enabled"));
+  }
+
+  @Override
+  public boolean isBuiltIn(String id, Json.Obj seen) {
+    return !seen.flag(PackageSources.CONFIGURED);
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    return entry.settings().containsKey("enabled")
+        ? List.of()
+        : List.of("set enabled to true or false; Proxmox can't remove a source");
+  }
+
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    return values.containsKey("uri") && !id.contains(":")
+        ? Map.of("uri", "is chosen by Proxmox for this source; leave it out")
+        : Map.of();
+  }
+
+  @Override
+  public int rank(ObjectDifference change) {
+    return isEnabled(change.after()) ? 0 : 1;
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (!review.obstacles().isEmpty()) {
+      return;
+    }
+    ClusterCollection row = NodeRows.PACKAGE_SOURCES;
+    String node = row.owner(change.id());
+    String key = row.key(change.id());
+    var sources = PackageSources.read(row.path(node), facts.reader());
+    if (change.action() == ChangeAction.CREATE) {
+      review.block(
+          node
+              + " has no such source, and Proxmox can't add it; it knows "
+              + String.join(", ", sources.objects().keySet()));
+    } else if (sources.isConfigured(key) && sources.entries(key).isEmpty()) {
+      review.block(
+          "Proxmox doesn't say which file has it; declare it as FILE:INDEX from: pivm package-source list");
+    } else if (sources.isConfigured(key)
+        && sources.entries(key).stream().anyMatch(one -> one.words("Components").size() > 1)) {
+      review.block(
+          "its entry in the file has further components, which would change too; split it on the node");
+    } else {
+      risks(change, facts, review);
+    }
+  }
+
+  private static void risks(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    ClusterCollection row = NodeRows.PACKAGE_SOURCES;
+    String node = row.owner(change.id());
+    String product = PackageSources.product(row.key(change.id()));
+    boolean enabled = isEnabled(change.after());
+    if (product.isEmpty()) {
+      review.risk(
+          enabled ? "take packages from {}" : "stop updates from {}",
+          change.before().getOrDefault("uri", ""));
+      return;
+    }
+    if (enabled && change.id().endsWith("test")) {
+      review.risk("offer untested packages to {}", node);
+    }
+    List<String> others =
+        facts.objects().entrySet().stream()
+            .filter(one ->
+                row.owner(one.getKey()).equals(node)
+                    && !one.getKey().equals(change.id())
+                    && isEnabled(one.getValue()))
+            .map(one -> PackageSources.product(row.key(one.getKey())))
+            .toList();
+    boolean otherCeph = others.stream().anyMatch(one -> one.startsWith("ceph-"));
+    if (others.contains(product)) {
+      return;
+    }
+    if (product.equals("pve")) {
+      if (!enabled) {
+        review.risk("leave {} without updates of Proxmox VE", node);
+      }
+    } else if (enabled == otherCeph && mayRunCeph(node, facts)) {
+      review.risk(
+          enabled ? "offer another release of Ceph to {}" : "leave {} without updates of Ceph",
+          node);
+    }
+  }
+
+  private static boolean mayRunCeph(String node, ObjectFacts facts) {
+    try {
+      facts.reader().call(ApiCall.get("/nodes/" + node + "/ceph/pool"));
+      return true;
+    } catch (ProxmoxException refused) {
+      return !ObjectReader.reason(refused).matches("(?s).*not (installed|initialized).*");
+    }
+  }
+}
