@@ -52,7 +52,6 @@ class RecommendedCommandsTest {
           Map.entry("qm migrate", Set.of("--targetstorage", "--online", "--with-local-disks")),
           Map.entry("pct migrate", Set.of("--target-storage", "--restart")),
           Map.entry("pvesm status", Set.of()),
-          Map.entry("pvesr delete", Set.of()),
           Map.entry("qm config", Set.of()),
           Map.entry("qm unlock", Set.of()),
           Map.entry("qm destroy", Set.of("--purge", "--skiplock")),

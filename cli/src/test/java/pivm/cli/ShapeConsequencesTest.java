@@ -105,6 +105,6 @@ final class ShapeConsequencesTest {
     start(Shape.ZFS);
 
     assertThat(pivm("guest", "remove", "100"))
-        .contains("replica stays on pve-2", "pvesr delete 100-0");
+        .contains("replica stays on pve-2", "pivm replication-job remove 100-0");
   }
 }

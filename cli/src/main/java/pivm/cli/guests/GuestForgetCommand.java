@@ -14,7 +14,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.manifest.edit.ManifestChange;
 
@@ -37,10 +38,13 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
       vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
       changes.add(new ManifestChange.RemoveGuests(vmids));
-      changes.addAll(
-          BackupJobMembers.keeping(
-              manager.declared().guests().only(vmids),
-              manager.declared().of(ResourceKinds.BACKUP_JOBS)));
+      for (ClusterCollection row : ClusterCollections.ALL) {
+        changes.addAll(
+            row.rules()
+                .keeping(
+                    manager.declared().guests().only(vmids),
+                    manager.declared().of(ResourceKinds.of(row))));
+      }
     }
     String named = String.join(" ", call.parsed().parameters());
     if (vmids.isEmpty()) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestReplication;
 import pivm.engine.model.manifest.NamedBackupJob;
 import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
@@ -103,7 +104,8 @@ final class SampleGuests {
         null,
         null,
         NeededGuests.NONE,
-        NamedBackupJob.NONE);
+        NamedBackupJob.NONE,
+        GuestReplication.UNDECLARED);
   }
 
   private SampleGuests() {}

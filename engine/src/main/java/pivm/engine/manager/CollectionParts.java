@@ -76,7 +76,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
                   ? declared.guests().only(request.guests())
                   : NO_GUESTS;
       boolean named = row.rules().isNamedByAny(guests);
-      if (named) {
+      if (named || !objects.isEmpty()) {
         ManifestFile.check(workspace, row.rules().contradictions(guests, declared.of(kind)));
       }
       if (named || !objects.isEmpty()) {

@@ -120,7 +120,7 @@ final class ClusterReading {
   private SortedMap<String, HaRule> rules() {
     var rules = new TreeMap<String, HaRule>();
     for (Json.Obj rule : answers.rows(ClusterQuestion.HA_RULES)) {
-      rules.put(rule.text("rule", ""), HaRuleReading.of(rule.text("type", ""), rule::text));
+      rules.put(rule.text("rule", ""), HaRule.of(rule.text("type", ""), rule::text));
     }
     return rules;
   }

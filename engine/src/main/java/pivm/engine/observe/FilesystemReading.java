@@ -146,7 +146,7 @@ final class FilesystemReading {
   private SortedMap<String, HaRule> rules() {
     var rules = new TreeMap<String, HaRule>();
     for (SectionFile rule : files.sections("ha/rules.cfg")) {
-      rules.put(rule.id(), HaRuleReading.of(rule.type(), rule::value));
+      rules.put(rule.id(), HaRule.of(rule.type(), rule::value));
     }
     return rules;
   }

@@ -200,21 +200,15 @@ final class HostingReading {
       for (Json.Obj row : rows == null ? List.<Json.Obj>of() : rows) {
         mappings.put(
             kind + "/" + row.text("id", ""),
-            new Mapping(mappedNodes(row.get("map")), row.flag("live-migration-capable")));
+            Mapping.of(lines(row.get("map")), row.flag("live-migration-capable")));
       }
     }
     return mappings;
   }
 
-  /** Each entry is a property string: {@code node=pve-1,path=0000:01:00}. */
-  private static Set<String> mappedNodes(Json map) {
-    Set<String> nodes = new HashSet<>();
-    for (Json entry : map instanceof Json.Arr(var entries) ? entries : List.of(map)) {
-      TextSets.of(entry.asText()).stream()
-          .filter(part -> part.startsWith("node="))
-          .forEach(part -> nodes.add(part.substring("node=".length())));
-    }
-    return nodes;
+  private static String lines(Json map) {
+    return (map instanceof Json.Arr(var entries) ? entries : List.of(map))
+        .stream().map(entry -> String.valueOf(entry.asText())).collect(Collectors.joining("\n"));
   }
 
   private <T> @Nullable T ask(ApiCall call, String subject, Function<Json, T> read) {

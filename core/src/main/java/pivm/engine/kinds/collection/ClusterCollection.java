@@ -175,7 +175,7 @@ public final class ClusterCollection {
 
   /**
    * Sets the privileges needed to see an object (any one is enough); the path may contain {@code
-   * {id}} or {@code {owner}}.
+   * {id}} , {@code {owner}}, or {@code {vmid}} if ids begin with one.
    */
   public ClusterCollection seenWith(String on, String... anyOf) {
     toSee = RequiredPrivileges.on(on, toSee.what(), anyOf);
@@ -477,7 +477,9 @@ public final class ClusterCollection {
       on =
           id.isEmpty() || isForEveryNode(id)
               ? on.substring(0, variable)
-              : on.replace("{owner}", owner(id)).replace("{id}", id);
+              : on.replace("{owner}", owner(id))
+                  .replace("{id}", id)
+                  .replace("{vmid}", id.split("-", 2)[0]);
     }
     return new RequiredPrivileges(List.of(on), needed.privileges(), needed.what());
   }

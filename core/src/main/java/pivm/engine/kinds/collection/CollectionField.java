@@ -347,6 +347,10 @@ public record CollectionField(
     };
   }
 
+  boolean listsGuests() {
+    return isVmids() || "pve-ha-resource-id-list".equals(constraint.format());
+  }
+
   public boolean isVmids() {
     return "pve-vmid-list".equals(constraint.format());
   }

@@ -49,7 +49,9 @@ public final class CollectionImport {
     seen.forEach((id, object) -> {
       if (!id.matches(row.ids())) {
         leftOut.accept(new UnreadPart(row.asSubject(id), "a manifest can't use this id"));
-      } else if (!row.rules().isOwn(id) && !row.rules().isBuiltIn(id, object)) {
+      } else if (!row.rules().isOwn(id)
+          && !row.rules().isDeclaredByGuest(id, guests)
+          && !row.rules().isBuiltIn(id, object)) {
         entries.add(
             entry(
                 row,

@@ -23,7 +23,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.ObjectKind;
@@ -110,7 +109,8 @@ public final class CollectionPlanner implements KindPlanner {
     }
     // A nested object has a longer id than its parent.
     all.sort(
-        Comparator.comparing(ObjectDifference::action)
+        Comparator.comparing((ObjectDifference one) -> !row.rules().makesRoom(one))
+            .thenComparing(ObjectDifference::action)
             .thenComparingInt(row.rules()::rank)
             .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
             .thenComparing(one ->
@@ -174,7 +174,7 @@ public final class CollectionPlanner implements KindPlanner {
 
   @Override
   public Inventory provide(Inventory inventory) {
-    Inventory then = inventory;
+    Inventory then = row.rules().anticipate(declared, guests, requested(), inventory);
     var objects = new TreeMap<>(seen);
     for (Step step : among(inventory, List.of()).steps()) {
       if (step.operation() instanceof ObjectOperation write
@@ -207,6 +207,19 @@ public final class CollectionPlanner implements KindPlanner {
 
   @Override
   public boolean precedes(Step own, Step other) {
+    if (other.onGuest()
+        && own.operation() instanceof ObjectOperation first
+        && row.rules()
+            .precedes(
+                new ObjectDifference(
+                    first.id(),
+                    first.action(),
+                    seen.getOrDefault(first.id(), new TreeMap<>()),
+                    first.values()),
+                other.operation(),
+                reader.inventory())) {
+      return true;
+    }
     if (!(own.operation() instanceof ObjectOperation write)
         || own.after().contains(other.id())
         || write.action() == ChangeAction.DESTROY) {
@@ -278,13 +291,7 @@ public final class CollectionPlanner implements KindPlanner {
   /** Returns the guests whose requirements this plan has to meet. */
   private DesiredState requestedGuests() {
     return new DesiredState(
-        guests.guests().stream()
-            .filter(one -> {
-              FieldSelection job = fields.of(kind(), one.backupJob().id());
-              return job.has("vmid." + one.vmid())
-                  || row.rules().alternatives().stream().anyMatch(job::has);
-            })
-            .toList());
+        guests.guests().stream().filter(one -> row.rules().isRequested(one, requested())).toList());
   }
 
   /** An entry would lose its object if Proxmox gave the object another id. */

@@ -5,13 +5,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.json.Json;
 
 /**
@@ -138,5 +142,62 @@ public interface CollectionRules {
   /** Returns the notes on a change that doesn't write everything that its entry declares. */
   default List<String> omissions(DesiredObject declared, ObjectDifference change) {
     return List.of();
+  }
+
+  /** True if a guest's entry declares the whole object, so that it must not have its own entry. */
+  default boolean isDeclaredByGuest(String id, DesiredState guests) {
+    return false;
+  }
+
+  /**
+   * Returns the id under which a guest's entry requests an object whose own id the entry doesn't
+   * know.
+   */
+  default String group(String id) {
+    return id;
+  }
+
+  /**
+   * Returns the fields that an edit of a guest's entry requests, by object or {@link #group}.
+   *
+   * @param was null if the entry is new
+   */
+  default Map<String, FieldSelection> touchedBy(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    return Map.of();
+  }
+
+  /** True if a request includes what a guest's entry says about the collection. */
+  default boolean isRequested(DesiredGuest guest, RequestedObjects requested) {
+    return true;
+  }
+
+  /** Returns the edits that keep the objects as they are when some guests' entries are removed. */
+  default List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
+    return List.of();
+  }
+
+  /**
+   * Like {@link #provide}, for changes that can only be planned once the guests' steps are known.
+   */
+  default Inventory anticipate(
+      DesiredObjects declared,
+      DesiredState guests,
+      RequestedObjects requested,
+      Inventory inventory) {
+    return inventory;
+  }
+
+  /**
+   * True if a change comes before all others of its collection, because it may end a conflict with
+   * them.
+   */
+  default boolean makesRoom(ObjectDifference change) {
+    return false;
+  }
+
+  /** True if a guest's step has to wait for a change, which may be a removal. */
+  default boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
+    return false;
   }
 }

@@ -1,19 +1,24 @@
 package pivm.engine.kinds.collection;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /** The facts needed to review a change. They are only read when a review asks for them. */
@@ -22,6 +27,7 @@ public final class ObjectFacts {
   private final ObjectReader reader;
   private final @Nullable Inventory planned;
   private final List<Step> steps;
+  private @Nullable Map<Integer, List<Step>> byGuest;
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> known =
       new HashMap<>();
 
@@ -134,5 +140,33 @@ public final class ObjectFacts {
   /** Returns the ids of the steps whose operations match the predicate. */
   public List<String> steps(Predicate<Operation> wanted) {
     return steps.stream().filter(step -> wanted.test(step.operation())).map(Step::id).toList();
+  }
+
+  /** Returns the same among one guest's steps. */
+  public List<String> steps(int vmid, Predicate<Operation> wanted) {
+    return stepsOf(vmid).stream()
+        .filter(step -> wanted.test(step.operation()))
+        .map(Step::id)
+        .toList();
+  }
+
+  private List<Step> stepsOf(int vmid) {
+    if (byGuest == null) {
+      byGuest = steps.stream().filter(Step::onGuest).collect(Collectors.groupingBy(Step::vmid));
+    }
+    return byGuest.getOrDefault(vmid, List.of());
+  }
+
+  /** Returns a guest as the plan leaves it; null if it won't exist. */
+  public @Nullable ObservedGuest guest(int vmid) {
+    var state = new PredictedState(inventory(), Instant.EPOCH);
+    stepsOf(vmid).forEach(state::apply);
+    return state.guest(vmid);
+  }
+
+  /** Returns that guest's configuration; null if there is none, or if it can't be predicted. */
+  public @Nullable GuestConfig config(int vmid) {
+    ObservedGuest guest = guest(vmid);
+    return guest == null ? null : stepsOf(vmid).isEmpty() ? reader.config(guest) : guest.config();
   }
 }

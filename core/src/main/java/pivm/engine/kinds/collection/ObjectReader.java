@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
@@ -99,5 +101,19 @@ public interface ObjectReader {
       throw refused;
     }
     return String.valueOf(refused.getMessage()).strip();
+  }
+
+  /** Returns the configuration that a guest will next start with. */
+  default GuestConfig config(ObservedGuest guest) {
+    if (guest.config() instanceof GuestConfig known) {
+      return known;
+    }
+    var values = new TreeMap<String, String>();
+    call(ApiCall.get(
+            "/nodes/" + guest.node() + "/" + guest.type().word() + "/" + guest.vmid() + "/config"))
+        .asObject()
+        .members()
+        .forEach((key, value) -> values.compute(key, (_, _) -> value.asText()));
+    return GuestConfig.of(guest.type(), values);
   }
 }

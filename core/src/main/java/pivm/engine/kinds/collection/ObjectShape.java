@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ApiTable;
@@ -115,5 +116,18 @@ public abstract class ObjectShape {
     }
     values.putAll(call.parameters());
     return new ApiCall(call.method(), call.path(), new TreeMap<>(values));
+  }
+
+  /**
+   * Says what has to happen before Proxmox accepts a change, to follow the word "waiting"; null if
+   * nothing.
+   */
+  public @Nullable String awaitedBefore(ObjectOperation write, ObjectReader reader) {
+    return null;
+  }
+
+  /** Says in the same way what Proxmox is still doing for a change, without a task. */
+  public @Nullable String awaitedAfter(ObjectOperation write, ObjectReader reader) {
+    return null;
   }
 }

@@ -49,6 +49,12 @@ public final class ObjectUndo {
     } else {
       change(now, named);
     }
+    if (planned && row.rules().isDeclaredByGuest(done.id(), guests)) {
+      edits.clear();
+      remain(
+          "it is reverted, but its guest's entry is not",
+          "edit that entry, or the next apply will repeat the change");
+    }
   }
 
   private void remove(Json.@Nullable Obj now, boolean named) {
@@ -154,7 +160,7 @@ public final class ObjectUndo {
       if (declared != null
           && ObjectDifference.isMet(row.field(name), declared, value(name, one.to()))) {
         edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
-      } else if (named && row.field(name).isVmids()) {
+      } else if (named && row.field(name).listsGuests()) {
         remain(
             name + " is reverted, but guest entries still refer to it",
             "edit the guests' entries, or the next apply will add the guests back");

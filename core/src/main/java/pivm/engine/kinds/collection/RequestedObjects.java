@@ -111,7 +111,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns what is requested of an object, by its own entry and by that for every node. */
   public FieldSelection asked(String id) {
-    return fields.of(row.kind(), key(row.forEveryNode(id))).and(fields.of(row.kind(), key(id)));
+    return fields.of(row.kind(), key(general(id))).and(fields.of(row.kind(), key(id)));
   }
 
   /** In a request, a bare star would mean every field of every object. */
@@ -272,7 +272,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
                     id.equals(UNDECLARED)
                         || subject.address().id().isEmpty()
                         || subject.address().id().equals(id)
-                        || key(row.forEveryNode(subject.address().id())).equals(id)));
+                        || key(general(subject.address().id())).equals(id)));
     for (Step step : plan.steps()) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
         SortedSet<String> keys = new TreeSet<>(write.values().keySet());
@@ -288,5 +288,10 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   private boolean isOurs(Subject subject) {
     return row.contains(subject.address());
+  }
+
+  /** Returns the id that requests an object together with others. */
+  private String general(String id) {
+    return row.rules().group(row.forEveryNode(id));
   }
 }

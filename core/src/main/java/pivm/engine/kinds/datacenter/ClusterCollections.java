@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.ha.HaRows;
+import pivm.engine.kinds.datacenter.mapping.MappingRows;
 import pivm.engine.kinds.datacenter.metrics.MetricRows;
 import pivm.engine.kinds.datacenter.node.NodeRows;
 import pivm.engine.kinds.datacenter.notification.NotificationRows;
@@ -26,6 +28,8 @@ public final class ClusterCollections {
           PoolRows.FAMILY,
           BackupRows.FAMILY,
           MetricRows.FAMILY,
+          MappingRows.FAMILY,
+          HaRows.FAMILY,
           OptionRows.FAMILY,
           NodeRows.FAMILY,
           NotificationRows.FAMILY,

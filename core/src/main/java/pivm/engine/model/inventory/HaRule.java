@@ -1,10 +1,18 @@
 package pivm.engine.model.inventory;
 
 import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.Digits;
+import pivm.proxmox.config.WordList;
 
 /**
  * An HA affinity rule.
@@ -29,5 +37,61 @@ public record HaRule(
   public HaRule {
     services = Collections.unmodifiableSortedSet(new TreeSet<>(services));
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+  }
+
+  /**
+   * Reads a rule, whose fields are the same in the API and in {@code rules.cfg} (pve-ha-manager,
+   * src/PVE/HA/Rules/NodeAffinity.pm and ResourceAffinity.pm).
+   */
+  public static HaRule of(String type, Function<String, @Nullable String> field) {
+    var nodes = new TreeMap<String, Integer>();
+    for (String node : WordList.split(Objects.requireNonNullElse(field.apply("nodes"), ""))) {
+      nodes.put(node.split(":", 2)[0], number(node));
+    }
+    String disable = field.apply("disable");
+    return new HaRule(
+        type,
+        new TreeSet<>(WordList.split(Objects.requireNonNullElse(field.apply("resources"), ""))),
+        nodes,
+        BooleanText.isOn(field.apply("strict")),
+        "negative".equals(field.apply("affinity")),
+        disable == null || disable.equals("0"));
+  }
+
+  /** The inverse of {@link #of}. */
+  public Map<String, String> fields() {
+    return Map.of(
+        "type",
+        type,
+        "resources",
+        String.join(",", services),
+        "nodes",
+        nodes.entrySet().stream()
+            .map(one -> one.getKey() + ":" + one.getValue())
+            .collect(Collectors.joining(",")),
+        "strict",
+        strict ? "1" : "0",
+        "affinity",
+        apart ? "negative" : "positive",
+        "disable",
+        enabled ? "0" : "1");
+  }
+
+  /** Returns the VMID in a service ID; 0 if there is none. */
+  public static int guestOf(String service) {
+    return number(service);
+  }
+
+  private static int number(String pair) {
+    String[] parts = pair.split(":", 2);
+    return parts.length == 2 && Digits.only(parts[1], 9) ? Integer.parseInt(parts[1]) : 0;
+  }
+
+  public boolean ofNodes() {
+    return type.equals(NODE_AFFINITY);
+  }
+
+  public HaRule withServices(SortedSet<String> others) {
+    return new HaRule(type, others, nodes, strict, apart, enabled);
   }
 }

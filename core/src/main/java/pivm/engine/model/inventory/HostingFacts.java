@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.GuestConfig;
 
@@ -55,7 +57,28 @@ public record HostingFacts(
    * @param nodes the nodes that have it
    * @param live true if it is marked {@code live-migration-capable}
    */
-  public record Mapping(Set<String> nodes, boolean live) {}
+  public record Mapping(Set<String> nodes, boolean live) {
+    /** Reads the entries of {@code map}, one in each line: {@code node=pve-1,path=0000:01:00}. */
+    public static Mapping of(String map, boolean live) {
+      return new Mapping(
+          Stream.of(map.split("[,\n]", -1))
+              .map(String::strip)
+              .filter(part -> part.startsWith("node="))
+              .map(part -> part.substring("node=".length()))
+              .collect(Collectors.toUnmodifiableSet()),
+          live);
+    }
+  }
+
+  public HostingFacts withMapping(String name, Mapping mapping) {
+    var all = new HashMap<>(mappings);
+    all.put(name, mapping);
+    return new HostingFacts(votes, ha, files, all, machines, unread);
+  }
+
+  public HostingFacts withHa(HaManager other) {
+    return new HostingFacts(votes, other, files, mappings, machines, unread);
+  }
 
   /** Forgets the files on a storage, because they are about to change. */
   public HostingFacts withoutFiles(String storage) {

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.Digits;
 
 /**
  * A storage replication job. It copies a guest's ZFS volumes from the guest's node to another node.
@@ -43,10 +44,10 @@ public record ReplicationJob(
 
   /** Reads a job from its fields. Pass null for any field that isn't set. */
   public static ReplicationJob of(String id, Function<String, @Nullable String> fields) {
-    String vmid = id.split("-", 2)[0];
+
     return new ReplicationJob(
         id,
-        vmid.matches("\\d{1,9}") ? Integer.parseInt(vmid) : 0,
+        guestOf(id),
         Objects.requireNonNullElse(fields.apply("target"), ""),
         !BooleanText.isOn(fields.apply("disable")) && fields.apply("remove_job") == null,
         fields.apply("remove_job") != null,
@@ -60,5 +61,11 @@ public record ReplicationJob(
   /** True if the last run is known to have failed. */
   public boolean failing() {
     return status != null && status.failures() > 0;
+  }
+
+  /** Returns the VMID in a job's id; 0 if there is none. */
+  public static int guestOf(String id) {
+    String vmid = id.split("-", 2)[0];
+    return Digits.only(vmid, 9) ? Integer.parseInt(vmid) : 0;
   }
 }

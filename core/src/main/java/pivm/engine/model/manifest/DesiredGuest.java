@@ -71,7 +71,8 @@ public record DesiredGuest(
     @Nullable GuestSetup setup,
     @Nullable GuestHealth health,
     NeededGuests needs,
-    NamedBackupJob backupJob) {
+    NamedBackupJob backupJob,
+    GuestReplication replication) {
   private static final Place NO_PLACE = new Place("", 0, 0);
 
   /** The declared state of a guest: its power state, or whether it should exist. */
@@ -198,7 +199,8 @@ public record DesiredGuest(
         setup,
         health,
         needs,
-        backupJob);
+        backupJob,
+        replication);
   }
 
   /**
@@ -256,7 +258,8 @@ public record DesiredGuest(
         setup,
         health,
         needs,
-        backupJob);
+        backupJob,
+        replication);
   }
 
   /** Returns a copy with the setup replaced. */
@@ -287,7 +290,8 @@ public record DesiredGuest(
         other,
         health,
         needs,
-        backupJob);
+        backupJob,
+        replication);
   }
 
   /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */

@@ -83,6 +83,24 @@ public record ObjectOperation(
     return kind.word().equals("backup-jobs");
   }
 
+  public boolean isOfHaRule() {
+    return kind.word().equals("ha-rules");
+  }
+
+  public boolean isOfReplicationJob() {
+    return kind.word().equals("replication-jobs");
+  }
+
+  /** Returns the mapping that it writes, such as {@code pci/gpu}; null for other objects. */
+  public @Nullable String mapping() {
+    return switch (kind.word()) {
+      case "pci-mappings" -> "pci/" + id;
+      case "usb-mappings" -> "usb/" + id;
+      case "directory-mappings" -> "dir/" + id;
+      default -> null;
+    };
+  }
+
   /** Returns a copy with further risks. */
   public ObjectOperation withRisks(List<Risk> more) {
     return new ObjectOperation(

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -63,19 +62,33 @@ final class HaPlacement {
     List<String> left = new ArrayList<>(affinity.preferred(service, nodes));
     left.removeAll(tried);
     affinity.antiAffinity(service).forEach(other -> left.remove(nodeOf.get(other)));
-    Map<String, Integer> companions = new TreeMap<>();
-    for (String other : affinity.together(service)) {
-      String node = nodeOf.get(other);
-      if (node != null && !other.equals(service) && left.contains(node)) {
-        companions.merge(node, 1, Integer::sum);
-      }
-    }
     return left.stream()
         .min(
-            Comparator.comparingInt((String node) -> -companions.getOrDefault(node, 0))
+            Comparator.comparingLong((String node) -> -companions(service, node))
                 .thenComparingDouble(node -> load.getOrDefault(node, 0.0))
                 .thenComparing(Comparator.naturalOrder()))
         .orElse(null);
+  }
+
+  /** True unless a rule makes HA take a running guest from its node. */
+  boolean stays(ObservedGuest guest) {
+    String service = service(guest);
+    String here = guest.node();
+    if (!nodes.contains(here)) {
+      return true;
+    }
+    boolean failsBack = guest.ha() == null || !Boolean.FALSE.equals(guest.ha().failback());
+    String best = choose(guest, List.of());
+    return affinity.preferred(service, failsBack ? nodes : List.of(here)).contains(here)
+        && affinity.antiAffinity(service).stream()
+            .noneMatch(other -> here.equals(nodeOf.get(other)))
+        && (best == null || companions(service, here) >= companions(service, best));
+  }
+
+  private long companions(String service, String node) {
+    return affinity.together(service).stream()
+        .filter(other -> !other.equals(service) && node.equals(nodeOf.get(other)))
+        .count();
   }
 
   /** Explains why {@link #choose} finds no node. */

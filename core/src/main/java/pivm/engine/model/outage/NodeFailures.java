@@ -16,6 +16,8 @@ public final class NodeFailures {
   private final OutagePrediction prediction;
   private final Map<String, Map<Integer, GuestOutcome>> byNode = new HashMap<>();
 
+  private @Nullable Map<Integer, String> moves;
+
   public NodeFailures(Inventory inventory) {
     this.inventory = inventory;
     this.prediction = new OutagePrediction(inventory);
@@ -31,5 +33,14 @@ public final class NodeFailures {
     Map<Integer, GuestOutcome> outcomes = new HashMap<>();
     prediction.failure(node).guests().forEach(one -> outcomes.put(one.guest().vmid(), one));
     return outcomes;
+  }
+
+  /**
+   * Returns the node that HA's rules send a guest to without any failure; null if it stays, and
+   * empty if they allow no node.
+   */
+  public @Nullable String movedTo(int vmid) {
+    moves = moves == null ? prediction.movesByRules() : moves;
+    return moves.get(vmid);
   }
 }

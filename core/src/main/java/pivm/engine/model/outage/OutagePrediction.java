@@ -284,6 +284,20 @@ final class OutagePrediction {
         && inventory.rights().hasBelow("/vms", "VM.Audit");
   }
 
+  /** See {@link NodeFailures#movedTo}. */
+  Map<Integer, String> movesByRules() {
+    HaPlacement placement = placement(null);
+    Map<Integer, String> moves = new HashMap<>();
+    for (ObservedGuest guest : guests) {
+      if (isKeptRunning(guest) && !placement.stays(guest)) {
+        String target = placement.choose(guest, List.of());
+        moves.put(guest.vmid(), target == null ? "" : target);
+        placement.put(guest, target == null ? guest.node() : target);
+      }
+    }
+    return moves;
+  }
+
   Outage powerCut() {
     Boolean quorate = inventory.cluster().quorate();
     HaPlacement placement = placement(null);

@@ -110,6 +110,18 @@ public record StartNeeds(List<Item> items, int cpus, String cpuType, String cont
         now.content);
   }
 
+  /** Returns the mappings in a configuration, such as {@code pci/gpu}; none if it is null. */
+  public static List<String> mappings(@Nullable GuestConfig config) {
+    return config == null
+        ? List.of()
+        : config.nextValues().entrySet().stream()
+            .filter(one -> !one.getKey().startsWith("net"))
+            .flatMap(one -> Stream.ofNullable(device(config.type(), one.getKey(), one.getValue())))
+            .filter(item -> item.sort() == Kind.MAPPING)
+            .map(Item::name)
+            .toList();
+  }
+
   /** Proxmox reads the files in {@code cicustom} at each start of a VM with a cloud-init drive. */
   private static void snippets(Map<String, String> values, List<Item> items) {
     String script = values.get("hookscript");

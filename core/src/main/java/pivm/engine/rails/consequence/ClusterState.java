@@ -32,10 +32,14 @@ final class ClusterState {
 
   /** Returns what happens to a guest if its node fails; null if it is stopped and stays so. */
   @Nullable GuestOutcome afterFailure(int vmid) {
+    return failures().of(vmid);
+  }
+
+  NodeFailures failures() {
     if (failures == null) {
       failures = new NodeFailures(inventory);
     }
-    return failures.of(vmid);
+    return failures;
   }
 
   /**

@@ -36,7 +36,9 @@ public record Consequence(
     REPLICATION,
     START,
     NODE_FAILURE,
-    WAY_BACK;
+    WAY_BACK,
+    /** Whether a rule makes HA move the guest. */
+    HA_MOVE;
 
     /** Returns the word in JSON. */
     public String word() {

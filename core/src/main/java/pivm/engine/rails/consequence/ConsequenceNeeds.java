@@ -13,6 +13,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
@@ -38,11 +40,20 @@ public final class ConsequenceNeeds {
   /** True if a storage or network interface goes away, which any guest may be using. */
   public boolean allConfigs() {
     return before.storages().values().stream().anyMatch(this::narrows)
+        || steps.stream().anyMatch(this::concernsUnreadGuests)
         || steps.stream()
             .anyMatch(step ->
                 step.operation() instanceof NetworkOperation.Stage stage
                     && stage.calls().stream()
                         .anyMatch(call -> call.method() == ApiCall.Method.DELETE));
+  }
+
+  private boolean concernsUnreadGuests(Step step) {
+    return step.operation() instanceof ObjectOperation write
+        && (write.mapping() != null
+            ? write.action() == ChangeAction.CHANGE && write.values().containsKey("map")
+            : (write.isOfHaRule() || write.isOfReplicationJob())
+                && affected.stream().anyMatch(guest -> guest.byHa() && guest.config() == null));
   }
 
   private boolean narrows(Storage was) {
@@ -69,6 +80,7 @@ public final class ConsequenceNeeds {
               : HostingChanges.needsDiffer(was, will) || !Objects.equals(was.ha(), will.ha());
       if (all
           || differs
+          || (ha && !Objects.equals(before.cluster().replication(), after.cluster().replication()))
           || (ha && was != null && !was.running() && will.running())
           || (ha && (crowded || !before.cluster().haRules().equals(after.cluster().haRules())))) {
         hosted.add(will);

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupOutlook;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -55,6 +56,8 @@ public final class Consequences {
 
   /** While a node is out of service, it is expected that another failure has worse results. */
   private final boolean maintenance;
+
+  private @Nullable ChangeReach reach;
 
   /**
    * @param steps in the order in which they run
@@ -105,7 +108,9 @@ public final class Consequences {
     if (own.isEmpty() && shared.isEmpty()) {
       return List.of();
     }
-    boolean crowded = !crowding().isEmpty();
+    boolean crowded =
+        !crowding().isEmpty()
+            || steps.stream().anyMatch(step -> step.operation() instanceof Operation.JoinHaRule);
     return after().guests().values().stream()
         .filter(guest ->
             !shared.isEmpty() || own.containsKey(guest.vmid()) || (crowded && guest.byHa()))
@@ -148,7 +153,9 @@ public final class Consequences {
       return guest.found();
     }
     DiskChanges.compare(guest);
+    ReplicaChanges.compare(guest);
     HostingChanges.start(guest);
+    HostingChanges.movedByHa(guest);
     if (!maintenance) {
       HostingChanges.nodeFailure(guest);
     }
@@ -159,7 +166,18 @@ public final class Consequences {
   /** Returns the changes that may affect a guest. */
   private List<List<Step>> changes(int vmid) {
     List<Step> its = own.getOrDefault(vmid, List.of());
-    return its.isEmpty() ? shared : Stream.concat(Stream.of(its), shared.stream()).toList();
+    return Stream.concat(Stream.of(its), shared.stream())
+        .filter(change -> !change.isEmpty() && reaches(change.getFirst(), vmid))
+        .toList();
+  }
+
+  private boolean reaches(Step step, int vmid) {
+    String name = ChangeReach.name(step);
+    if (name == null) {
+      return true;
+    }
+    reach = reach == null ? new ChangeReach(List.of(before.inventory(), after())) : reach;
+    return reach.includes(name, vmid);
   }
 
   /**
@@ -221,6 +239,13 @@ public final class Consequences {
             : null;
     if (waiting.isEmpty() || (outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM)) {
       waiting.addAll(crowding());
+    }
+    if (waiting.isEmpty()) {
+      // A rule for other guests can send them to the node that this one needs.
+      steps.stream()
+          .filter(step ->
+              ChangeReach.name(step) != null || step.operation() instanceof Operation.JoinHaRule)
+          .forEach(waiting::add);
     }
     return List.copyOf(waiting);
   }

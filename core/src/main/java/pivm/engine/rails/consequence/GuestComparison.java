@@ -33,9 +33,10 @@ record GuestComparison(
     found.add(new Consequence(will.asSubject(), topic, direction, finding, 0, null));
   }
 
-  /** True if the cluster's storages and bridges are the same in both states. */
+  /** True if the cluster's storages, bridges and mappings are the same in both states. */
   boolean sameHosting() {
     return before.inventory().storages().equals(after.inventory().storages())
+        && before.inventory().hosting().mappings().equals(after.inventory().hosting().mappings())
         && before.inventory().nodes().equals(after.inventory().nodes());
   }
 }

@@ -8,6 +8,7 @@ import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /** Compares whether a guest can start on its node, and whether it comes back if that node fails. */
@@ -49,6 +50,49 @@ final class HostingChanges {
           Approval.of("leave {} unable to start on " + will.node()).about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
+    }
+  }
+
+  /** HA moves a running guest as soon as a rule prefers another node. */
+  static void movedByHa(GuestComparison guest) {
+    ObservedGuest will = guest.will();
+    if (!will.byHa()
+        || guest
+            .before()
+            .inventory()
+            .cluster()
+            .haRules()
+            .equals(guest.after().inventory().cluster().haRules())) {
+      return;
+    }
+    String target = guest.after().failures().movedTo(will.vmid());
+    if (target == null || target.equals(guest.before().failures().movedTo(will.vmid()))) {
+      return;
+    }
+    String finding = "HA's rules allow none of the available nodes";
+    String action = "leave {} without a node that HA's rules allow";
+    if (!target.isEmpty()) {
+      GuestConfig config = will.config();
+      StartCheck start =
+          config == null
+              ? null
+              : StartCheck.arriving(guest.after().inventory(), will, StartNeeds.of(config), target);
+      boolean restarts = will.type() == GuestType.LXC;
+      finding =
+          (restarts ? "stopped by HA and restarted on " : "migrated by HA to ")
+              + target
+              + (start != null && start.answer() == StartCheck.Answer.NO
+                  ? ", which would fail: " + start.reason()
+                  : "");
+      action = restarts ? "let HA restart {} on another node" : "let HA migrate {}";
+    }
+    if (guest.was() == null) {
+      guest.note(Topic.HA_MOVE, Direction.CHANGED, finding);
+    } else {
+      guest.worse(
+          Topic.HA_MOVE,
+          finding,
+          Approval.of(action).about(target.isEmpty() ? "no-node" : "moved"));
     }
   }
 

@@ -79,7 +79,7 @@ final class ClusterEffects {
     rules.replaceAll((_, rule) -> {
       var others = new TreeSet<>(rule.services());
       others.remove(OperationCalls.serviceId(guest.type(), guest.vmid()));
-      return with(rule, others);
+      return rule.withServices(others);
     });
     rules.values().removeIf(rule -> rule.services().isEmpty());
     return cluster.withHaRules(rules);
@@ -120,7 +120,7 @@ final class ClusterEffects {
         if (rule != null) {
           var services = new TreeSet<>(rule.services());
           services.add(OperationCalls.serviceId(guest.type(), guest.vmid()));
-          rules.put(id, with(rule, services));
+          rules.put(id, rule.withServices(services));
         }
         yield cluster.withHaRules(rules);
       }
@@ -137,13 +137,14 @@ final class ClusterEffects {
 
   static Cluster joined(Cluster cluster, Operation.JoinHaRule join) {
     var rules = new TreeMap<>(cluster.haRules());
-    rules.computeIfPresent(join.rule(), (_, rule) -> with(rule, new TreeSet<>(join.services())));
+    rules.computeIfPresent(
+        join.rule(),
+        (_, rule) -> {
+          var services = new TreeSet<>(rule.services());
+          services.add(OperationCalls.serviceId(join.type(), join.vmid()));
+          return rule.withServices(services);
+        });
     return cluster.withHaRules(rules);
-  }
-
-  private static HaRule with(HaRule rule, SortedSet<String> services) {
-    return new HaRule(
-        rule.type(), services, rule.nodes(), rule.strict(), rule.apart(), rule.enabled());
   }
 
   /** A job turns round when its guest moves to the job's target. */

@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -207,7 +208,10 @@ public final class PredictedState {
   public static boolean isShared(Step step) {
     return step.operation() instanceof NetworkOperation
         || (step.operation() instanceof ObjectOperation write
-            && (write.isOfStorage() || write.isOfBackupJob()));
+            && (write.isOfStorage()
+                || write.isOfBackupJob()
+                || write.isOfHaRule()
+                || write.mapping() != null));
   }
 
   private Set<Integer> change(int vmid, Consumer<GuestDraft> change) {
@@ -388,6 +392,14 @@ public final class PredictedState {
   private Set<Integer> written(ObjectOperation write) {
     if (write.isOfBackupJob()) {
       cluster = ClusterEffects.jobWritten(cluster, write);
+    } else if (write.isOfHaRule()) {
+      cluster = AvailabilityEffects.ruleWritten(cluster, write);
+      hosting = AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size());
+    } else if (write.isOfReplicationJob()) {
+      cluster = AvailabilityEffects.jobWritten(cluster, write, now);
+      return change(ReplicationJob.guestOf(write.id()), _ -> {});
+    } else if (write.mapping() instanceof String name) {
+      hosting = AvailabilityEffects.mappingWritten(hosting, name, write);
     } else if (write.isOfStorage()) {
       storages = new TreeMap<>(storages);
       Storage old = storages.remove(write.id());

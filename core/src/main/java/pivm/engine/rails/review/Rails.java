@@ -22,7 +22,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.rails.rule.AddressRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
@@ -122,7 +121,8 @@ public final class Rails {
   public static boolean affectsBackupJobs(Step step) {
     return step.operation() instanceof Operation.SetPool
         || step.operation() instanceof Operation.Migrate
-        || (step.operation() instanceof ObjectOperation && PredictedState.isShared(step));
+        || (step.operation() instanceof ObjectOperation write
+            && (write.isOfStorage() || write.isOfBackupJob()));
   }
 
   /**

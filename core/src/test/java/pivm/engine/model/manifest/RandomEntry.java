@@ -82,7 +82,8 @@ public final class RandomEntry {
         null,
         null,
         NeededGuests.NONE,
-        NamedBackupJob.NONE);
+        NamedBackupJob.NONE,
+        GuestReplication.UNDECLARED);
   }
 
   private boolean shortDisk() {

@@ -1,9 +1,7 @@
 package pivm.engine.manager.edit;
 
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -11,7 +9,6 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.network.RequestedNetwork;
 import pivm.engine.manager.DeclaredResources;
@@ -49,10 +46,12 @@ public final class ManifestDifference {
     RequestedFields fields = GuestValues.between(was, now);
     for (ClusterCollection row : ClusterCollections.ALL) {
       ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
-      fields = fields.and(RequestedObjects.between(row, before(before, kind), after.of(kind)));
+      fields =
+          fields
+              .and(RequestedObjects.between(row, before(before, kind), after.of(kind)))
+              .and(byGuests(row, was, now, after.of(kind)));
     }
     return fields
-        .and(memberships(was, now))
         .and(
             RequestedNetwork.between(
                 before(before, ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))
@@ -70,20 +69,15 @@ public final class ManifestDifference {
     }
   }
 
-  /** A guest's {@code backup_job} is a field of the job that it joins and of the one it leaves. */
-  private static RequestedFields memberships(DesiredState before, DesiredState after) {
-    Map<String, FieldSelection> jobs = new TreeMap<>();
+  /** Returns what the edits of the guests' entries ask of a collection. */
+  private static RequestedFields byGuests(
+      ClusterCollection row, DesiredState before, DesiredState after, DesiredObjects declared) {
+    Map<String, FieldSelection> objects = new TreeMap<>();
     for (DesiredGuest now : after.guests()) {
-      DesiredGuest was = before.guest(now.vmid());
-      String left =
-          was == null || was.power() == DesiredGuest.Power.ABSENT ? "" : was.backupJob().id();
-      if (!left.equals(now.backupJob().id())) {
-        var member = FieldSelection.of(List.of("vmid." + now.vmid(), "exclude." + now.vmid()));
-        Stream.of(left, now.backupJob().id())
-            .filter(id -> !id.isEmpty())
-            .forEach(id -> jobs.merge(id, member, FieldSelection::and));
-      }
+      row.rules()
+          .touchedBy(before.guest(now.vmid()), now, declared)
+          .forEach((id, fields) -> objects.merge(id, fields, FieldSelection::and));
     }
-    return RequestedFields.of(BackupRows.BACKUP_JOBS.kind(), jobs);
+    return RequestedFields.of(row.kind(), objects);
   }
 }

@@ -1,8 +1,10 @@
 package pivm.engine.workers.collection;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -17,6 +19,7 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.secret.SecretUnavailable;
@@ -35,6 +38,11 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
   @Override
   public WorkEnd work(Step step, WorkContext context) {
     var write = (ObjectOperation) step.operation();
+    String awaited = await(context, reader -> row.shape().awaitedBefore(write, reader));
+    if (awaited != null) {
+      return WorkEnd.refused(
+          write.subject() + " was left unchanged after waiting " + awaited + "; apply again later");
+    }
     ObjectReader reading = reading(context);
     boolean created = write.action() == ChangeAction.CREATE;
     Json.Obj seen =
@@ -109,7 +117,20 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
       }
     }
     secrets.sent(write, context);
-    return WorkEnd.done(write.subject() + " " + write.description().done());
+    String awaited = await(context, reader -> row.shape().awaitedAfter(write, reader));
+    return WorkEnd.done(
+        write.subject()
+            + " "
+            + write.description().done()
+            + (awaited == null ? "" : "; stopped waiting " + awaited));
+  }
+
+  /** Returns what is still awaited when the time is up; null if nothing is. */
+  private static @Nullable String await(
+      WorkContext context, Function<ObjectReader, @Nullable String> awaited) {
+    return context.await(
+        Wait.upTo(Duration.ofMinutes(5)).every(Duration.ofSeconds(1)).unlessStopped(),
+        () -> awaited.apply(reading(context)));
   }
 
   private static WorkEnd overtaken(ObjectOperation write) {

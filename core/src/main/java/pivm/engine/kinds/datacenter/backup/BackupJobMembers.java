@@ -118,7 +118,7 @@ public final class BackupJobMembers {
   }
 
   /** Returns the edits that keep guests in their jobs when their own entries are removed. */
-  public static List<ManifestChange> keeping(DesiredState leaving, DesiredObjects jobs) {
+  static List<ManifestChange> keeping(DesiredState leaving, DesiredObjects jobs) {
     List<ManifestChange> changes = new ArrayList<>();
     named(leaving)
         .forEach((id, members) -> {

@@ -2,12 +2,15 @@ package pivm.engine.kinds.datacenter.backup;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -15,6 +18,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.storage.BackupRetention;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.AccessRights;
@@ -25,8 +29,10 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.FieldSelection;
 
 /**
  * Validates values that Proxmox would accept without checking. What a job's change means for the
@@ -252,5 +258,31 @@ final class BackupJobRules implements CollectionRules {
   @Override
   public Set<String> alternatives() {
     return Set.of("all", "exclude", "pool", "vmid");
+  }
+
+  @Override
+  public boolean isRequested(DesiredGuest guest, RequestedObjects requested) {
+    FieldSelection job = requested.asked(guest.backupJob().id());
+    return job.has("vmid." + guest.vmid()) || alternatives().stream().anyMatch(job::has);
+  }
+
+  /** A guest's {@code backup_job} is a field of the job that it joins and of the one it leaves. */
+  @Override
+  public Map<String, FieldSelection> touchedBy(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    String left =
+        was == null || was.power() == DesiredGuest.Power.ABSENT ? "" : was.backupJob().id();
+    if (left.equals(now.backupJob().id())) {
+      return Map.of();
+    }
+    var member = FieldSelection.of(List.of("vmid." + now.vmid(), "exclude." + now.vmid()));
+    return Stream.of(left, now.backupJob().id())
+        .filter(id -> !id.isEmpty())
+        .collect(Collectors.toMap(id -> id, _ -> member));
+  }
+
+  @Override
+  public List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
+    return BackupJobMembers.keeping(leaving, declared);
   }
 }

@@ -97,10 +97,11 @@ public final class GuestRemoval {
     List<ReplicationJob> jobs = inventory.cluster().replicationOf(observed.vmid());
     return jobs.isEmpty()
         ? null
-        : "its replica stays on %s; to have Proxmox delete it, first run on %s: %s"
+        : "its replica stays on %s; to delete it too, first run: %s"
             .formatted(
                 String.join(" and ", jobs.stream().map(ReplicationJob::target).toList()),
-                observed.node(),
-                String.join("; ", jobs.stream().map(job -> "pvesr delete " + job.id()).toList()));
+                String.join(
+                    "; ",
+                    jobs.stream().map(job -> "pivm replication-job remove " + job.id()).toList()));
   }
 }

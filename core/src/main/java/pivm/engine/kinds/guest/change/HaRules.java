@@ -1,6 +1,7 @@
 package pivm.engine.kinds.guest.change;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,7 @@ final class HaRules {
                 desired.asSubject(),
                 "the HA rule '"
                     + name
-                    + "' doesn't exist, or PIVM can't see it; create it under Datacenter >"
-                    + " HA > Affinity Rules"));
+                    + "' doesn't exist, or PIVM can't see it; declare it in cluster/ha.json, and run: pivm apply"));
       } else if (!rule.services().contains(service)) {
         SortedSet<String> services = new TreeSet<>(rule.services());
         services.add(service);
@@ -44,7 +44,10 @@ final class HaRules {
             "ha-rule",
             new Operation.JoinHaRule(
                 desired.type(), desired.vmid(), name, rule.type(), List.copyOf(services)),
-            ChangeEffect.NONE);
+            ChangeEffect.NONE,
+            0,
+            // All rules share a file.
+            Set.of("ha"));
         fields.add(new FieldChange("ha.rules", null, name, ChangeEffect.NONE, ""));
       }
     }

@@ -112,7 +112,8 @@ public final class RequestedEntry {
         full.setup(),
         full.health(),
         full.needs(),
-        full.backupJob());
+        full.backupJob(),
+        full.replication());
   }
 
   /** True for a key that the request takes out of the entry, which {@code others} then decides. */

@@ -125,7 +125,9 @@ final class EntryReader {
         setup,
         health,
         needs(),
-        backupJob());
+        backupJob(),
+        new ReplicationReader(findings, reader)
+            .read(fields.get("replicate"), fields.get("replicate_schedule")));
   }
 
   private NamedBackupJob backupJob() {

@@ -221,6 +221,16 @@ public final class SchemaFields {
             new FieldShape.Pattern("[A-Za-z0-9][A-Za-z0-9._:+-]*", "the id of a backup job"),
             BOTH,
             "Backup job that includes this guest")
+        .nullable(
+            "replicate",
+            new FieldShape.Names(),
+            BOTH,
+            "Node or nodes that its ZFS disks are replicated to; null: none")
+        .nullable(
+            "replicate_schedule",
+            new FieldShape.Pattern(".{1,128}", "a schedule such as */5"),
+            BOTH,
+            "When the jobs of replicate run")
         .nullable("ha", new FieldShape.Group(HIGH_AVAILABILITY), BOTH, "High availability")
         .add(
             "restart",

@@ -1,0 +1,54 @@
+package pivm.engine.kinds.datacenter.ha;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.model.manifest.schema.SchemaFields;
+
+/** The values of an HA rule (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/NodeAffinity.pm). */
+final class AffinityFormats {
+  static final FieldFormat RESOURCES =
+      FieldFormat.matching("(vm|ct):[1-9]\\d{2,8}", "vm:VMID for a VM or ct:VMID for a container")
+          .each()
+          .normalized(list ->
+              sorted(list.toLowerCase(Locale.ROOT).replace("qemu:", "vm:").replace("lxc:", "ct:")));
+
+  static final FieldFormat NODES =
+      new FieldFormat(
+              "a list of nodes, such as [\"pve-1:2\", \"pve-2\"]", AffinityFormats::nodesProblem)
+          .normalized(
+              list -> sorted(list.replaceAll(":0+(?=\\d)", ":").replaceAll(":0(?=,|$)", "")));
+
+  /** Proxmox decodes a comment that it receives as if it came from its file. */
+  static final FieldFormat COMMENT = FieldFormat.COMMENT.sentAs(AffinityFormats::encoded);
+
+  private AffinityFormats() {}
+
+  private static String sorted(String list) {
+    return CollectionField.set(CollectionField.words(list));
+  }
+
+  private static @Nullable String nodesProblem(String list) {
+    var names = new HashSet<String>();
+    for (String word : CollectionField.words(list)) {
+      String name = word.split(":", 2)[0];
+      if (!word.matches(SchemaFields.NODE_NAME + "(:\\d{1,9})?")) {
+        return "has '" + word + "'; write NODE or NODE:PRIORITY, such as pve-1:2";
+      } else if (!names.add(name)) {
+        return "has two priorities for " + name + "; remove one";
+      }
+    }
+    return null;
+  }
+
+  private static String encoded(String text) {
+    var encoded = new StringBuilder();
+    for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
+      encoded.append(one < ' ' || one == '%' ? "%%%02X".formatted(one) : Character.toString(one));
+    }
+    return encoded.toString();
+  }
+}

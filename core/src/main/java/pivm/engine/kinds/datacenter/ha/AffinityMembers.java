@@ -1,0 +1,174 @@
+package pivm.engine.kinds.datacenter.ha;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.outage.HaConflicts;
+
+/** Combines the guests in an HA rule's entry with those that name the rule in {@code ha.rules}. */
+final class AffinityMembers {
+  static final String FIELD = "resources";
+
+  private AffinityMembers() {}
+
+  static String service(DesiredGuest guest) {
+    return OperationCalls.serviceId(guest.type(), guest.vmid());
+  }
+
+  /**
+   * Returns the rules that an entry names; none if there is no entry, or if it removes its guest.
+   */
+  static List<String> rulesOf(@Nullable DesiredGuest guest) {
+    return guest == null || isAbsent(guest) || guest.ha() == null ? List.of() : guest.ha().rules();
+  }
+
+  private static boolean isAbsent(@Nullable DesiredGuest guest) {
+    return guest != null && guest.power() == DesiredGuest.Power.ABSENT;
+  }
+
+  /** Returns the entries that name each rule, including those that remove their guests. */
+  static Map<String, List<DesiredGuest>> naming(DesiredState guests) {
+    var named = new TreeMap<String, List<DesiredGuest>>();
+    for (DesiredGuest guest : guests.guests()) {
+      if (guest.ha() != null) {
+        guest
+            .ha()
+            .rules()
+            .forEach(id -> named.computeIfAbsent(id, _ -> new ArrayList<>()).add(guest));
+      }
+    }
+    return named;
+  }
+
+  /** A guest joins a rule that has no entry with a step of its own. */
+  static SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    Map<String, List<DesiredGuest>> named = naming(guests);
+    var rules = new TreeMap<String, DesiredObject>();
+    declared.forEach((id, entry) ->
+        rules.compute(
+            id,
+            (_, _) ->
+                entry.absent()
+                    ? entry
+                    : complete(entry, named.getOrDefault(id, List.of()), guests, facts)));
+    named.forEach((id, members) -> {
+      if (facts.objects().containsKey(id)) {
+        rules.putIfAbsent(
+            id, new DesiredObject(members.getFirst().place(), id, false, new TreeMap<>()));
+      }
+    });
+    return rules;
+  }
+
+  /**
+   * Proxmox itself takes a guest out of its rules when the guest is destroyed or leaves HA.
+   *
+   * @return null if the rule is gone with its guests
+   */
+  private static @Nullable DesiredObject complete(
+      DesiredObject entry, List<DesiredGuest> named, DesiredState guests, ObjectFacts facts) {
+    Map<String, String> seen = facts.objects().getOrDefault(entry.id(), new TreeMap<>());
+    Set<String> present = CollectionField.words(seen.get(FIELD));
+    SortedSet<String> members =
+        CollectionField.words(
+            entry.settings().containsKey(FIELD) ? entry.value(FIELD) : seen.get(FIELD));
+    named.stream()
+        .filter(guest ->
+            !guest.ignored().contains("ha")
+                || present.contains(service(guest))
+                || facts.inventory().guest(guest.vmid()) == null)
+        .forEach(guest -> members.add(service(guest)));
+    boolean lost = members.removeIf(service -> isAbsent(guests.guest(HaRule.guestOf(service))));
+    for (String service : present) {
+      DesiredGuest guest = guests.guest(HaRule.guestOf(service));
+      if (guest != null
+          && facts.inventory().guest(guest.vmid()) != null
+          && (isAbsent(guest) || HighAvailability.NONE.equals(guest.ha()))) {
+        members.add(service);
+      }
+    }
+    if (seen.isEmpty() && lost && members.size() < (entry.value("affinity") == null ? 1 : 2)) {
+      return null;
+    }
+    return entry.with(
+        FIELD, members.isEmpty() ? new Setting.Unset() : Setting.of(CollectionField.set(members)));
+  }
+
+  static List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+    List<Finding> found = new ArrayList<>();
+    Map<String, List<DesiredGuest>> named = naming(guests);
+    var rules = new TreeMap<String, HaRule>();
+    for (DesiredObject entry : declared.objects().values()) {
+      SortedSet<String> members = CollectionField.words(entry.value(FIELD));
+      members.removeIf(service -> isAbsent(guests.guest(HaRule.guestOf(service))));
+      for (String service : members) {
+        DesiredGuest guest = guests.guest(HaRule.guestOf(service));
+        if (guest != null && !service.equals(service(guest))) {
+          found.add(
+              error(
+                  entry,
+                  "resources has "
+                      + service
+                      + ", but that is "
+                      + guest.subject()
+                      + "; write "
+                      + service(guest)));
+        } else if (guest != null && HighAvailability.NONE.equals(guest.ha())) {
+          found.add(
+              error(
+                  entry,
+                  "resources has "
+                      + service
+                      + ", but the entry at "
+                      + guest.place()
+                      + " takes that guest out of HA; remove it from the rule"));
+        }
+      }
+      for (DesiredGuest guest : named.getOrDefault(entry.id(), List.of())) {
+        if (!isAbsent(guest) && entry.absent()) {
+          found.add(
+              error(
+                  entry,
+                  "it is absent, but "
+                      + guest.subject()
+                      + " at "
+                      + guest.place()
+                      + " has it in ha.rules; remove it there first"));
+        } else if (!isAbsent(guest)) {
+          members.add(service(guest));
+        }
+      }
+      if (entry.value("type") instanceof String type
+          && (entry.value("nodes") != null || entry.value("affinity") != null)) {
+        rules.put(entry.id(), HaRule.of(type, entry::value).withServices(members));
+      }
+    }
+    HaConflicts.between(rules)
+        .forEach((id, conflict) ->
+            found.add(error(Objects.requireNonNull(declared.objects().get(id)), conflict)));
+    return found;
+  }
+
+  private static Finding error(DesiredObject entry, String message) {
+    return new Finding(
+        Finding.Severity.ERROR, entry.place(), HaRows.RULES.subject(entry.id()), message);
+  }
+}

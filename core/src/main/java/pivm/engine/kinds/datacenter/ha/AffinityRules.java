@@ -1,0 +1,204 @@
+package pivm.engine.kinds.datacenter.ha;
+
+import static pivm.engine.kinds.datacenter.ha.AffinityMembers.FIELD;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.outage.HaConflicts;
+import pivm.engine.model.plan.FieldSelection;
+
+/**
+ * Blocks the HA rules that Proxmox would refuse. What HA does because of a rule is among the plan's
+ * consequences.
+ */
+final class AffinityRules implements CollectionRules {
+  @Override
+  public boolean isNamed(String id, DesiredState guests) {
+    return guests.guests().stream().anyMatch(guest -> AffinityMembers.rulesOf(guest).contains(id));
+  }
+
+  @Override
+  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+    return AffinityMembers.contradictions(guests, declared);
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return AffinityMembers.complete(declared, guests, facts);
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    SortedSet<String> others = CollectionField.words(values.get(FIELD));
+    others.removeIf(
+        service -> AffinityMembers.rulesOf(guests.guest(HaRule.guestOf(service))).contains(id));
+    values.put(FIELD, CollectionField.set(others));
+  }
+
+  @Override
+  public Map<String, FieldSelection> touchedBy(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    List<String> before = AffinityMembers.rulesOf(was);
+    List<String> after =
+        now.power() == DesiredGuest.Power.ABSENT ? before : AffinityMembers.rulesOf(now);
+    var touched = new TreeMap<String, FieldSelection>();
+    Stream.concat(before.stream(), after.stream())
+        .filter(
+            id -> before.contains(id) != after.contains(id) && declared.objects().containsKey(id))
+        .forEach(id -> touched.put(id, FieldSelection.of(List.of(member(now)))));
+    return touched;
+  }
+
+  private static String member(DesiredGuest guest) {
+    return FIELD + "." + AffinityMembers.service(guest);
+  }
+
+  @Override
+  public List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
+    List<ManifestChange> changes = new ArrayList<>();
+    for (DesiredObject entry : declared.objects().values()) {
+      SortedSet<String> members = CollectionField.words(entry.value(FIELD));
+      List<String> more =
+          leaving.guests().stream()
+              .filter(guest -> AffinityMembers.rulesOf(guest).contains(entry.id()))
+              .map(AffinityMembers::service)
+              .toList();
+      if (entry.settings().containsKey(FIELD) && members.addAll(more)) {
+        changes.add(
+            new ManifestChange.SetObject(
+                HaRows.RULES.word(),
+                entry.id(),
+                List.of(FIELD + "=" + CollectionField.set(members))));
+      }
+    }
+    return changes;
+  }
+
+  /** A declared rule gets all its guests with one call, so they needn't join it themselves. */
+  @Override
+  public Inventory anticipate(
+      DesiredObjects declared,
+      DesiredState guests,
+      RequestedObjects requested,
+      Inventory inventory) {
+    var rules = new TreeMap<>(inventory.cluster().haRules());
+    AffinityMembers.naming(guests)
+        .forEach((id, members) -> {
+          DesiredObject entry = declared.objects().get(id);
+          FieldSelection asked = requested.asked(id);
+          if (entry != null && (rules.containsKey(id) || asked.isAll() || asked.has("absent"))) {
+            HaRule rule = rules.getOrDefault(id, rule(Setting.values(entry.settings())));
+            var services = new TreeSet<>(rule.services());
+            members.stream()
+                .filter(guest -> asked.has(member(guest)))
+                .forEach(guest -> services.add(AffinityMembers.service(guest)));
+            rules.put(id, rule.withServices(services));
+          }
+        });
+    return inventory.withCluster(inventory.cluster().withHaRules(rules));
+  }
+
+  private static HaRule rule(Map<String, String> values) {
+    return HaRule.of(values.getOrDefault("type", ""), values::get);
+  }
+
+  @Override
+  public boolean makesRoom(ObjectDifference change) {
+    HaRule after = rule(change.after());
+    return !after.enabled() || rule(change.before()).services().containsAll(after.services());
+  }
+
+  @Override
+  public boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
+    return (other instanceof Operation.RemoveHa || other instanceof Operation.Destroy)
+        && rule(change.before()).services().stream()
+            .anyMatch(service -> HaRule.guestOf(service) == other.vmid());
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.removes()) {
+      return;
+    }
+    HaRule rule = rule(change.after());
+    Inventory inventory = facts.inventory();
+    if (rule.services().isEmpty()) {
+      review.block(
+          "it would have no guests; list some in resources, name it in a guest's ha.rules, or remove it");
+      return;
+    }
+    Set<String> present = rule(change.before()).services();
+    for (String service : rule.services()) {
+      int vmid = HaRule.guestOf(service);
+      if (inventory.guest(vmid) == null && !inventory.wouldShow(vmid)) {
+        if (rule.enabled() && !change.written().keySet().equals(Set.of("comment"))) {
+          review.risk("perhaps let HA move {}, which PIVM can't see", service);
+        }
+      } else if (change.written().containsKey(FIELD)) {
+        member(
+            service, present.contains(service) ? inventory.guest(vmid) : facts.guest(vmid), review);
+      }
+      if (!present.contains(service)) {
+        review.after().addAll(facts.steps(vmid, Operation.SetHa.class::isInstance));
+      }
+    }
+    if (change.written().containsKey("nodes")) {
+      rule.nodes().keySet().stream()
+          .filter(node -> inventory.node(node) == null)
+          .forEach(node -> review.block("there is no node " + node));
+    }
+    var rules = new TreeMap<String, HaRule>();
+    facts.objects().forEach((id, values) -> rules.put(id, rule(values)));
+    rules.put(change.id(), rule);
+    String conflict = HaConflicts.of(rules, inventory.nodes().size()).get(change.id());
+    if (conflict != null) {
+      review.block(conflict);
+    }
+  }
+
+  private static void member(String service, @Nullable ObservedGuest guest, ObjectReview review) {
+    if (guest == null) {
+      review.block("there is no guest " + service + "; create it, or remove it from the rule");
+    } else if (!OperationCalls.serviceId(guest.type(), guest.vmid()).equals(service)) {
+      review.block(
+          service
+              + " has the wrong type; write "
+              + OperationCalls.serviceId(guest.type(), guest.vmid()));
+    } else if (guest.ha() == null) {
+      review.block(
+          "HA doesn't manage "
+              + service
+              + "; add it with: pivm guest set "
+              + guest.vmid()
+              + " ha.state="
+              + (guest.running() ? "started" : "stopped"));
+    }
+  }
+}

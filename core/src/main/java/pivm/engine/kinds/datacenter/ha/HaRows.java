@@ -1,0 +1,73 @@
+package pivm.engine.kinds.datacenter.ha;
+
+import java.util.List;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.model.inventory.HaRule;
+
+/** HA rules and replication jobs. */
+public final class HaRows {
+  /** From pve-ha-manager, {@code PVE/API2/HA/Rules.pm}. */
+  public static final ClusterCollection RULES =
+      new ClusterCollection("HA rule", "/cluster/ha/rules", new AffinityShape())
+          .listedAs("rules")
+          .example("dns-apart type=resource-affinity affinity=negative resources=ct:104,ct:105")
+          .changedWith("/", "Sys.Console")
+          .field("type", "node-affinity ties guests to nodes, resource-affinity to each other")
+          .field(
+              "resources",
+              "Its guests, such as vm:100 or ct:101, plus those that name it in ha.rules")
+          .field(
+              "nodes",
+              "For node-affinity: nodes with optional priorities, such as pve-1:2; the highest wins")
+          .field("strict", "For node-affinity; true: the guests never run on other nodes")
+          .field(
+              "affinity",
+              "For resource-affinity: positive keeps the guests together, negative apart")
+          .field("disable", "true: HA ignores the rule")
+          .field("comment", "Description")
+          .types(
+              List.of(
+                  ObjectType.of(HaRule.NODE_AFFINITY, "resources nodes* strict disable comment"),
+                  ObjectType.of(HaRule.RESOURCE_AFFINITY, "resources affinity* disable comment")))
+          .format("resources", AffinityFormats.RESOURCES)
+          .format("nodes", AffinityFormats.NODES)
+          .prose("comment", AffinityFormats.COMMENT)
+          .fixed("type")
+          .computed("order", "errors")
+          .rules(new AffinityRules());
+
+  /** From pve-manager, {@code PVE/API2/ReplicationConfig.pm}. */
+  public static final ClusterCollection REPLICATION_JOBS =
+      new ClusterCollection("replication job", "/cluster/replication", new ReplicationShape())
+          .example("100-0 target=pve-2 schedule=hourly")
+          .keys(
+              "[1-9][0-9]{2,8}-(?:0|[1-9][0-9]{0,8})",
+              "the guest's VMID, a dash and a number, such as 100-0")
+          .seenWith("/vms/{vmid}", "VM.Audit")
+          .changedWith("/vms/{vmid}", "VM.Replicate")
+          .field(
+              "target", "Node that gets the replica; the job turns round while the guest is there")
+          .field("schedule", "When it runs; default: every 15 minutes")
+          .field("rate", "Speed limit in MB/s")
+          .field("disable", "true: the job doesn't run")
+          .field("comment", "Description")
+          .unsetMeans("schedule", "*/15")
+          .prose(
+              "comment",
+              new FieldFormat(
+                  "text",
+                  text ->
+                      text.contains("\n")
+                          ? "must be one line"
+                          : FieldFormat.COMMENT.check().apply(text)))
+          .computed("type", "source", "guest", "jobnum", "remove_job")
+          .rules(new ReplicationRules());
+
+  public static final Family FAMILY =
+      Family.of("ha", "HA rules and replication", "docs/availability.md", RULES, REPLICATION_JOBS);
+
+  private HaRows() {}
+}

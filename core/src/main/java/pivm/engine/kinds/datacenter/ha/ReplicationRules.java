@@ -1,0 +1,201 @@
+package pivm.engine.kinds.datacenter.ha;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.GuestReplication;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.move.UnreplicableDisks;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Derives jobs from the guests' entries, and blocks those that Proxmox would refuse or could never
+ * run.
+ */
+final class ReplicationRules implements CollectionRules {
+  private static boolean declares(@Nullable DesiredGuest guest) {
+    return guest != null
+        && guest.power() != DesiredGuest.Power.ABSENT
+        && guest.replication().declared();
+  }
+
+  @Override
+  public boolean isNamedByAny(DesiredState guests) {
+    return guests.guests().stream().anyMatch(ReplicationRules::declares);
+  }
+
+  @Override
+  public boolean isDeclaredByGuest(String id, DesiredState guests) {
+    return declares(guests.guest(ReplicationJob.guestOf(id)));
+  }
+
+  @Override
+  public String group(String id) {
+    return ReplicationJob.guestOf(id) + "-*";
+  }
+
+  @Override
+  public Map<String, FieldSelection> touchedBy(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    GuestReplication before =
+        was != null && declares(was) ? was.replication() : GuestReplication.UNDECLARED;
+    if (!declares(now) || before.equals(now.replication())) {
+      return Map.of();
+    }
+    boolean sameNodes = before.declared() && before.nodes().equals(now.replication().nodes());
+    return Map.of(
+        group(now.vmid() + "-0"),
+        sameNodes ? FieldSelection.of(List.of("schedule")) : FieldSelection.ALL);
+  }
+
+  @Override
+  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+    List<Finding> found = new ArrayList<>();
+    var targets = new HashMap<String, String>();
+    for (DesiredObject job : declared.objects().values()) {
+      int vmid = ReplicationJob.guestOf(job.id());
+      DesiredGuest guest = guests.guest(vmid);
+      if (guest != null && declares(guest)) {
+        found.add(
+            new Finding(
+                Finding.Severity.ERROR,
+                guest.place(),
+                guest.subject(),
+                "it has replicate, and its replication job "
+                    + job.id()
+                    + " has an entry at "
+                    + job.place()
+                    + "; declare it in one place only"));
+      } else if (job.value("target") instanceof String target
+          && targets.putIfAbsent(vmid + " " + target, job.id()) instanceof String first) {
+        found.add(
+            new Finding(
+                Finding.Severity.ERROR,
+                job.place(),
+                HaRows.REPLICATION_JOBS.subject(job.id()),
+                "the job "
+                    + first
+                    + " has the same target; a guest can only have one job for each node"));
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    var jobs = new TreeMap<String, DesiredObject>();
+    declared.forEach((id, job) -> {
+      int vmid = ReplicationJob.guestOf(id);
+      DesiredGuest guest = guests.guest(vmid);
+      if (guest == null || guest.power() != DesiredGuest.Power.ABSENT) {
+        jobs.put(id, new GuestReplicas(vmid, guest, facts).turned(job));
+      } else if (facts.objects().containsKey(id)) {
+        // Proxmox removes the job with its guest.
+        jobs.put(id, new DesiredObject(job.place(), id, job.absent(), new TreeMap<>()));
+      }
+    });
+    for (DesiredGuest guest : guests.guests()) {
+      if (declares(guest)) {
+        new GuestReplicas(guest.vmid(), guest, facts)
+            .entries(guest.place(), guest.replication())
+            .forEach(job -> jobs.put(job.id(), job));
+      }
+    }
+    return jobs;
+  }
+
+  /** A migration rewrites the job, and a destroyed guest's replica would stay behind. */
+  @Override
+  public boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
+    return change.action() != ChangeAction.CREATE
+        && (other instanceof Operation.Migrate || other instanceof Operation.Destroy)
+        && other.vmid() == ReplicationJob.guestOf(change.id());
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.removes()) {
+      review.risk("delete the replica on {}", change.before().getOrDefault("target", "its target"));
+    } else if (change.action() == ChangeAction.CREATE
+        && change.after().get("target") instanceof String target) {
+      created(ReplicationJob.guestOf(change.id()), target, facts, review);
+    }
+  }
+
+  private static void created(int vmid, String target, ObjectFacts facts, ObjectReview review) {
+    ObservedGuest guest = facts.guest(vmid);
+    if (guest == null) {
+      review.block("there is no guest " + vmid + "; create it, or remove the job's entry");
+    } else if (guest.node().equals(target)) {
+      review.block(
+          "its target "
+              + target
+              + " is the guest's own node; name another node too, or give the guest another node");
+    } else if (new GuestReplicas(vmid, null, facts).hasTarget(target)) {
+      review.block(
+          "the guest already has a job with the target "
+              + target
+              + "; to declare that one, run: pivm import replication-jobs");
+    } else if (facts.config(vmid) instanceof GuestConfig config) {
+      disks(config, target, facts.inventory(), review);
+    }
+    review.after().addAll(facts.steps(vmid, ReplicationRules::placesDisks));
+  }
+
+  private static boolean placesDisks(Operation operation) {
+    return operation.makesGuest()
+        || operation instanceof Operation.Migrate
+        || operation instanceof Operation.Configure
+        || operation instanceof Operation.MoveDisk
+        || operation instanceof Operation.SetDiskOptions
+        || operation instanceof Operation.DeleteVolume;
+  }
+
+  private static void disks(
+      GuestConfig config, String target, Inventory inventory, ObjectReview review) {
+    List<GuestDisk> refused = UnreplicableDisks.of(config, inventory);
+    refused.forEach(disk ->
+        review.block(
+            "Proxmox can't replicate "
+                + disk.key()
+                + (disk.isPath() ? "" : " on " + disk.storage())
+                + "; "
+                + UnreplicableDisks.remedy(disk)));
+    boolean any = !refused.isEmpty();
+    for (StartNeeds.Item item : StartNeeds.of(config).items()) {
+      Storage storage = inventory.storage(item.storage());
+      if (item.sort() == StartNeeds.Kind.DISK && (storage == null || !storage.shared())) {
+        any = true;
+        if (storage != null && inventory.node(target) != null && !storage.onNode(target)) {
+          review.block(target + " has no storage " + storage.id() + ", so every run would fail");
+        }
+      }
+    }
+    if (!any) {
+      review.block(
+          "the guest has no disk to replicate: each is on shared storage or has replicate=0");
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package pivm.engine.kinds.datacenter.mapping;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.FieldFormat;
+
+/** The entries of a mapping's {@code map}. */
+final class MapEntries {
+  private MapEntries() {}
+
+  /** The order of one node's entries is kept, because a VM gets the first free device. */
+  static FieldFormat format(String type) {
+    return new FieldFormat(
+            "a list such as [{\"node\": \"pve-1\", …}]",
+            line -> type.equals("dir") ? directoryProblem(line) : null)
+        .normalized(text ->
+            text.lines()
+                .map(line -> type.equals("dir") ? line : device(line))
+                .sorted(
+                    Comparator.comparing(
+                        line -> CollectionField.parts(line).getOrDefault("node", "")))
+                .collect(Collectors.joining("\n")));
+  }
+
+  private static @Nullable String directoryProblem(String line) {
+    String path = CollectionField.parts(line).get("path");
+    return path == null || path.matches("/[^;=()].*")
+        ? null
+        : "has the path '" + path + "'; write an absolute path below /";
+  }
+
+  /** When a VM starts, Proxmox compares these parts with the kernel's spelling. */
+  private static String device(String line) {
+    return Stream.of(line.split(",", -1))
+        .map(part ->
+            part.matches("(id|subsystem-id|path)=.*")
+                ? part.toLowerCase(Locale.ROOT)
+                    .replace("0x", "")
+                    .replaceAll("(?<=[=;])(?=\\p{XDigit}{2}:\\p{XDigit}{2}\\b)", "0000:")
+                : part)
+        .collect(Collectors.joining(","));
+  }
+
+  /** Returns the parts of a mapping's entries by node, without their descriptions. */
+  static SortedMap<String, List<Map<String, String>>> byNode(Map<String, String> mapping) {
+    var entries = new TreeMap<String, List<Map<String, String>>>();
+    mapping
+        .getOrDefault("map", "")
+        .lines()
+        .map(CollectionField::parts)
+        .forEach(parts -> {
+          parts.remove("description");
+          entries
+              .computeIfAbsent(parts.getOrDefault("node", ""), _ -> new ArrayList<>())
+              .add(parts);
+        });
+    return entries;
+  }
+}

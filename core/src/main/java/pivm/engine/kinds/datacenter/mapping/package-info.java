@@ -1,0 +1,5 @@
+/** Mappings of devices and directories. */
+@NullMarked
+package pivm.engine.kinds.datacenter.mapping;
+
+import org.jspecify.annotations.NullMarked;
