@@ -3,6 +3,7 @@ package pivm.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Plan;
@@ -59,7 +61,9 @@ import pivm.proxmox.json.JsonText;
  *
  * <p>A collection's sample is the resource {@code WORD.json}. It has the {@code id}, the {@code
  * first} and the {@code changed} fields, and in {@code needs} the collections whose samples must
- * exist first. {@code NODE} stands for a node's name. {@code -Dpivm.collections=PATTERN} selects
+ * exist first. {@code NODE} stands for a node's name and {@code PEER} for another's. With {@code
+ * guest}, a container with these fields and the VMID {@code GUEST} is created first, on a storage
+ * of the type {@code guest_storage} if that is given. {@code -Dpivm.collections=PATTERN} selects
  * collections.
  */
 abstract class CollectionContract {
@@ -75,6 +79,11 @@ abstract class CollectionContract {
 
   /** The variables that connect to the cluster. */
   abstract Map<String, String> connection();
+
+  /**
+   * Returns a {@code PIVM_E2E_} setting for the samples' containers, such as {@code CT_STORAGE}.
+   */
+  abstract String setting(String name);
 
   @ParameterizedTest
   @FieldSource("ALL")
@@ -167,9 +176,12 @@ abstract class CollectionContract {
           new String(
               Objects.requireNonNull(sample, "add a sample for " + row).readAllBytes(),
               StandardCharsets.UTF_8);
+      text = text.contains("GUEST") ? text.replace("GUEST", vmid()) : text;
       if (text.contains("NODE")) {
         try (ClusterManager manager = manager()) {
-          text = text.replace("NODE", reader(manager).inventory().nodes().firstKey());
+          var nodes = reader(manager).inventory().nodes();
+          assumeTrue(nodes.size() > 1 || !text.contains("PEER"), "the sample needs two nodes");
+          text = text.replace("NODE", nodes.firstKey()).replace("PEER", nodes.lastKey());
         }
       }
       return JsonText.read(text).asObject();
@@ -177,6 +189,9 @@ abstract class CollectionContract {
   }
 
   private void create(ClusterCollection row) throws IOException, InterruptedException {
+    if (sample(row).has("guest")) {
+      createGuest(sample(row));
+    }
     for (Json needed : sample(row).list("needs")) {
       create(ClusterCollections.get(String.valueOf(needed.asText())));
     }
@@ -193,6 +208,40 @@ abstract class CollectionContract {
       });
       apply(row, sample(row).get("first"), ChangeAction.CREATE);
     }
+  }
+
+  private String vmid() {
+    return setting("VMIDS").split("-", 2)[1];
+  }
+
+  private void createGuest(Json.Obj sample) throws IOException, InterruptedException {
+    int vmid = Integer.parseInt(vmid());
+    try (ClusterManager manager = manager()) {
+      Inventory inventory = reader(manager).inventory();
+      assertThat(inventory.guest(vmid)).as("the VMID must be unused").isNull();
+      String type = Objects.requireNonNull(inventory.storage(setting("CT_STORAGE"))).type();
+      assumeTrue(
+          sample.text("guest_storage", type).equals(type),
+          "the sample needs another type of storage");
+    }
+    Json.Obj entry =
+        sample
+            .get("guest")
+            .asObject()
+            .with("type", Json.of("lxc"))
+            .with("vmid", Json.of(vmid))
+            .with("hostname", Json.of("pivm-contract"))
+            .with("template", Json.of(setting("CT_TEMPLATE")))
+            .with("storage", Json.of(setting("CT_STORAGE") + ":1"));
+    cleanups.push(() -> applyGuest(entry, "absent"));
+    applyGuest(entry, "stopped");
+  }
+
+  private void applyGuest(Json.Obj entry, String state) throws IOException, InterruptedException {
+    SafeFile.write(
+        folder.resolve(ResourceKinds.GUESTS.path()),
+        JsonText.write(Json.array(List.of(entry.with("state", Json.of(state))))));
+    run(Request.Reconcile.of(ResourceKinds.GUESTS));
   }
 
   private String remove(ClusterCollection row) throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package pivm.contract;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -15,5 +16,10 @@ class RealCollectionTest extends CollectionContract {
     return Stream.of("ENDPOINT", "TOKEN", "FINGERPRINT")
         .collect(
             Collectors.toMap(name -> "PIVM_" + name, name -> System.getenv("PIVM_E2E_" + name)));
+  }
+
+  @Override
+  String setting(String name) {
+    return Objects.requireNonNull(System.getenv("PIVM_E2E_" + name), name);
   }
 }

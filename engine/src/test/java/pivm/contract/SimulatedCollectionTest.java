@@ -9,13 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.simulator.Simulation;
+import pivm.simulator.shape.Shape;
 
 class SimulatedCollectionTest extends CollectionContract {
   private static Simulation simulation;
 
   @BeforeAll
   static void start() throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard());
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), Shape.ZFS);
   }
 
   @AfterAll
@@ -40,5 +41,14 @@ class SimulatedCollectionTest extends CollectionContract {
   @FieldSource("ALL")
   void whatValidatesConverges(ClusterCollection row) throws Exception {
     varyEachField(row);
+  }
+
+  @Override
+  String setting(String name) {
+    return switch (name) {
+      case "VMIDS" -> "9100-9199";
+      case "CT_STORAGE" -> "local-zfs";
+      default -> "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
+    };
   }
 }

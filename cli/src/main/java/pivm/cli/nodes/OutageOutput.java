@@ -1,5 +1,6 @@
 package pivm.cli.nodes;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
@@ -60,11 +61,14 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
   ExitCode show(@Nullable String node, Inventory seen) {
     Outage outage = node == null ? forecast.powerCut() : failure(node, seen);
     CommandOutput output = call.output();
+    List<String> remedies =
+        forecast.remedies(outage).stream().map(call.workspace()::command).toList();
     if (output.json()) {
       output.json(
           Json.object()
               .put("format", 1)
               .put("outage", OutageJson.of(outage))
+              .put("remedies", Json.array(remedies.stream().map(Json::of).toList()))
               .put("unknown", HealthCommand.form(forecast.unread()))
               .build());
     } else {
@@ -73,6 +77,11 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
       if (!outage.guests().isEmpty()) {
         output.line("");
         output.table(new OutageText(output.dates()).table(outage));
+      }
+      if (!remedies.isEmpty()) {
+        output.line("");
+        output.line("To let more guests come back, declare this and apply it:");
+        remedies.forEach(command -> output.line("  " + command));
       }
       printUnread();
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -28,6 +29,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.WordList;
+import pivm.proxmox.json.Json;
 
 /**
  * Sends a call about a guest once and determines the result. A journal entry is written before the
@@ -73,8 +76,11 @@ final class CallSender {
     ApiCall call;
     try {
       call = calls.of(operation, node, digest);
-    } catch (RuntimeException secretMissing) {
-      return StepAttempt.failed(String.valueOf(secretMissing.getMessage()), List.of());
+      if (operation instanceof Operation.JoinHaRule join) {
+        call = withCurrentMembers(call, join);
+      }
+    } catch (RuntimeException unprepared) {
+      return StepAttempt.failed(String.valueOf(unprepared.getMessage()), List.of());
     }
     for (String flag : attempts.options().flags()) {
       call = call.with(flag, true);
@@ -109,6 +115,16 @@ final class CallSender {
     return operation instanceof Operation.SetDiskOptions options
         ? config == null ? null : options.on(config)
         : operation;
+  }
+
+  /**
+   * The call replaces the rule's list, which other guests may have joined or left since the plan.
+   */
+  private ApiCall withCurrentMembers(ApiCall call, Operation.JoinHaRule join) {
+    Json.Obj rule = context.connection().proxmox().call(ApiCall.get(call.path())).asObject();
+    var services = new TreeSet<>(WordList.split(rule.text("resources", "")));
+    services.add(OperationCalls.serviceId(join.type(), join.vmid()));
+    return call.with("resources", String.join(",", services));
   }
 
   /** A call being sent. */

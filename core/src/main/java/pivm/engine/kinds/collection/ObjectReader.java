@@ -110,7 +110,13 @@ public interface ObjectReader {
     }
     var values = new TreeMap<String, String>();
     call(ApiCall.get(
-            "/nodes/" + guest.node() + "/" + guest.type().word() + "/" + guest.vmid() + "/config"))
+            "/nodes/"
+                + guest.node()
+                + "/"
+                + guest.type().apiName()
+                + "/"
+                + guest.vmid()
+                + "/config"))
         .asObject()
         .members()
         .forEach((key, value) -> values.compute(key, (_, _) -> value.asText()));

@@ -14,8 +14,10 @@ import pivm.engine.model.inventory.UnreadPart;
  *
  * @param nodes the failure of each node that is online, by name
  * @param unread information that could not be read and might change the prediction
+ * @param basis the state that was judged
  */
-public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPart> unread) {
+public record OutageForecast(
+    List<Outage> nodes, Outage powerCut, List<UnreadPart> unread, Inventory basis) {
   public OutageForecast {
     nodes = List.copyOf(nodes);
     unread = List.copyOf(unread);
@@ -30,7 +32,8 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
             .map(node -> prediction.failure(node.name()).withPartial(partial))
             .toList(),
         prediction.powerCut().withPartial(partial),
-        unread);
+        unread,
+        inventory);
   }
 
   /** Returns the prediction for each node's failure, followed by the prediction for a power cut. */
@@ -41,7 +44,10 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
   /** Filters out some guests, such as those that a user isn't allowed to see. */
   public OutageForecast only(Predicate<ObservedGuest> shown) {
     return new OutageForecast(
-        nodes.stream().map(outage -> outage.only(shown)).toList(), powerCut.only(shown), unread);
+        nodes.stream().map(outage -> outage.only(shown)).toList(),
+        powerCut.only(shown),
+        unread,
+        basis);
   }
 
   /**
@@ -50,5 +56,17 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
    */
   public @Nullable Outage failure(String node) {
     return nodes.stream().filter(one -> node.equalsIgnoreCase(one.node())).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns the commands, without the program's name, that declare what the guests lack to come
+   * back.
+   */
+  public List<String> remedies(Outage outage) {
+    var remedies = new OutageRemedies(basis);
+    return outage.guests().stream()
+        .filter(one -> outage.node() != null || one.cause() == GuestOutcome.Cause.NO_ONBOOT)
+        .flatMap(one -> remedies.of(one).stream())
+        .toList();
   }
 }

@@ -18,6 +18,7 @@ public final class SettingsApi {
   private SettingsApi() {}
 
   public static void register(Router router) {
+    MappingApi.register(router);
     // If a path could mean either a row or the list of that row's children, the list is returned.
     Tables.all().forEach(table -> serveList(router, table));
     Tables.all().forEach(table -> serveRow(router, table));
@@ -80,7 +81,7 @@ public final class SettingsApi {
     }
   }
 
-  private static Table.TableRequest asked(Call call, String verb, String path) {
+  static Table.TableRequest asked(Call call, String verb, String path) {
     var method = ApiTable.get().method(verb, path);
     if (method == null) {
       throw new IllegalStateException(verb + " " + path + " is not in the table");

@@ -236,6 +236,20 @@ public final class HaApi {
     }
   }
 
+  /** Moves the running resources that a node rule wants elsewhere. */
+  static void followRules(Cluster cluster, List<String> sids) {
+    for (String sid : sids) {
+      var resource = cluster.haResources().get(sid);
+      var guest = guestOf(cluster, sid);
+      if (resource != null
+          && guest != null
+          && resource.requestedState().equals("started")
+          && resource.crmState().equals("started")) {
+        settle(cluster, resource, guest, guest.node());
+      }
+    }
+  }
+
   /** After a migration, HA moves a resource again if a node rule prefers another node. */
   private static void settle(Cluster cluster, HaResource resource, Guest guest, String target) {
     resource.crmState(guest.isRunning() ? "started" : "stopped");

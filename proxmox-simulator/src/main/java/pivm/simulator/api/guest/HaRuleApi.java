@@ -1,10 +1,13 @@
 package pivm.simulator.api.guest;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
@@ -34,7 +37,40 @@ final class HaRuleApi {
   }
 
   private static Doc shown(Cluster cluster, Doc rule) {
-    return new Doc().putAll(rule).put("digest", digest(cluster));
+    var errors = new HaRuleCheck(cluster.haRules().values(), cluster.nodes().size()).errors(rule);
+    return new Doc()
+        .putAll(rule)
+        .put("digest", digest(cluster))
+        .putIfPresent("errors", errors.isEmpty() ? null : new Doc().put("resources", errors));
+  }
+
+  private static void store(Cluster cluster, String name, Doc rule, String errorPrefix) {
+    var all = new TreeMap<>(cluster.haRules());
+    all.put(name, rule);
+    var errors = new HaRuleCheck(all.values(), cluster.nodes().size()).errors(rule);
+    if (!errors.isEmpty()) {
+      throw ApiError.die(
+          errorPrefix
+              + "400 Rule '"
+              + name
+              + "' is invalid.\nresources: "
+              + String.join(", ", errors));
+    }
+    cluster.haRules().put(name, rule);
+    cluster.changed();
+    HaApi.followRules(cluster, Call.list(rule.text("resources")));
+  }
+
+  /**
+   * Proxmox takes a comment for percent-encoded UTF-8, which damages any other text beyond ASCII.
+   */
+  private static String decoded(String comment) {
+    String bytes =
+        Pattern.compile("%(\\p{XDigit}{2})")
+            .matcher(comment)
+            .replaceAll(found ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
   private static List<Doc> list(Call call) {
@@ -59,8 +95,7 @@ final class HaRuleApi {
     checkMembers(call, errorPrefix);
     var rule = new Doc();
     settings(call).forEach((key, value) -> rule.put(key, HaApi.number(value)));
-    rules.put(name, rule.put("order", rules.size() + 1));
-    call.cluster().changed();
+    store(call.cluster(), name, rule.put("order", rules.size() + 1), errorPrefix);
     return null;
   }
 
@@ -93,9 +128,10 @@ final class HaRuleApi {
     }
     var settings = settings(call);
     settings.keySet().removeAll(List.of("rule", "type", "delete", "digest"));
-    settings.forEach((key, value) -> rule.put(key, HaApi.number(value)));
-    Call.list(call.get("delete")).forEach(rule::remove);
-    call.cluster().changed();
+    var changed = new Doc().putAll(rule);
+    settings.forEach((key, value) -> changed.put(key, HaApi.number(value)));
+    Call.list(call.get("delete")).forEach(changed::remove);
+    store(call.cluster(), name, changed, errorPrefix);
     return null;
   }
 
@@ -119,6 +155,7 @@ final class HaRuleApi {
   private static Map<String, String> settings(Call call) {
     var settings = call.rest();
     settings.remove("disable", "0");
+    settings.computeIfPresent("comment", (_, value) -> decoded(value));
     settings.computeIfPresent(
         "resources", (_, value) -> String.join(",", new TreeSet<>(Call.list(value))));
     settings.computeIfPresent("nodes", (_, value) -> nodes(value));

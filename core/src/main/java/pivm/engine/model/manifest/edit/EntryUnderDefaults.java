@@ -45,6 +45,8 @@ public final class EntryUnderDefaults {
           "setup",
           "health",
           "needs",
+          "replicate",
+          "replicate_schedule",
           "snapshot");
 
   /** A container's login credentials are only set at creation and are never compared. */

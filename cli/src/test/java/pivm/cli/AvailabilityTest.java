@@ -1,0 +1,228 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.edit.ManifestDifference;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.Actor;
+import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
+import pivm.simulator.Simulation;
+import pivm.simulator.json.Doc;
+import pivm.simulator.shape.Shape;
+
+/** HA rules, replication jobs and mappings. */
+final class AvailabilityTest extends CollectionsFixture {
+  private static final String STICK =
+      "{'id': 'stick', 'map': ['node=pve-1,id=1234:5678', 'node=pve-2,id=1234:5678']}";
+
+  @Override
+  @BeforeEach
+  void start() throws IOException {
+    start(Shape.ZFS);
+  }
+
+  private void start(Shape shape) throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), shape);
+    guests("");
+  }
+
+  private static String vm(int vmid, String fields) {
+    return existing(vmid, fields).replace("lxc", "qemu");
+  }
+
+  private List<String> targets(int vmid) {
+    return simulation
+        .cluster()
+        .with(cluster ->
+            cluster.replication().jobsOf(vmid).stream().map(job -> job.target()).toList());
+  }
+
+  private String members(String rule) {
+    return simulation
+        .cluster()
+        .with(cluster ->
+            String.valueOf(cluster.haRules().getOrDefault(rule, new Doc()).text("resources")));
+  }
+
+  private static String web(int vmid, String node, String state) {
+    return "{%s, 'storage': 'local-zfs:4', 'node': '%s', 'state': '%s', 'replicate': ['pve-1', 'pve-2'], 'ha': {'rules': ['apart']}}"
+        .formatted(NEW_GUEST.replace("300", "" + vmid).replace("web", "web" + vmid), node, state);
+  }
+
+  @Test
+  void onePlanCreatesGuestsWithTheirRuleReplicationAndMapping() throws IOException {
+    guests(
+        web(300, "pve-1", "running")
+            + ","
+            + web(301, "pve-2", "running")
+            + ","
+            + vm(104, "'options': {'usb0': 'mapping=stick'}, 'restart': 'allowed'"));
+    declare("ha-rules", "{'id': 'apart', 'type': 'resource-affinity', 'affinity': 'negative'}");
+    declare("usb-mappings", STICK);
+    applied(here().confirmed("apply"));
+    assertThat(members("apart")).isEqualTo("ct:300,ct:301");
+    assertThat(targets(300)).containsExactly("pve-2");
+    assertThat(targets(301)).containsExactly("pve-1");
+
+    applied(here().confirmed("guest", "recreate", "300"));
+    assertThat(members("apart")).isEqualTo("ct:300,ct:301");
+
+    guests(web(300, "pve-1", "absent") + "," + web(301, "pve-2", "absent"));
+    applied(here().confirmed("apply"));
+    declare("usb-mappings", "{'id': 'stick', 'map': 'node=pve-1,id=1234:5678'}");
+    assertThat(pivm("plan"))
+        .contains(
+            "Needs approval", "can no longer start: the mapping usb/stick has no entry for pve-2");
+    declare("usb-mappings", "{'id': 'stick', 'state': 'absent'}");
+    assertThat(pivm("plan")).contains("104 build uses it");
+  }
+
+  @Test
+  void aJobThatTurnsRoundIsStillAsDeclared() throws IOException {
+    guests(
+        vm(
+            100,
+            "'replicate': 'pve-2', 'replicate_schedule': '*/5', 'node': 'pve-2', 'node_policy': 'pin'"));
+    applied(here().confirmed("apply"));
+    assertThat(targets(100)).containsExactly("pve-1");
+    declare("replication-jobs", "{'id': '100-0', 'target': 'pve-2', 'schedule': '*/5'}");
+    assertThat(pivm("validate"))
+        .contains("cluster/ha.json:1", ResourceKinds.GUESTS.path(), "one place only");
+    guests("");
+    applied(here().run("apply"));
+  }
+
+  @Test
+  void removingAJobNamesWhatIsLost() throws IOException {
+    declare("replication-jobs", "{'id': '102-0', 'disable': true}");
+    assertThat(pivm("plan")).contains("Needs approval", "no longer replicated to pve-1");
+    declare("replication-jobs", "{'id': '102-0', 'state': 'absent'}");
+    assertThat(pivm("plan"))
+        .contains("delete the replica on pve-1", "would no longer come back if pve-2 fails");
+    declare("replication-jobs", "");
+    guests(vm(102, "'replicate': null"));
+    pivm("apply");
+    assertThat(targets(102)).hasSize(1);
+    applied(here().confirmed("apply"));
+    assertThat(targets(102)).isEmpty();
+  }
+
+  @Test
+  void aRuleThatMovesGuestsNeedsApproval() throws IOException {
+    String rule =
+        "{'id': 'home', 'type': 'node-affinity', 'resources': 'vm:102,ct:103', 'nodes': '%s', 'strict': %s}";
+    declare("ha-rules", rule.formatted("pve-1", false));
+    assertThat(pivm("plan"))
+        .contains(
+            "Needs approval", "migrated by HA to pve-1", "stopped by HA and restarted on pve-1");
+    declare("ha-rules", rule.formatted("pve-2", true));
+    assertThat(pivm("plan")).contains("Needs approval", "would no longer come back if pve-2 fails");
+    declare("ha-rules", rule.formatted("pve-2", false));
+    applied(here().run("apply"));
+
+    String renamed = rule.replace("home", "new").formatted("pve-2", false);
+    declare("ha-rules", renamed);
+    assertThat(pivm("plan")).contains("only be in one node-affinity rule");
+    declare("ha-rules", "'others': 'remove', ", renamed);
+    applied(here().confirmed("apply"));
+  }
+
+  @Test
+  void severalGuestsJoinAnUndeclaredRuleInOnePlan() throws IOException {
+    declare(
+        "ha-rules",
+        "{'id': 'any', 'type': 'node-affinity', 'resources': 'vm:102', 'nodes': 'pve-1,pve-2'}");
+    applied(here().run("apply"));
+    declare("ha-rules", "");
+    guests(
+        existing(101, "'ha': {'rules': ['any']}")
+            + ","
+            + existing(103, "'ha': {'rules': ['any']}"));
+    applied(here().run("apply"));
+    assertThat(members("any")).isEqualTo("ct:101,ct:103,vm:102");
+  }
+
+  @Test
+  void importedRulesFollowTheGuestsEntries() throws IOException {
+    stop();
+    start(Shape.CEPH);
+    pivm("import");
+    applied(here().run("import", "ha"));
+    applied(here().run("guest", "forget", "104"));
+    pivm("guest", "set", "101", "ha.rules=dns-apart");
+    assertThat(pivm("plan")).contains("Needs approval", "restarted on pve-2");
+    pivm("guest", "set", "100", "replicate=pve-2");
+    assertThat(pivm("plan")).contains("no disk to replicate");
+  }
+
+  @Test
+  void healthProposesTheEntryThatMendsAGap() {
+    pivm("import");
+    String command = "guest set 104 ha.state=started replicate=pve-1";
+    assertThat(pivm("health", "--if-down", "pve-2")).contains("pivm " + command);
+    pivm(command.split(" "));
+    assertThat(pivm("plan")).contains("would now come back if pve-2 fails");
+    applied(here().run("apply"));
+    applied(here().run("import", "ha"));
+    simulation.cluster().advance(Duration.ofMinutes(2));
+    assertThat(pivm("health", "--if-down", "pve-2")).doesNotContain("stays down");
+  }
+
+  @Test
+  void anEditOfOneGuestOnlyRequestsItsOwnJobs(@TempDir Path earlier) throws Exception {
+    String drifted = vm(100, "'replicate': null") + ",";
+    guests(drifted + vm(104, "'restart': 'never'"));
+    SafeFile.write(
+        earlier.resolve(ResourceKinds.GUESTS.path()),
+        Files.readString(folder.resolve(ResourceKinds.GUESTS.path())));
+    guests(drifted + vm(104, "'replicate': 'pve-1'"));
+    RequestedFields fields = ManifestDifference.between(workspace(earlier), workspace(folder));
+    try (ClusterManager manager =
+        ClusterManager.open(
+            workspace(folder),
+            new ManagerCaller(new Actor.Human("test"), "test", NetworkConfirmation.NOBODY))) {
+      assertThat(manager.plan(Request.Reconcile.usual().only(fields)).planned().plan().steps())
+          .extracting(step -> step.id())
+          .containsExactly("replication-jobs/104-0/create");
+    }
+  }
+
+  private Workspace workspace(Path root) {
+    return new Workspace(root, root, root, here().environment(), Map.of(), _ -> {});
+  }
+
+  @Test
+  void wrongValuesAreRefusedWithTheRightForm() throws IOException {
+    declare(
+        "ha-rules",
+        "{'id': 'r1', 'type': 'node-affinity', 'resources': [100], 'nodes': 'pve-1:1,pve-1:2', 'affinity': 'positive'}");
+    declare(
+        "directory-mappings",
+        "{'id': 'd1', 'map': ['node=a,path=/a', 'node=a,path=/b']}, {'id': 'd2', 'map': 'node=a,path=b'}");
+    guests(vm(100, "'replicate': 'pve_2', 'replicate_schedule': '0 2 * * *'"));
+    assertThat(pivm("validate"))
+        .contains(
+            "vm:VMID",
+            "two priorities for pve-1",
+            "only of resource-affinity",
+            "several directories for a",
+            "absolute path",
+            "not the name of a node",
+            "replicate_schedule");
+  }
+}
