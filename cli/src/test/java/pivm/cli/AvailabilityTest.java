@@ -42,7 +42,7 @@ final class AvailabilityTest extends CollectionsFixture {
   }
 
   private static String vm(int vmid, String fields) {
-    return existing(vmid, fields).replace("lxc", "qemu");
+    return existing(vmid, fields).replace("lxc", "vm");
   }
 
   private List<String> targets(int vmid) {
@@ -74,20 +74,20 @@ final class AvailabilityTest extends CollectionsFixture {
             + vm(104, "'options': {'usb0': 'mapping=stick'}, 'restart': 'allowed'"));
     declare("ha-rules", "{'id': 'apart', 'type': 'resource-affinity', 'affinity': 'negative'}");
     declare("usb-mappings", STICK);
-    applied(here().confirmed("apply"));
+    applied(here().confirmed("apply", "--yes"));
     assertThat(members("apart")).isEqualTo("ct:300,ct:301");
     assertThat(targets(300)).containsExactly("pve-2");
     assertThat(targets(301)).containsExactly("pve-1");
 
-    applied(here().confirmed("guest", "recreate", "300"));
+    applied(here().confirmed("guest", "recreate", "300", "--yes"));
     assertThat(members("apart")).isEqualTo("ct:300,ct:301");
 
     guests(web(300, "pve-1", "absent") + "," + web(301, "pve-2", "absent"));
-    applied(here().confirmed("apply"));
+    applied(here().confirmed("apply", "--yes"));
     declare("usb-mappings", "{'id': 'stick', 'map': 'node=pve-1,id=1234:5678'}");
     assertThat(pivm("plan"))
         .contains(
-            "Needs approval", "can no longer start: the mapping usb/stick has no entry for pve-2");
+            "needs approval", "can no longer start: the mapping usb/stick has no entry for pve-2");
     declare("usb-mappings", "{'id': 'stick', 'state': 'absent'}");
     assertThat(pivm("plan")).contains("104 build uses it");
   }
@@ -98,27 +98,27 @@ final class AvailabilityTest extends CollectionsFixture {
         vm(
             100,
             "'replicate': 'pve-2', 'replicate_schedule': '*/5', 'node': 'pve-2', 'node_policy': 'pin'"));
-    applied(here().confirmed("apply"));
+    applied(here().confirmed("apply", "--yes"));
     assertThat(targets(100)).containsExactly("pve-1");
     declare("replication-jobs", "{'id': '100-0', 'target': 'pve-2', 'schedule': '*/5'}");
     assertThat(pivm("validate"))
         .contains("cluster/ha.json:1", ResourceKinds.GUESTS.path(), "one place only");
     guests("");
-    applied(here().run("apply"));
+    applied(here().run("apply", "--yes"));
   }
 
   @Test
   void removingAJobNamesWhatIsLost() throws IOException {
     declare("replication-jobs", "{'id': '102-0', 'disable': true}");
-    assertThat(pivm("plan")).contains("Needs approval", "no longer replicated to pve-1");
+    assertThat(pivm("plan")).contains("needs approval", "no longer replicated to pve-1");
     declare("replication-jobs", "{'id': '102-0', 'state': 'absent'}");
     assertThat(pivm("plan"))
         .contains("delete the replica on pve-1", "would no longer come back if pve-2 fails");
     declare("replication-jobs", "");
     guests(vm(102, "'replicate': null"));
-    pivm("apply");
+    pivm("apply", "--yes");
     assertThat(targets(102)).hasSize(1);
-    applied(here().confirmed("apply"));
+    applied(here().confirmed("apply", "--yes"));
     assertThat(targets(102)).isEmpty();
   }
 
@@ -129,17 +129,17 @@ final class AvailabilityTest extends CollectionsFixture {
     declare("ha-rules", rule.formatted("pve-1", false));
     assertThat(pivm("plan"))
         .contains(
-            "Needs approval", "migrated by HA to pve-1", "stopped by HA and restarted on pve-1");
+            "needs approval", "migrated by HA to pve-1", "stopped by HA and restarted on pve-1");
     declare("ha-rules", rule.formatted("pve-2", true));
-    assertThat(pivm("plan")).contains("Needs approval", "would no longer come back if pve-2 fails");
+    assertThat(pivm("plan")).contains("needs approval", "would no longer come back if pve-2 fails");
     declare("ha-rules", rule.formatted("pve-2", false));
-    applied(here().run("apply"));
+    applied(here().run("apply", "--yes"));
 
     String renamed = rule.replace("home", "new").formatted("pve-2", false);
     declare("ha-rules", renamed);
     assertThat(pivm("plan")).contains("only be in one node-affinity rule");
     declare("ha-rules", "'others': 'remove', ", renamed);
-    applied(here().confirmed("apply"));
+    applied(here().confirmed("apply", "--yes"));
   }
 
   @Test
@@ -147,13 +147,13 @@ final class AvailabilityTest extends CollectionsFixture {
     declare(
         "ha-rules",
         "{'id': 'any', 'type': 'node-affinity', 'resources': 'vm:102', 'nodes': 'pve-1,pve-2'}");
-    applied(here().run("apply"));
+    applied(here().run("apply", "--yes"));
     declare("ha-rules", "");
     guests(
         existing(101, "'ha': {'rules': ['any']}")
             + ","
             + existing(103, "'ha': {'rules': ['any']}"));
-    applied(here().run("apply"));
+    applied(here().run("apply", "--yes"));
     assertThat(members("any")).isEqualTo("ct:101,ct:103,vm:102");
   }
 
@@ -165,7 +165,11 @@ final class AvailabilityTest extends CollectionsFixture {
     applied(here().run("import", "ha"));
     applied(here().run("guest", "forget", "104"));
     pivm("guest", "set", "101", "ha.rules=dns-apart");
-    assertThat(pivm("plan")).contains("Needs approval", "restarted on pve-2");
+    assertThat(pivm("plan"))
+        .contains(
+            "needs approval",
+            "restarted on pve-2",
+            "dns-2 would no longer come back if pve-3 fails");
     pivm("guest", "set", "100", "replicate=pve-2");
     assertThat(pivm("plan")).contains("no disk to replicate");
   }
@@ -177,7 +181,7 @@ final class AvailabilityTest extends CollectionsFixture {
     assertThat(pivm("health", "--if-down", "pve-2")).contains("pivm " + command);
     pivm(command.split(" "));
     assertThat(pivm("plan")).contains("would now come back if pve-2 fails");
-    applied(here().run("apply"));
+    applied(here().run("apply", "--yes"));
     applied(here().run("import", "ha"));
     simulation.cluster().advance(Duration.ofMinutes(2));
     assertThat(pivm("health", "--if-down", "pve-2")).doesNotContain("stays down");

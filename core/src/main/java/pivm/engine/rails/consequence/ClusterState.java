@@ -15,12 +15,14 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.NodeFailures;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.prediction.PredictedState;
 
 /** A state of the cluster, with the answers about it that are expensive to compute. */
 final class ClusterState {
   private final Inventory inventory;
   private final Map<String, Map<Integer, List<Storage.Volume>>> backups = new HashMap<>();
   private @Nullable NodeFailures failures;
+  private @Nullable ClusterState settled;
 
   ClusterState(Inventory inventory) {
     this.inventory = inventory;
@@ -33,6 +35,20 @@ final class ClusterState {
   /** Returns what happens to a guest if its node fails; null if it is stopped and stays so. */
   @Nullable GuestOutcome afterFailure(int vmid) {
     return failures().of(vmid);
+  }
+
+  /** Returns the state once HA has moved the guests that its rules want elsewhere. */
+  ClusterState settled() {
+    if (settled == null) {
+      var state = new PredictedState(inventory, Instant.EPOCH);
+      for (int vmid : inventory.guests().keySet()) {
+        if (failures().movedTo(vmid) instanceof String target && !target.isEmpty()) {
+          state.moved(vmid, target);
+        }
+      }
+      settled = new ClusterState(state.inventory());
+    }
+    return settled;
   }
 
   NodeFailures failures() {

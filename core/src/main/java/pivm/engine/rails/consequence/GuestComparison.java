@@ -39,4 +39,8 @@ record GuestComparison(
         && before.inventory().hosting().mappings().equals(after.inventory().hosting().mappings())
         && before.inventory().nodes().equals(after.inventory().nodes());
   }
+
+  boolean sameHaRules() {
+    return before.inventory().cluster().haRules().equals(after.inventory().cluster().haRules());
+  }
 }

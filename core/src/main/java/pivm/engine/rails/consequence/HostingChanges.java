@@ -56,13 +56,7 @@ final class HostingChanges {
   /** HA moves a running guest as soon as a rule prefers another node. */
   static void movedByHa(GuestComparison guest) {
     ObservedGuest will = guest.will();
-    if (!will.byHa()
-        || guest
-            .before()
-            .inventory()
-            .cluster()
-            .haRules()
-            .equals(guest.after().inventory().cluster().haRules())) {
+    if (!will.byHa() || guest.sameHaRules()) {
       return;
     }
     String target = guest.after().failures().movedTo(will.vmid());
@@ -104,12 +98,13 @@ final class HostingChanges {
     if (!recovered && !will.byHa()) {
       return;
     }
-    GuestOutcome after = guest.after().afterFailure(will.vmid());
+    GuestOutcome after =
+        (guest.sameHaRules() ? guest.after() : guest.after().settled()).afterFailure(will.vmid());
     if (after == null || after.fate() == GuestOutcome.Result.UNKNOWN || !will.running()) {
       return;
     }
     GuestOutcome before = recovered ? guest.before().afterFailure(will.vmid()) : null;
-    String event = " if " + will.node() + " fails";
+    String event = " if " + after.guest().node() + " fails";
     if (after.fate() == GuestOutcome.Result.STARTS) {
       if (was != null && (!recovered || (before != null && isDown(before)))) {
         guest.note(Topic.NODE_FAILURE, Direction.BETTER, "would now come back" + event);

@@ -353,7 +353,8 @@ public final class PredictedState {
     return changed;
   }
 
-  private Set<Integer> moved(int vmid, String target) {
+  /** Puts a guest on another node. */
+  public Set<Integer> moved(int vmid, String target) {
     return change(
         vmid,
         guest -> {
