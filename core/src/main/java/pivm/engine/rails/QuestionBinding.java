@@ -131,7 +131,11 @@ public record QuestionBinding(
     note(changed, !disks.equals(now.disks), "its disks have changed");
     note(changed, !snapshots.equals(now.snapshots), "its snapshots have changed");
     note(changed, protection != now.protection, "its protection has changed");
-    note(changed, !ha.equals(now.ha), "its HA state has changed");
+    // A guest's own status doesn't show a resource that HA ignores.
+    note(
+        changed,
+        !ha.replace("ignored", "").equals(now.ha.replace("ignored", "")),
+        "its HA state has changed");
     note(changed, !ports.equals(now.ports), "it now listens on different ports");
     return changed;
   }
