@@ -117,13 +117,13 @@ class NodeSettingsTest extends CollectionsFixture {
   @Test
   void aHostsFileKeepsItsCommentsAndOtherLines() throws IOException {
     String installed = hosts("pve-1");
-    addToHosts("pve-1", "\n# Büro\n  10.9.0.1\tprinter # upstairs\n10.9.0.2 old\n");
+    addToHosts("pve-1", "\n# Büro\n  10.9.0.1\tprinter # KÃ¼che\n10.9.0.2 old\n");
     declare(
         "hosts-entries",
         "{'id': '*/10.9.0.5', 'names': 'nas.example nas'}, {'id': '*/fd00::5', 'names': ['six']}, {'id': '*/10.9.0.2', 'state': 'absent'}");
 
     applied(here().confirmed("apply", "--yes"));
-    String kept = installed + "\n# Büro\n# upstairs\n10.9.0.1\tprinter\n";
+    String kept = installed + "\n# Büro\n# Küche\n10.9.0.1\tprinter\n";
     assertThat(hosts("pve-1")).isEqualTo(kept + "10.9.0.5 nas.example nas\nfd00::5 six\n");
 
     applied(here().confirmed("undo", "--yes"));

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.network;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -78,14 +79,20 @@ public record HostsFile(String text, String digest) {
       } else if (comment < 0) {
         lines.add(line.stripLeading());
       } else {
-        lines.add(line.substring(comment));
+        lines.add(decoded(line.substring(comment)));
         lines.add(line.substring(0, comment).strip());
       }
     }
     return withLines(lines);
   }
 
-  /** Returns the reason why Proxmox wouldn't write this file; null if it would. */
+  /** Proxmox only reads whole lines of comments as UTF-8, and all others byte by byte. */
+private static String decoded(String comment) {
+String text = new String(comment.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1).equals(comment) ? text : comment;
+}
+
+/** Returns the reason why Proxmox wouldn't write this file; null if it would. */
   public @Nullable String problem() {
     return byAddress().entrySet().stream()
         .filter(one ->
