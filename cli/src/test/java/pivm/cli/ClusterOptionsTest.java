@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.datacenter.notification.NotificationRows;
 import pivm.engine.kinds.datacenter.options.OptionRows;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.rails.Actor;
+import pivm.proxmox.ApiCall;
 
 /** The datacenter's options, and Proxmox's notifications. */
 class ClusterOptionsTest extends CollectionsFixture {
@@ -125,5 +129,28 @@ class ClusterOptionsTest extends CollectionsFixture {
           .allSatisfy(file ->
               assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("hunter"));
     }
+  }
+
+  @Test
+  void theTokensInAWebhookAreNeitherImportedNorShown() throws IOException {
+    try (ClusterManager manager = manager(new Actor.Human("test"))) {
+      manager
+          .connection()
+          .proxmox()
+          .call(
+              ApiCall.post("/cluster/notifications/endpoints/webhook")
+                  .with("name", "chat")
+                  .with("method", "post")
+                  .with("url", "https://chat.invalid/api/webhooks/1/hunter1")
+                  .with("header", "name=Authorization,value=aHVudGVyMQ=="));
+    }
+    InProcess.Result imported = here().run("import", "notifications");
+    applied(imported);
+    String manifest = Files.readString(folder.resolve(NotificationRows.FAMILY.manifest()));
+    notifications(CHAT, "");
+
+    assertThat(imported.err() + manifest + pivm("plan", "--json"))
+        .contains("its url, which", "its header, which")
+        .doesNotContain("hunter", "aHVu");
   }
 }

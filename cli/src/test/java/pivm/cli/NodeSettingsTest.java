@@ -192,4 +192,14 @@ class NodeSettingsTest extends CollectionsFixture {
             "updates from http://security.debian.org",
             "pve-2 has no such source");
   }
+
+  @Test
+  void aNodeThatIsOfflineIsNeitherInSyncNorCoveredByAnImport() throws IOException {
+    simulation.cluster().change(all -> all.node("pve-2").online(false));
+    assertThat(pivm("import", "node-dns")).contains("offline");
+    assertThat(declared(NodeRows.DNS).objects()).containsOnlyKeys("pve-1");
+
+    declare("node-dns", "{'id': '*', 'search': '" + searchDomains().getFirst() + "'}");
+    assertThat(pivm("plan")).contains("pve-2", "offline").doesNotContain("in sync");
+  }
 }

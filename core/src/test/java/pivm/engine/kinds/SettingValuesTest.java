@@ -30,6 +30,7 @@ class SettingValuesTest {
           notification-targets | 'id': 'mail-to-root', 'state': 'absent' | built-in
           notification-targets | 'id': 'hook', 'header': 'Authorization: Bearer hunter2' | secrets.NAME
           notification-targets | 'id': 'hook', 'url': 'https://me:hunter2@host' | without a user
+          notification-targets | 'id': 'hook', 'url': 'https://host/a?token=hunter2&b' | token={{ secrets.NAME }}&b
           notification-targets | 'id': 'mail', 'type': 'smtp', 'server': 'mx:25' | without a port
           notification-matchers | 'id': 'mm', 'match-severity': ['error', 'warning'] | "error,warning"
           notification-matchers | 'id': 'mm', 'match-calendar': '22:00-6:00' | invert-match

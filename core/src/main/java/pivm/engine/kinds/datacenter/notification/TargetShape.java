@@ -37,7 +37,10 @@ final class TargetShape extends ObjectShape {
     return all;
   }
 
-  private static Json.Obj readable(Json.Obj target) {
+  private static Json.Obj readable(Json.Obj listed) {
+    String url = listed.text("url");
+    Json.Obj target =
+        url == null ? listed : listed.with("url", Json.of(WebhookText.withoutTokens(url)));
     List<Json> headers =
         target.list("header").stream()
             .map(one -> Json.of(WebhookText.plain(String.valueOf(one.asText()))))

@@ -9,17 +9,28 @@ import pivm.engine.kinds.collection.FieldFormat;
 
 /** Converts and checks a webhook's URL and headers. */
 final class WebhookText {
+  private static final String HIDDEN = "(hidden)";
+
+  /** What comes before a token in the URLs of Slack, Discord and Telegram, or in a query. */
+  private static final String BEFORE_TOKEN =
+      "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:|[?&](?:\\w*token|api_?key|auth|sig|secret|password)=";
+
   private static final String CREDENTIALS =
       "(?i)(.*-)?(authorization|token|api-?key|gotify-key|secret|password|cookie): (?!.*\\{\\{).*";
 
   /** The problem doesn't repeat the URL, which may contain a password. */
   static final FieldFormat URL =
       new FieldFormat(
-          "a URL such as https://HOST/PATH",
-          url ->
-              isUrl(url)
-                  ? null
-                  : "is not a URL that Proxmox accepts; write https://HOST/PATH, without a user, and with templates and ? only after the slash");
+              "a URL such as https://HOST/PATH",
+              url ->
+                  url.contains(HIDDEN)
+                      ? "has a token that must not be stored in a manifest; write \""
+                          + url.replace(HIDDEN, "{{ secrets.NAME }}")
+                          + "\", and declare NAME in secret"
+                      : isUrl(url)
+                          ? null
+                          : "is not a URL that Proxmox accepts; write https://HOST/PATH, without a user, and with templates and ? only after the slash")
+          .normalized(WebhookText::withoutTokens);
 
   static final FieldFormat HEADERS =
       new FieldFormat("a list such as [\"Content-Type: application/json\"]", WebhookText::problem)
@@ -28,7 +39,11 @@ final class WebhookText {
 
   private WebhookText() {}
 
-  static boolean isUrl(String url) {
+  static String withoutTokens(String url) {
+    return url.replaceAll("(?i)(" + BEFORE_TOKEN + ")[^/?&{]+", "$1" + HIDDEN);
+  }
+
+  private static boolean isUrl(String url) {
     return url.matches(
         "https?://("
             + FieldFormat.DNS_NAME
@@ -47,7 +62,7 @@ final class WebhookText {
                 + ": "
                 + Base64Text.decoded(parts.getOrDefault("value", "")).strip().replace('\n', ' ')
             : header.replaceFirst("\\s*:\\s*", ": ");
-    return plain.matches(CREDENTIALS) ? name(plain) + ": (hidden)" : plain;
+    return plain.matches(CREDENTIALS) ? name(plain) + ": " + HIDDEN : plain;
   }
 
   private static String name(String header) {
