@@ -19,13 +19,9 @@ public final class Base64Text {
                   text.contains(DAMAGED)
                       ? "isn't stored as Base64, so Proxmox can't use it; declare it as plain text"
                       : null)
-          .sentAs(Base64Text::encoded);
+          .sentAs(SecretForm::base64);
 
   private Base64Text() {}
-
-  public static String encoded(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-  }
 
   public static String decoded(String stored) {
     try {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.Base64Text;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.SecretForm;
 
 /** Converts and checks a webhook's URL and headers. */
 final class WebhookText {
@@ -73,7 +74,7 @@ final class WebhookText {
     return "name="
         + name(header)
         + ",value="
-        + Base64Text.encoded(header.substring(header.indexOf(':') + 1).strip());
+        + SecretForm.base64(header.substring(header.indexOf(':') + 1).strip());
   }
 
   private static @Nullable String problem(String header) {
