@@ -21,6 +21,7 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
@@ -134,7 +135,11 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
         && !placed
         && !defaults.containsKey("node")
         && template.matches("[\\w.-]+:.+")) {
-      String node = new TwinPlacement(context).node(model.vmid(), all.isEmpty() ? template : null);
+      String node =
+          new TwinPlacement(context)
+              .node(
+                  model.vmid(),
+                  all.isEmpty() && !template.startsWith(ImageReference.PREFIX) ? template : null);
       if (node != null) {
         set.put("node", node);
       }

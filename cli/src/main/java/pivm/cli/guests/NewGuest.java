@@ -116,7 +116,9 @@ final class NewGuest {
 
   ExitCode make() throws IOException, InterruptedException {
     String image =
-        call.parsed().has("--image") ? call.parsed().text("--image") : take("template=[a-z][^:]*");
+        call.parsed().has("--image")
+            ? call.parsed().text("--image")
+            : take("template=([a-z][^:]*|oci:.+)");
     String like = call.parsed().given("--like");
     String source = source();
     String file = image == null && like == null ? take("template=.+:.+\\..+") : null;

@@ -16,14 +16,18 @@ final class CertificateAuthorities {
   private static final Path SYSTEM = Path.of("/etc/ssl/certs/ca-certificates.crt");
 
   static SSLContext context() {
+    return context(SYSTEM);
+  }
+
+  static SSLContext context(Path bundle) {
     try {
-      if (!Files.isReadable(SYSTEM)) {
+      if (!Files.isReadable(bundle)) {
         return SSLContext.getDefault();
       }
       var store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       int count = 0;
-      try (InputStream file = Files.newInputStream(SYSTEM)) {
+      try (InputStream file = Files.newInputStream(bundle)) {
         for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
           store.setCertificateEntry("authority-" + count++, one);
         }
@@ -34,7 +38,7 @@ final class CertificateAuthorities {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException | IOException broken) {
-      throw new IllegalStateException(SYSTEM + " can't be used: " + broken.getMessage(), broken);
+      throw new IllegalStateException(bundle + " can't be used: " + broken.getMessage(), broken);
     }
   }
 

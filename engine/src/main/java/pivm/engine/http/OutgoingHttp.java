@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
@@ -56,6 +57,11 @@ public final class OutgoingHttp {
   /** Returns a copy that trusts this machine's certificate authorities, as git does. */
   public OutgoingHttp trustingSystem() {
     return trusting(CertificateAuthorities.context());
+  }
+
+  /** Returns a copy that only trusts the certificate authorities in a PEM file. */
+  public OutgoingHttp trustingFile(Path bundle) {
+    return trusting(CertificateAuthorities.context(bundle));
   }
 
   /**

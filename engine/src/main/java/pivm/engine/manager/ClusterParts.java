@@ -18,6 +18,7 @@ import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
@@ -65,6 +66,7 @@ import pivm.engine.workers.firstboot.DueSetups;
 import pivm.engine.workers.firstboot.SetupWorker;
 import pivm.engine.workers.health.HealthWorker;
 import pivm.engine.workers.network.NetworkWorker;
+import pivm.engine.workers.oci.ContainerImages;
 import pivm.engine.workers.reattach.ReattachWorker;
 import pivm.engine.workers.replication.ReplicationWorker;
 import pivm.engine.workspace.SetupScripts;
@@ -79,6 +81,7 @@ final class ClusterParts {
   private final Workspace workspace;
   private final PipelineContext context;
   private final ImageParts images;
+  private final ContainerImages containerImages;
   private final NetworkParts networks;
   private final CollectionParts collections;
   private final NetworkWorker network;
@@ -159,6 +162,9 @@ final class ClusterParts {
             store,
             shell,
             new GuestRoles(null, machine)::runsPivm);
+    this.containerImages =
+        images.ofContainers(seen -> RecoveryRequests.unusedVmids(workspace, declared, seen));
+    workers.put(ContainerImageOperation.KIND, containerImages);
     workers.put(VolumeDeletion.KIND, new VolumeWorker());
     workers.put(ReplicationRun.KIND, new ReplicationWorker());
     workers.put(PowerOperation.KIND, power.worker(store));
@@ -276,6 +282,10 @@ final class ClusterParts {
 
   ImageParts images() {
     return images;
+  }
+
+  ContainerImages containerImages() {
+    return containerImages;
   }
 
   NetworkParts networks() {

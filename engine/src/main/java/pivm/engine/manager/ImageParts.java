@@ -1,10 +1,13 @@
 package pivm.engine.manager;
 
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.settings.SettingKeys;
@@ -18,6 +21,9 @@ import pivm.engine.workers.image.ImageTransfer;
 import pivm.engine.workers.image.ImageWorker;
 import pivm.engine.workers.image.RealAddresses;
 import pivm.engine.workers.image.WebClient;
+import pivm.engine.workers.oci.ContainerImages;
+import pivm.engine.workers.oci.RegistryClient;
+import pivm.engine.workers.oci.TagDigests;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
@@ -58,7 +64,7 @@ final class ImageParts {
   ImageKind kind(DesiredImages declared) {
     return new ImageKind(
         declared,
-        Objects.requireNonNullElse(workspace.settings().text(SettingKeys.IMAGE_STORAGE), "local"),
+        storage(),
         connection.proxmox(),
         connection.observer(),
         web,
@@ -70,5 +76,16 @@ final class ImageParts {
     var cache = new ImageCache(store.downloads());
     var fetcher = new ImageFetcher(web, cache, TimeSource.system());
     return new ImageWorker(new ImageRecords(store), new ImageTransfer(fetcher, addresses, nodes));
+  }
+
+  ContainerImages ofContainers(Function<Inventory, IntStream> unusedVmids) {
+    var digests =
+        new TagDigests(new RegistryClient(workspace.environment()), store, TimeSource.system());
+    return new ContainerImages(digests, store, nodes, storage(), unusedVmids);
+  }
+
+  private String storage() {
+    return Objects.requireNonNullElse(
+        workspace.settings().text(SettingKeys.IMAGE_STORAGE), "local");
   }
 }

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -37,9 +38,11 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
@@ -67,11 +70,14 @@ record RecoveryRequests(
     if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
       named.add(source);
     }
+    ImageOffers images =
+        pipeline.images(
+            declared.guests().only(new TreeSet<>(List.of(vmid))), RequestedFields.ALL, seen);
     return directly(
         named,
         answers,
         (inventory, all) ->
-            new RecreationPlanner(vmid, all, inventory, pipeline.options(), spare)
+            new RecreationPlanner(vmid, all, inventory, pipeline.options().with(images), spare)
                 .plan(ties(vmid)));
   }
 
@@ -112,14 +118,18 @@ record RecoveryRequests(
   }
 
   private int spare(Inventory seen, int except) {
-    int id = workspace.settings().integer(SettingKeys.FIRST_VMID);
-    while (id == except
-        || seen.guest(id) != null
-        || declared.guests().guest(id) != null
-        || seen.cluster().claims().containsKey(id)) {
-      id++;
-    }
-    return id;
+    return unusedVmids(workspace, declared, seen)
+        .filter(id -> id != except)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static IntStream unusedVmids(Workspace workspace, DeclaredResources declared, Inventory seen) {
+    return IntStream.iterate(workspace.settings().integer(SettingKeys.FIRST_VMID), id -> id + 1)
+        .filter(id ->
+            seen.guest(id) == null
+                && declared.guests().guest(id) == null
+                && !seen.cluster().claims().containsKey(id));
   }
 
   PlanningResult restore(Request.Restore request, PlanApprovals answers)
@@ -197,7 +207,12 @@ record RecoveryRequests(
                             changes.guests().values(),
                             then,
                             all,
-                            pipeline.options(),
+                            pipeline
+                                .options()
+                                .with(
+                                    parts
+                                        .containerImages()
+                                        .previous(changes.guests().keySet(), then)),
                             NewerKeys.of(workspace),
                             new ClusterBackups(parts.context().proxmox())));
                     return new RunOptionSteps(

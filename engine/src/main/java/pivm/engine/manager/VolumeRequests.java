@@ -52,7 +52,7 @@ record VolumeRequests(PipelineContext context, DeclaredResources declared) {
           case Origin.ContainerTemplate(String template) -> template;
           case Origin.DiskImage(String image) -> image;
           case Origin.Iso(String image) -> image;
-          case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> "";
+          case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> "";
         };
     return origin.equals(volume)
         || Setting.values(guest.settings()).values().stream()

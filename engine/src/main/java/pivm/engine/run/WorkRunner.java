@@ -73,7 +73,9 @@ final class WorkRunner {
     String node = step.node();
     try {
       ObservedGuest guest = null;
-      if (step.onGuest()) {
+      if (work.has(WorkDescription.Trait.WITHOUT_GUEST)) {
+        guest = parts.guests().find(step.vmid());
+      } else if (step.onGuest()) {
         guest = parts.guests().find(step.vmid());
         if (guest == null) {
           return StepAttempt.refused("guest " + step.vmid() + " no longer exists; plan again");

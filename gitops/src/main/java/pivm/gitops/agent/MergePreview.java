@@ -3,6 +3,7 @@ package pivm.gitops.agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,10 +22,12 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.ReviewRequest;
@@ -156,7 +159,17 @@ public record MergePreview(
     try (ClusterManager manager = ClusterManager.open(base.workspace(), caller(after))) {
       PipelineContext context = manager.context();
       var planner = new Planner(List.of(new GuestPlanner()));
-      PlanOptions options = new Pipeline(context).options().with(fields).asking(guests);
+      PlanOptions options =
+          new Pipeline(context)
+              .options()
+              .with(fields)
+              .asking(guests)
+              .with(
+                  ImageOffers.assumed(
+                      now,
+                      fields,
+                      Objects.requireNonNullElse(
+                          base.workspace().settings().text(SettingKeys.IMAGE_STORAGE), "local")));
       DesiredState changed = now.only(guests);
       Inventory first = context.observer().observe(ObservationRequest.of(seen));
       // The safety rails need the snapshots and storages.

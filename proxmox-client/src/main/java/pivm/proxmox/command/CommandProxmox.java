@@ -75,6 +75,9 @@ public final class CommandProxmox implements Proxmox {
 
   /** Returns the command that executes a call. */
   public NodeCommand command(ApiCall call) {
+    if (VariableList.isIn(call)) {
+      return NodeCommand.of(call);
+    }
     boolean passedOn = !node(call).equals(localNode) && !call.hasSecret();
     return passedOn || HIDES_FAILURE.matcher(call.method() + " " + call.path()).matches()
         ? NodeCommand.pvesh(call)
@@ -128,6 +131,14 @@ public final class CommandProxmox implements Proxmox {
   private CommandRunner.Result run(ApiCall call, NodeCommand command, Consumer<String> lines) {
     List<Path> written = new ArrayList<>();
     try {
+      if (VariableList.isIn(call)) {
+        NodeShell.Task task = VariableList.task(command);
+        if (node(call).equals(localNode)) {
+          return runner.run(task.command(), task.input(), lines);
+        }
+        NodeShell.Result there = others.run(node(call), task, lines);
+        return new CommandRunner.Result(there.exitCode(), there.output(), there.errors());
+      }
       List<String> words = new ArrayList<>(command.arguments());
       for (var file : command.files().entrySet()) {
         Path folder = shared == null ? Path.of(System.getProperty("java.io.tmpdir")) : shared;

@@ -20,6 +20,15 @@ public final class Catalogue {
   private final List<Appliance> appliances = new ArrayList<>();
   private final Map<String, List<String>> repositories = new TreeMap<>();
 
+  private final Map<String, String> images = new TreeMap<>();
+
+  /**
+   * Returns the config lines that a container gets from an OCI image, by {@code REPOSITORY:TAG}.
+   */
+  public Map<String, String> images() {
+    return images;
+  }
+
   public List<Appliance> appliances() {
     return appliances;
   }

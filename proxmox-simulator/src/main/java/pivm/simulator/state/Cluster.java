@@ -382,6 +382,18 @@ public final class Cluster {
 
   public void startProcess(Guest guest) {
     guest.started(time.millis(), node(guest.node()).nextPid());
+    if ("/bin/false".equals(guest.config().get("entrypoint"))) {
+      // A container stops when its first process ends.
+      int pid = guest.pid();
+      time.after(
+          Duration.ofSeconds(3),
+          () -> {
+            if (guest.pid() == pid) {
+              guest.stopped();
+              changed();
+            }
+          });
+    }
     if (guest.cloudInit() != null) {
       long started = guest.startedMillis();
       time.after(

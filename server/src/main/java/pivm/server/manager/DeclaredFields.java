@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.SchemaFields;
@@ -57,12 +58,18 @@ final class DeclaredFields {
     (container ? CONTAINER : VM).forEach(name -> values.put(name, ""));
     BOTH.forEach(name -> values.put(name, ""));
     values.put("backup_job", entry.backupJob().id());
+    if (entry.origin() instanceof Origin.Image image) {
+      values.put("template", image.text());
+    }
     if (entry.hostname() != null) {
       values.put("hostname", entry.hostname());
     }
     for (Map.Entry<String, Setting> one : entry.settings().entrySet()) {
       String name = name(one.getKey(), container);
-      if (one.getValue() instanceof Setting.Value(String text) && may(name)) {
+      // A form can't hold the null characters that separate variables.
+      if (one.getValue() instanceof Setting.Value(String text)
+          && may(name)
+          && text.indexOf(0) < 0) {
         values.put(name, text);
       }
     }

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
@@ -287,7 +288,9 @@ public final class ProposalApi implements ProposalService {
   private static List<String> known(Collection<String> fields, boolean added) {
     for (String field : fields) {
       String name = field.replaceFirst("(?s)=.*", "");
-      if (added ? !DeclaredFields.mayNew(name) : !DeclaredFields.may(name)) {
+      if (added
+          ? !DeclaredFields.mayNew(name)
+          : !DeclaredFields.may(name) && !field.startsWith("template=" + ImageReference.PREFIX)) {
         throw new AccessRefused(
             false, name + " can't be changed here. Edit the manifest. Nothing was proposed.");
       }

@@ -70,7 +70,7 @@ final class ImageUses {
       case Origin.ContainerTemplate(String template) -> template;
       case Origin.Iso(String iso) -> iso;
       case Origin.DiskImage(String image) -> image;
-      case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> null;
+      case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> null;
     };
   }
 

@@ -36,7 +36,7 @@ public record DesiredImages(
         case Origin.ContainerTemplate(String volume) -> volumes.add(volume);
         case Origin.DiskImage(String volume) -> volumes.add(volume);
         case Origin.Iso(String volume) -> volumes.add(volume);
-        case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> {}
+        case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> {}
       }
     }
     List<DesiredImage> needed =

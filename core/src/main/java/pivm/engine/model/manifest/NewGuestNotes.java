@@ -31,7 +31,7 @@ public final class NewGuestNotes {
               : MISSING + "you won't be able to log in to it";
       // A clone keeps the logins of its source, and an OS installer asks the user to create a
       // login.
-      case Origin.Clone _, Origin.Iso _, Origin.Blank _, Origin.Existing _ -> null;
+      case Origin.Clone _, Origin.Image _, Origin.Iso _, Origin.Blank _, Origin.Existing _ -> null;
     };
   }
 

@@ -1,6 +1,9 @@
 package pivm.engine.model.manifest;
 
-/** The source from which a guest is created. The source isn't compared once the guest exists. */
+/**
+ * The source from which a guest is created. Only an {@link Image} is compared once the guest
+ * exists.
+ */
 public sealed interface Origin {
 
   /** A container template or OCI archive, {@code STORAGE:vztmpl/FILE}. */
@@ -24,4 +27,19 @@ public sealed interface Origin {
 
   /** A VM with an empty disk and no installation medium. */
   record Blank() implements Origin {}
+
+  /**
+   * An image in a registry, which the container follows.
+   *
+   * @param updates when a newer image may replace the root disk without approval
+   */
+  record Image(ImageReference reference, DesiredGuest.Restart updates) implements Origin {
+    /** The name of the image among the fields of plans and journals. */
+    public static final String FIELD = "image";
+
+    /** The value of {@code template}. */
+    public String text() {
+      return ImageReference.PREFIX + reference.text();
+    }
+  }
 }

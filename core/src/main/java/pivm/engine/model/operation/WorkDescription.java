@@ -33,6 +33,8 @@ public record WorkDescription(
     RESTARTS_GUEST,
     /** The work only shuts down guests or nodes, which Proxmox allows without quorum. */
     WITHOUT_QUORUM,
+    /** The work is for a guest that doesn't have to exist yet. */
+    WITHOUT_GUEST,
     /** The guest is stopped, and only started for the duration of the work. */
     STARTS_GUEST,
     /** The work changes data that is included in a snapshot or backup. */

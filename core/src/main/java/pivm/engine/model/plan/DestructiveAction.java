@@ -52,6 +52,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious, List<S
      * run's changes, so a manifest that requests the rollback also approves it.
      */
     UNDO_UPGRADE(true),
+    /** A container restarts with the root disk of another image. */
+    REPLACE_ROOT(true),
     DELETE_SNAPSHOT(false),
     DELETE_VOLUME(false),
     DETACH(false),

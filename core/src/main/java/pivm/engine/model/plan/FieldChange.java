@@ -3,6 +3,7 @@ package pivm.engine.model.plan;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
 import pivm.proxmox.config.RedactedValue;
@@ -30,6 +31,10 @@ public record FieldChange(
       Pattern.compile("\\d{1,9}(?:\\.\\d+)?[KMG]|\\d{1,6}(?:\\.\\d+)?T");
 
   public FieldChange {
+    if (path.equals(ImageMark.ENV)) {
+      from = ImageMark.ownEnv(from);
+      to = ImageMark.ownEnv(to);
+    }
     from = from == null ? null : RedactedValue.of(path, from);
     to = to == null ? null : RedactedValue.of(path, to);
   }

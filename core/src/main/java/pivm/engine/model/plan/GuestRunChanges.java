@@ -61,4 +61,11 @@ public record GuestRunChanges(
   public Subject asSubject() {
     return Subject.guest(type, vmid, "");
   }
+
+  /** Returns the changes to all other fields. */
+  public GuestRunChanges without(String path) {
+    var rest = new TreeMap<>(fields);
+    rest.remove(path);
+    return new GuestRunChanges(type, vmid, made, name, destroyed, restarted, rest, untold);
+  }
 }

@@ -10,6 +10,8 @@ public final class ManifestPermission {
 
   public static final String RESTART = ENTRY + "restart: allowed";
   public static final String RESTART_IN_WINDOW = ENTRY + "restart: window";
+  public static final String IMAGE_UPDATES = ENTRY + "image_updates: allowed";
+  public static final String IMAGE_UPDATES_IN_WINDOW = ENTRY + "image_updates: window";
   public static final String NO_SNAPSHOT = ENTRY + "snapshot: unavailable-accepted";
   public static final String SNAPSHOT_FOR_DISKS_ONLY = ENTRY + "snapshot: disks-only";
   public static final String DELETE_OBSOLETE = ENTRY + "obsolete: delete";

@@ -25,7 +25,8 @@ public record PlanOptions(
     DeclaredBefore before,
     SortedSet<Integer> setups,
     RequestedFields fields,
-    SortedSet<Integer> asked) {
+    SortedSet<Integer> asked,
+    ImageOffers images) {
 
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
@@ -40,32 +41,54 @@ public record PlanOptions(
         DeclaredBefore.UNKNOWN,
         new TreeSet<>(),
         RequestedFields.ALL,
-        new TreeSet<>());
+        new TreeSet<>(),
+        ImageOffers.NONE);
   }
 
   PlanOptions with(IncomingImages others) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, others, before, setups, fields, asked);
+        policy, windowOpen, shutdownTimeoutSeconds, others, before, setups, fields, asked, images);
   }
 
   public PlanOptions with(DeclaredBefore known) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups, fields, asked);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, known, setups, fields, asked, images);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due, fields, asked);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, due, fields, asked, images);
   }
 
   public PlanOptions with(RequestedFields only) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, only, asked);
+        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, only, asked, images);
+  }
+
+  public PlanOptions with(ImageOffers offers) {
+    return new PlanOptions(
+        policy,
+        windowOpen,
+        shutdownTimeoutSeconds,
+        incoming,
+        before,
+        setups,
+        fields,
+        asked,
+        offers);
   }
 
   public PlanOptions asking(SortedSet<Integer> restarts) {
     return new PlanOptions(
-        policy, windowOpen, shutdownTimeoutSeconds, incoming, before, setups, fields, restarts);
+        policy,
+        windowOpen,
+        shutdownTimeoutSeconds,
+        incoming,
+        before,
+        setups,
+        fields,
+        restarts,
+        images);
   }
 
   public static PlanOptions defaults() {

@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.GuestAttachment;
@@ -187,6 +188,9 @@ public final class PredictedState {
               ? Set.of()
               : configure(deletion.vmid(), config -> config.remove(deletion.key()));
       case ImageOperation image -> filesChanged(image.storage());
+      case ContainerImageOperation.PullImage pull -> filesChanged(pull.storage());
+      // The new root disk has the size and storage of the old one.
+      case ContainerImageOperation _ -> Set.of();
       case SetupHandOver setup -> filesChanged(setup.storage());
       // The step that opens a drain stands for its parts.
       case DrainOperation _, MaintenanceOperation _ -> Set.of();

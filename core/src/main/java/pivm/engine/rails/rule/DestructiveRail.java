@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ChangeEffect;
@@ -195,7 +196,10 @@ public final class DestructiveRail implements RailRule {
       return true;
     }
     Preflight preflight = before.request().preflights().get(step.vmid());
-    return preflight != null && (preflight.complete() || !(step.operation() instanceof Work));
+    return preflight != null
+        && (preflight.complete()
+            || !(step.operation() instanceof Work)
+            || step.operation() instanceof ContainerImageOperation);
   }
 
   /** Reports a pre-flight check that is missing or incomplete. */

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
@@ -50,6 +51,7 @@ public final class ExistenceRail implements RailRule {
                   ProjectedCluster.name(create.type(), create.parameters(), ""),
                   before));
       case Operation.Clone clone -> List.of(clone(step, clone, before));
+      case Work work when work.has(WorkDescription.Trait.WITHOUT_GUEST) -> List.of();
       default -> present(step, before);
     };
   }

@@ -31,6 +31,7 @@ public final class SelfProtectionRail implements RailRule {
           Kind.RESTART,
           Kind.ROLLBACK,
           Kind.UNDO_UPGRADE,
+          Kind.REPLACE_ROOT,
           Kind.TEMPLATE);
 
   /** Returns the essential service that runs in a step's guest; null if there is none. */

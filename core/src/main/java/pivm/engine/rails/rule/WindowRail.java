@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
@@ -32,7 +34,10 @@ public final class WindowRail implements RailRule {
     DesiredGuest entry = request.entry(step.vmid());
     boolean declared = entry != null && entry.restart() == DesiredGuest.Restart.WINDOW;
     boolean approved = approvedForWindow(step, request);
-    if (!(declared && disturbs(step, before)) && !approved) {
+
+    if (!(declared && disturbs(step, before))
+        && !approved
+        && !updatesImageInWindow(step, request)) {
       return List.of();
     }
     WindowState window = request.window();
@@ -55,6 +60,16 @@ public final class WindowRail implements RailRule {
                     + " in the maintenance window, which "
                     + closed(window, takes))
             .advising(advice(window)));
+  }
+
+  /** The pull waits too, or each timer would start a run for it. */
+  private static boolean updatesImageInWindow(Step step, ReviewRequest request) {
+    return step.operation() instanceof ContainerImageOperation
+        && request.plan().steps().stream()
+            .anyMatch(one ->
+                one.vmid() == step.vmid()
+                    && one.operation() instanceof Work work
+                    && work.windowed());
   }
 
   static boolean putOff(Step step, ReviewRequest request) {

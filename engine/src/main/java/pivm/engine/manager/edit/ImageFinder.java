@@ -18,6 +18,7 @@ import pivm.engine.kinds.image.VersionOrder;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
@@ -49,10 +50,13 @@ public final class ImageFinder {
    * Finds an image on a storage. If no storage has it, looks for an image that can be downloaded
    * from Proxmox's list of container templates or from the distribution.
    *
-   * @param word the beginning of its file name, or the whole volume id
+   * @param word the beginning of its file name, the whole volume id, or an image in a registry
    * @throws PivmException if there is none
    */
   public FoundImage find(String word, GuestType type) {
+    if (word.startsWith(ImageReference.PREFIX)) {
+      return new FoundImage(word, null);
+    }
     Inventory inventory = observer.observe(ObservationRequest.of(new TreeSet<>()));
     String content = type == GuestType.LXC ? "vztmpl" : "import";
     SortedSet<String> volumes = volumes(inventory, content);

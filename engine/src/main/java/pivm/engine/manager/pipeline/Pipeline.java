@@ -25,8 +25,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.InterruptedGuests;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.NeedsOrdering;
@@ -43,6 +46,7 @@ import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.UnreadableKind;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
@@ -54,6 +58,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.RestartTimes;
 import pivm.engine.workers.firstboot.DueSetups;
+import pivm.engine.workers.oci.ContainerImages;
 import pivm.proxmox.ProxmoxException;
 
 /** Reads the cluster, and plans and reviews changes. {@link PlanApplier} applies them. */
@@ -179,7 +184,14 @@ public final class Pipeline {
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
     DesiredState desired = all.only(scope.guests());
-    PlanOptions options = options().with(scope.fields()).asking(restarts(desired, scope, input));
+    PlanOptions options =
+        options()
+            .with(scope.fields())
+            .asking(restarts(desired, scope, input))
+            .with(
+                scope.withGuests()
+                    ? images(desired, scope.fields(), observed.inventory())
+                    : ImageOffers.NONE);
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
     return planAndReview(
@@ -324,6 +336,29 @@ public final class Pipeline {
     }
     shells.removeIf(node -> !context.shell().reaches(node));
     return shells;
+  }
+
+  /**
+   * Asks the registries for the requested images that containers follow. Unattended runs reuse
+   * recent answers.
+   */
+  public ImageOffers images(DesiredState desired, RequestedFields fields, Inventory inventory)
+      throws InterruptedException {
+    List<DesiredGuest> following =
+        desired.guests().stream()
+            .filter(guest -> guest.origin() instanceof Origin.Image)
+            .filter(guest ->
+                inventory.guest(guest.vmid()) == null
+                    || fields.ofGuest(guest.vmid()).has(Origin.Image.FIELD))
+            .toList();
+    return !following.isEmpty()
+            && context.services().workers().byKind().get(ContainerImageOperation.KIND)
+                instanceof ContainerImages images
+        ? images.offers(
+            following,
+            inventory,
+            context.actor() instanceof Actor.Timer || context.actor() instanceof Actor.Commit)
+        : ImageOffers.NONE;
   }
 
   /** Returns the options for planners. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -86,6 +87,14 @@ public record RunChanges(
                     ClusterCollections.get(write.kind().word()),
                     write.id(),
                     Objects.requireNonNull(fields.get(step.step()))));
+        case ContainerImageOperation work -> {
+          List<FieldChange> changed = fields.get(step.step());
+          if (changed != null) {
+            guests
+                .computeIfAbsent(work.vmid(), _ -> new GuestSteps(work.type(), work.vmid()))
+                .merge(changed);
+          }
+        }
         case Work work -> works.add(work);
         case Operation.Call call ->
             guests
@@ -191,6 +200,11 @@ public record RunChanges(
         undescribed.add(step);
         return;
       }
+      merge(changed);
+    }
+
+    void merge(List<FieldChange> changed) {
+      any = true;
       for (FieldChange one : changed) {
         fields.merge(
             one.path(),

@@ -215,6 +215,13 @@ public final class WorkContext {
     }
   }
 
+  /** Drops the lines so far, which would only distract from the step's result. */
+  public void forgetLog() {
+    synchronized (log) {
+      log.clear();
+    }
+  }
+
   public List<String> logged() {
     synchronized (log) {
       return List.copyOf(log);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /** Runs tasks in parallel with a time limit for each. Tasks that hang are abandoned. */
-final class BoundedParallel {
+public final class BoundedParallel {
   private static final int AT_ONCE = 8;
 
   /**
@@ -20,7 +20,7 @@ final class BoundedParallel {
    * @param limit the time limit for each item, counted from the start of its task
    * @param late provides the result of an item that exceeds the limit
    */
-  static <T, R> List<R> map(
+  public static <T, R> List<R> map(
       List<T> items, Duration limit, Function<T, R> function, Function<T, R> late)
       throws InterruptedException {
     var permits = new Semaphore(AT_ONCE);

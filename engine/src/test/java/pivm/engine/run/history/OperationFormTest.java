@@ -21,8 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.GuestAttachment;
@@ -50,6 +52,13 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.JsonText;
 
 class OperationFormTest {
+  private static final ContainerImageOperation.PullImage PULL =
+      new ContainerImageOperation.PullImage(
+          1,
+          new ImageReference("localhost", "web", "1", "sha256:" + "0".repeat(64)),
+          "local",
+          "amd64");
+
   private static final GuestType VM = GuestType.QEMU;
   private static final ImageOperation.Origin ORIGIN =
       new ImageOperation.Origin("a", "1", "https://a/a", "sha256:ab", "xz", "etag", 7);
@@ -157,6 +166,10 @@ class OperationFormTest {
         new SetupOperation(GuestType.LXC, 1, List.of("nginx"), "setup/web.sh", "ab12", true),
         new SetupHandOver(1, "local", List.of("nginx"), null, ""),
         new SetupTakeBack(1),
+        PULL,
+        new ContainerImageOperation.MarkImage(1, PULL.image(), new TreeMap<>(Map.of("env", "A=b"))),
+        new ContainerImageOperation.ReplaceRoot(
+            1, PULL.image(), PULL, List.of("env.A"), true, null, 60, null, 1),
         new FileSystemGrowth(1, "scsi0"),
         new ReattachOperation.Reattach(
             VM,

@@ -45,7 +45,8 @@ public final class Pending {
     var config = guest.config();
     var old = config.get(key);
     config.put(key, value);
-    if (old != null && Keys.isDrive(guest.kind(), key)) {
+    // Proxmox forgets a replaced root disk (pve-container, vmconfig_apply_pending).
+    if (old != null && Keys.isDrive(guest.kind(), key) && !key.equals("rootfs")) {
       Volumes.retire(cluster, guest, Drive.parse(old));
     }
     if (Keys.isDrive(guest.kind(), key)) {

@@ -295,6 +295,9 @@ final class LxcCreation {
         task.log("Creating SSH host key 'ssh_host_" + type + "_key' - this may take some time ...");
         task.log("done: SHA256:" + cluster.random().secret() + " root@" + host);
       }
+    } else if (source.savedConfig() instanceof String settings) {
+      // The image's values overwrite those of the call (src/PVE/LXC/Create.pm restore_oci_archive).
+      config.putAll(ConfigText.read(Kind.LXC, settings).values());
     } else if (!config.has("entrypoint")) {
       config.put("entrypoint", "/sbin/init");
     }

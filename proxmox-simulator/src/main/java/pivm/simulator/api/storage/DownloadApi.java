@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
 import pivm.simulator.api.call.Router;
+import pivm.simulator.api.call.Volumes;
 import pivm.simulator.config.Digests;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
@@ -248,6 +249,11 @@ final class DownloadApi {
               Duration.ofSeconds(5),
               later -> {
                 put(call, storage, "vztmpl", file, null, 64L << 20);
+                String settings = call.cluster().catalogue().images().get(reference);
+                if (settings != null) {
+                  Volumes.need(call.cluster(), call.node(), storage.id() + ":vztmpl/" + file)
+                      .savedConfig(settings);
+                }
                 later.log("Writing manifest to image destination");
               });
         });

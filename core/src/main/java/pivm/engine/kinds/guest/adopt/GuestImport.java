@@ -14,8 +14,10 @@ import pivm.engine.kinds.guest.compare.PinnedMachine;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.proxmox.GuestType;
@@ -92,7 +94,7 @@ public final class GuestImport {
   private GuestImport(ObservedGuest guest, GuestConfig config) {
     this.guest = guest;
     this.type = guest.type();
-    values.putAll(config.nextValues());
+    values.putAll(ImageMark.without(config).nextValues());
     values
         .entrySet()
         .removeIf(one -> ConfigFingerprint.isBookkeeping(one.getKey(), one.getValue()));
@@ -110,6 +112,22 @@ public final class GuestImport {
       throw new IllegalArgumentException(guest.subject() + " was observed without its config");
     }
     return new GuestImport(guest, config).entry(cluster, form);
+  }
+
+  /**
+   * Like {@link #entry}, but names a container's image, pinned so that no newer one is a
+   * difference.
+   */
+  static Entry withImage(ObservedGuest guest, Cluster cluster, Form form) {
+    Entry plain = entry(guest, cluster, form);
+    ImageReference image = ImageMark.imageOf(guest.config());
+    if (image == null || !plain.json().has("hostname")) {
+      return plain;
+    }
+    List<String> notes = new ArrayList<>(plain.notes());
+    notes.add("its image is pinned; to follow the tag, remove @sha256:… from its template");
+    return new Entry(
+        plain.json().with("template", Json.of(ImageReference.PREFIX + image.text())), notes);
   }
 
   private Entry entry(Cluster cluster, Form form) {

@@ -45,6 +45,7 @@ public final class GuestChangePlanner {
   private final List<MarkedNote> marked = new ArrayList<>();
   private final StepChain chain;
   private final ConfigSteps steps;
+  private final ImageChange image;
   private boolean running;
 
   public GuestChangePlanner(
@@ -60,6 +61,7 @@ public final class GuestChangePlanner {
     this.options = options;
     this.chain = new StepChain(desired.vmid(), observed.node());
     this.steps = new ConfigSteps(desired, config, inventory, chain, notes);
+    this.image = new ImageChange(desired, config, options);
     this.running = observed.running() || !powerKnown();
   }
 
@@ -104,8 +106,15 @@ public final class GuestChangePlanner {
     placing.move(isAsked());
     handOverSetup();
     placing.keep();
+    image.pull(chain);
     boolean restarts = configure(rest);
-    power(differences, restarts);
+    image.replace(
+        chain,
+        running,
+        running || restarts || desired.power() == Power.RUNNING,
+        fields,
+        this::note);
+    power(differences, restarts && !(running && image.replaces()));
     setUp();
     return result(differences);
   }
@@ -171,7 +180,7 @@ public final class GuestChangePlanner {
     boolean restart =
         running
             && powerKnown()
-            && mayRestart(differences)
+            && (image.replaces() || mayRestart(differences))
             && differences.stream().anyMatch(this::waits);
     boolean stopNeeded =
         restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);
@@ -359,7 +368,7 @@ public final class GuestChangePlanner {
         desired.power() == Power.UNMANAGED
             || (desired.power() == Power.TEMPLATE && observed.template());
     return powerKnown() || asDeclared
-        ? null
+        ? image.unknown()
         : new UnreadPart(
             desired.asSubject(),
             "PIVM can't tell whether it is running on "
@@ -381,6 +390,7 @@ public final class GuestChangePlanner {
                 !(difference instanceof KeyDifference.Waiting
                     || difference instanceof KeyDifference.Reported));
     if (configChanges
+        || image.replaces()
         || paths.contains("pool")
         || paths.contains("setup")
         || paths.contains("cicustom")

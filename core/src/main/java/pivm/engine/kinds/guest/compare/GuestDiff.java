@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DeclaredBefore;
@@ -105,7 +107,9 @@ public final class GuestDiff {
     return name == null ? guest.name() : name;
   }
 
-  private void compare(String name, Setting declared, List<KeyDifference> found) {
+  private void compare(String name, Setting written, List<KeyDifference> found) {
+    Setting declared =
+        ImageMark.effective(name, written, config, desired.origin() instanceof Origin.Image);
     if (isIdentical(name, declared) || disks.isAsAllocated(name, declared)) {
       return;
     }

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -130,6 +131,9 @@ public final class GuestValues {
         });
     put(values, NAME, entry.hostname());
     put(values, "pool", entry.pool());
+    if (entry.origin() instanceof Origin.Image image) {
+      values.put(Origin.Image.FIELD, image.text());
+    }
     put(values, "node", entry.pinned() ? entry.node() : null);
     put(values, POWER, entry.power() == DesiredGuest.Power.UNMANAGED ? null : word(entry.power()));
     put(values, CLOUD_INIT, entry.cloudInitDrive() ? FieldSelection.SET : null);

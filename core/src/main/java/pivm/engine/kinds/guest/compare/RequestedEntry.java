@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -53,7 +54,7 @@ public final class RequestedEntry {
     this.observed = observed;
     this.config = config;
     this.declared = GuestValues.declared(full);
-    this.actual = GuestValues.actual(full, observed, config);
+    this.actual = GuestValues.actual(full, observed, ImageMark.without(config));
     this.requested = options.fields().ofGuest(full.vmid()).withoutWithdrawn(declared, actual);
     this.differences =
         new GuestDiff(full, config, inventory, options.before(), observed.running())

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -104,8 +105,8 @@ final class UndeclaredKeys {
     if (desired.others() == Others.IGNORE) {
       return found;
     }
-    SortedMap<String, String> next =
-        config.pending().isEmpty() ? config.values() : config.nextValues();
+    GuestConfig own = ImageMark.without(config);
+    SortedMap<String, String> next = own.pending().isEmpty() ? own.values() : own.nextValues();
     next.forEach((name, value) -> {
       if (isOther(name, value)) {
         found.put(name, desired.others() == Others.REMOVE && removable(name));
@@ -165,7 +166,10 @@ final class UndeclaredKeys {
     if (desired.type() == GuestType.LXC) {
       return OF_CONTAINERS.contains(name)
           || (name.equals("swap") && value.equals("512"))
-          || (OF_OCI_IMAGES.contains(name) && desired.origin() instanceof Origin.ContainerTemplate);
+          || (OF_OCI_IMAGES.contains(name)
+              && (desired.origin() instanceof Origin.ContainerTemplate
+                  || (desired.origin() instanceof Origin.Image
+                      && ImageMark.imageOf(config) == null)));
     }
     return switch (name) {
       // Proxmox updates the boot order itself when devices are added or removed.

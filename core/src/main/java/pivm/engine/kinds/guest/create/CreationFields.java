@@ -17,6 +17,7 @@ final class CreationFields {
       case Origin.ContainerTemplate(String volume) -> fields.add(field("template", volume));
       case Origin.Iso(String volume) -> fields.add(field("template", volume));
       case Origin.DiskImage(String volume) -> fields.add(field("template", volume));
+      case Origin.Image image -> fields.add(field("template", image.text()));
       case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> {}
     }
     settings.forEach((name, setting) -> add(fields, name, setting));

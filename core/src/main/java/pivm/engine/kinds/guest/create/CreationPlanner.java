@@ -19,6 +19,7 @@ import pivm.engine.kinds.guest.change.StorageLanes;
 import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -28,11 +29,13 @@ import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.Size;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.model.plan.ObjectKind;
@@ -114,7 +117,21 @@ public final class CreationPlanner {
       case Origin.Iso(String volume) -> make(guest, volume);
       case Origin.DiskImage(String volume) -> make(guest, volume);
       case Origin.Blank _ -> make(guest, null);
+      case Origin.Image _ -> fromImage(guest);
     };
+  }
+
+  private GuestPlan fromImage(DesiredGuest guest) {
+    ImageOffers.Offer offer = options.images().of(guest.vmid());
+    if (!(offer instanceof ImageOffers.Current)) {
+      return GuestPlan.unknown(
+          guest.asSubject(),
+          "its image can't be pulled now: "
+              + (offer instanceof ImageOffers.Unanswered(String reason)
+                  ? reason
+                  : "its registry wasn't asked"));
+    }
+    return make(guest, null);
   }
 
   /**
@@ -166,13 +183,7 @@ public final class CreationPlanner {
       return choice.problem();
     }
     var chain = new StepChain(guest.vmid(), choice.node());
-    var parameters = new CreationParameters(guest, inventory, settings).parameters(volume);
-    chain.add(
-        "create",
-        new Operation.Create(guest.type(), guest.vmid(), parameters),
-        ChangeEffect.NONE,
-        0,
-        new StorageLanes(inventory, choice.node()).allocated(guest.type(), settings));
+    create(guest, settings, volume, chain);
     growImported(guest, settings, chain);
     complete(guest, settings, chain);
     List<FieldChange> fields = CreationFields.of(guest, settings);
@@ -186,6 +197,39 @@ public final class CreationPlanner {
             : List.of(MarkedNote.of(NewGuestNotes.storage(storage), Mark.PROMINENT));
     return created(
         guest, choice, chain, fields, obstacles, awaiting(volume, choice.node()), chosen);
+  }
+
+  private void create(
+      DesiredGuest guest,
+      SortedMap<String, Setting> settings,
+      @Nullable String volume,
+      StepChain chain) {
+    ContainerImageOperation.PullImage pull =
+        options.images().of(guest.vmid()) instanceof ImageOffers.Current current
+            ? options.images().pull(guest.vmid(), current)
+            : null;
+    var parameters =
+        new CreationParameters(guest, inventory, settings)
+            .parameters(pull == null ? volume : pull.archive());
+    SortedMap<String, String> later = new TreeMap<>();
+    if (pull != null) {
+      chain.add("pull", pull, ChangeEffect.NONE);
+      later.putAll(Setting.values(settings));
+      later.keySet().retainAll(Set.of(ImageMark.ENV, "entrypoint", "cmode"));
+      parameters.keySet().removeAll(later.keySet());
+    }
+    chain.add(
+        "create",
+        new Operation.Create(guest.type(), guest.vmid(), parameters),
+        ChangeEffect.NONE,
+        0,
+        new StorageLanes(inventory, chain.node()).allocated(guest.type(), settings));
+    if (pull != null) {
+      chain.add(
+          "mark-image",
+          new ContainerImageOperation.MarkImage(guest.vmid(), pull.image(), later),
+          ChangeEffect.NONE);
+    }
   }
 
   /**

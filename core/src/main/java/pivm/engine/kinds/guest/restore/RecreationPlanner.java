@@ -23,12 +23,14 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
@@ -124,6 +126,12 @@ public final class RecreationPlanner {
     }
     dataDisks.putAll(own);
     List<String> before = List.of();
+    ObservedGuest diskOwner = old == null ? keeper : old;
+    Step first = creation.steps().getFirst();
+    if (first.operation() instanceof ContainerImageOperation.PullImage) {
+      // Nothing is destroyed before the image has arrived.
+      steps.add(diskOwner == null || dataDisks.isEmpty() ? first : first.on(diskOwner.node()));
+    }
     if (old != null) {
       String problem = replace(old, entry, own);
       if (problem != null) {
@@ -135,10 +143,10 @@ public final class RecreationPlanner {
     if (keeper != null) {
       basis.put(keeper.vmid(), GuestBasis.of(keeper.vmid(), keeper));
     }
-    ObservedGuest diskOwner = old == null ? keeper : old;
     var cards = new KeptMacAddresses(old);
     List<Step> creationSteps =
         creation.steps().stream()
+            .filter(step -> !(step.operation() instanceof ContainerImageOperation.PullImage))
             .map(step -> step.with(inPool(cards.in(step.operation()), ties.pool(old))))
             .toList();
     if (diskOwner != null && !dataDisks.isEmpty()) {
@@ -261,7 +269,9 @@ public final class RecreationPlanner {
     }
     GuestType type = old.type();
     String node = old.node();
-    String last = add(vmid, "backup", backup.operation(), node, 0, List.of()).id();
+    String last =
+        add(vmid, "backup", backup.operation(), node, 0, steps.stream().map(Step::id).toList())
+            .id();
     if (old.running()) {
       var shutdown = new Operation.Shutdown(type, vmid, options.shutdownTimeoutSeconds());
       last = add(vmid, "shutdown", shutdown, node, -old.maxMemory(), List.of(last)).id();
@@ -310,9 +320,13 @@ public final class RecreationPlanner {
   private Operation.@Nullable Create keeper(
       DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
     var parameters = new TreeMap<String, Setting>();
+    String template = entry.origin() instanceof Origin.ContainerTemplate(String file) ? file : null;
+    if (options.images().of(vmid) instanceof ImageOffers.Current current) {
+      template = options.images().pull(vmid, current).archive();
+    }
     if (entry.type() == GuestType.QEMU) {
       parameters.put("name", Setting.of(DiskKeeper.name(vmid)));
-    } else if (entry.origin() instanceof Origin.ContainerTemplate(String template)) {
+    } else if (template != null) {
       parameters.put("hostname", Setting.of(DiskKeeper.name(vmid)));
       parameters.put("ostemplate", Setting.of(template));
       parameters.put("rootfs", Setting.of(dataDisks.values().iterator().next().storage() + ":4"));

@@ -3,11 +3,14 @@ package pivm.engine.kinds.guest.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.FullEntry;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -15,12 +18,16 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -44,6 +51,7 @@ public final class UndoPlanner {
   private final KnownKeys keys;
   private final RestorePlanner.BackupConfigReader reader;
   private final List<DesiredGuest> wanted = new ArrayList<>();
+  private final Map<Integer, ImageOffers.Offer> images = new TreeMap<>();
   private final List<Plan> plans = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<UndoRemainder> remains = new ArrayList<>();
@@ -91,7 +99,7 @@ public final class UndoPlanner {
     if (!wanted.isEmpty()) {
       plans.add(
           new Planner(List.of(new GuestPlanner()))
-              .plan(new DesiredState(wanted), inventory, options)
+              .plan(new DesiredState(wanted), inventory, options.with(new ImageOffers("", images)))
               .asked());
     }
     if (!obstacles.isEmpty() || plans.isEmpty()) {
@@ -133,7 +141,52 @@ public final class UndoPlanner {
     } else if (done.made()) {
       destroy(now, done);
     } else {
-      change(now, done);
+      FieldChange image = done.fields().get(Origin.Image.FIELD);
+      if (image != null && !Objects.equals(image.from(), image.to())) {
+        previousImage(now, image);
+      }
+      GuestConfig config = now.config();
+      change(
+          config == null ? now : now.withConfig(ImageMark.without(config)),
+          done.without(Origin.Image.FIELD));
+    }
+  }
+
+  /**
+   * Unless the run has changed the tag, the entry is pinned, so that the newer image stays away.
+   */
+  private void previousImage(ObservedGuest now, FieldChange change) {
+    ImageReference before = change.from() == null ? null : ImageReference.parse(change.from());
+    ImageReference present = ImageMark.imageOf(now.config());
+    if (Objects.equals(before, present)) {
+      return;
+    }
+    var previous = new ImageOffers.Previous(before);
+    if (!previous.equals(options.images().of(now.vmid()))) {
+      remains.add(
+          new UndoRemainder(
+              now.subject(),
+              "it keeps its image: its root disk from before the run is gone",
+              before == null
+                  ? ""
+                  : "pivm guest set "
+                      + now.vmid()
+                      + " template="
+                      + ImageReference.PREFIX
+                      + before.text()));
+      return;
+    }
+    images.put(now.vmid(), previous);
+    DesiredGuest entry = declared.guest(now.vmid());
+    if (entry != null && entry.origin() instanceof Origin.Image(ImageReference named, _)) {
+      String template =
+          before == null
+              ? "EXISTING"
+              : ImageReference.PREFIX
+                  + (named.pinned() || named.tagged().equals(before.tagged())
+                      ? before.text()
+                      : before.tagged());
+      edits.add(new EntryEdit(now.vmid(), List.of("template"), Json.of(template)));
     }
   }
 
@@ -205,7 +258,7 @@ public final class UndoPlanner {
       edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former));
     }
     FullEntry present = FullEntry.of(now, inventory);
-    if (!present.equals(former)) {
+    if (!present.equals(former) || images.containsKey(now.vmid())) {
       DesiredGuest back = read(now, planned(now, was, done, present, former));
       if (back != null) {
         wanted.add(back);

@@ -54,6 +54,8 @@ public final class GuestLikeness {
       fields.put("template", String.valueOf(source));
     } else if (model.origin() instanceof Origin.ContainerTemplate(String volume)) {
       fields.put("template", volume);
+    } else if (model.origin() instanceof Origin.Image image) {
+      fields.put("template", image.text());
     } else if (model.origin() instanceof Origin.DiskImage(String volume)) {
       fields.put("template", volume);
     }

@@ -292,6 +292,13 @@ final class EntryReader {
         : DesiredGuest.Restart.valueOf(restart.toUpperCase(Locale.ROOT));
   }
 
+  private DesiredGuest.Restart imageUpdates() {
+    String word = reader.choice(fields.get("image_updates"));
+    return word == null || word.equals("ask")
+        ? DesiredGuest.Restart.NEVER
+        : DesiredGuest.Restart.valueOf(word.toUpperCase(Locale.ROOT));
+  }
+
   private DesiredGuest.Immovable immovable() {
     String word = reader.choice(fields.get("immovable"));
     return word == null
@@ -310,7 +317,17 @@ final class EntryReader {
     JsonTree.Member template = fields.get("template");
     if (template != null) {
       boolean linked = "linked".equals(reader.choice(fields.get("clone")));
-      Origin origin = new OriginReader(type, findings).read(template.value(), linked);
+      Origin origin =
+          new OriginReader(type, findings).read(template.value(), linked, imageUpdates());
+      JsonTree.Member updates = fields.get("image_updates");
+      if (updates != null
+          && layers.isOwn(updates.value())
+          && origin != null
+          && !(origin instanceof Origin.Image)) {
+        findings.warning(
+            updates.start(),
+            "image_updates has no effect unless template is oci:REGISTRY/NAME:TAG");
+      }
       return origin == null ? new Origin.Blank() : origin;
     }
     if (power == DesiredGuest.Power.ABSENT) {

@@ -4,6 +4,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
@@ -31,10 +33,15 @@ final class OriginReader {
    *
    * @return null if it is invalid
    */
-  @Nullable Origin read(JsonTree value, boolean linked) {
+  @Nullable Origin read(JsonTree value, boolean linked, DesiredGuest.Restart updates) {
     String text = value.scalar();
     if (text == null) {
       return wrong(value, "is " + value.describe());
+    }
+    if (text.startsWith(ImageReference.PREFIX)
+        && !isExisting(text)
+        && !VOLUME.matcher(text).matches()) {
+      return image(value, text.substring(ImageReference.PREFIX.length()), updates);
     }
     if (isExisting(text)) {
       return new Origin.Existing();
@@ -46,6 +53,20 @@ final class OriginReader {
     return volume.matches()
         ? volume(value, text, volume.group(2), volume.group(3).toLowerCase(Locale.ROOT))
         : wrong(value, "is " + value.describe());
+  }
+
+  private @Nullable Origin image(JsonTree value, String text, DesiredGuest.Restart updates) {
+    if (type != GuestType.LXC) {
+      return wrong(value, "is an OCI image, from which only containers can be created");
+    }
+    ImageReference reference = ImageReference.parse(text);
+    if (reference == null) {
+      findings.error(
+          value.start(),
+          "template is not a valid image reference; write oci:REGISTRY/NAME:TAG with NAME in lower case, and add @sha256:DIGEST after the tag to pin it");
+      return null;
+    }
+    return new Origin.Image(reference, updates);
   }
 
   static boolean isExisting(String text) {
@@ -97,7 +118,11 @@ final class OriginReader {
             + problem
             + "; write "
             + forms
-            + (imageName ? ". To find the image's file: pivm images list" : ""));
+            + (imageName ? ". To find the image's file: pivm images list" : "")
+            + (type == GuestType.LXC
+                    && String.valueOf(value.scalar()).matches("[^:]+(:\\d+)?/[^:]+:.+")
+                ? ". For an image in a registry, put oci: in front"
+                : ""));
     return null;
   }
 }

@@ -306,7 +306,9 @@ public final class GuestSchema {
     Json.Obj text =
         Json.object()
             .put("type", "string")
-            .put("pattern", "^(.+:(vztmpl|iso|import)/.+|(.*/)?EXISTING|[1-9][0-9]+)$|" + FILLED)
+            .put(
+                "pattern",
+                "^(.+:(vztmpl|iso|import)/.+|oci:.+|(.*/)?EXISTING|[1-9][0-9]+)$|" + FILLED)
             .build();
     return Json.object().put("anyOf", Json.array(List.of(number, text))).build();
   }

@@ -150,7 +150,12 @@ public final class SchemaFields {
             new FieldShape.Template(),
             BOTH,
             "Source from which the guest is created: STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
-                + " STORAGE:import/FILE.qcow2, the VMID of a guest to clone, or EXISTING")
+                + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG (an image that the container follows), the VMID of a guest to clone, or EXISTING")
+        .add(
+            "image_updates",
+            new FieldShape.Choice(List.of("ask", "allowed", "window")),
+            BOTH,
+            "When a newer OCI image may replace the container's root disk: after approval (the default), at any time, or during the maintenance window")
         .add(
             "clone",
             new FieldShape.Choice(List.of("full", "linked")),

@@ -1,0 +1,101 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.engine.workers.oci.LocalRegistry;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.Simulation;
+
+/** The commands for a container that follows an image. */
+class OciContainerTest {
+  @TempDir Path folder;
+  private final LocalRegistry registry = new LocalRegistry();
+  private Simulation simulation;
+  private InProcess pivm;
+  private Path manifest;
+
+  @BeforeEach
+  void create() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
+    pivm =
+        InProcess.in(folder)
+            .with(
+                InProcess.over(
+                    simulation,
+                    "PIVM_SETUP_STATE_DIR",
+                    folder.resolve("state").toString(),
+                    "PIVM_ACTOR",
+                    "human"));
+    manifest = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+    SafeFile.write(
+        manifest,
+        """
+        [{"type": "lxc", "vmid": 210, "hostname": "web", "template": "oci:%s", "storage": "local-lvm:2",
+          "state": "running", "options": {"mp0": "local-lvm:1,mp=/data", "env": "TZ=CET"}}]
+        """
+            .formatted(registry.image("1")));
+    registry.push(simulation.cluster(), "1", "1", "/one", "");
+    done(pivm.run("apply", "--yes"));
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+    registry.close();
+  }
+
+  private static void done(InProcess.Result result) {
+    assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
+  }
+
+  private String value(String key) {
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(210)).config().get(key, ""));
+  }
+
+  @Test
+  void anUndoBringsBackThePreviousRootDiskAndPinsItsImage() throws IOException {
+    String root = value("rootfs");
+    String env = value("env");
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    Files.writeString(manifest, Files.readString(manifest).replace("CET", "EST"));
+    assertThat(pivm.run("plan").out())
+        .contains("needs approval", "image 1@", "root disk is replaced");
+    done(pivm.confirmed("apply", "--yes"));
+    assertThat(value("env")).contains("VERSION=2", "TZ=EST");
+    registry.refuse(503);
+    assertThat(pivm.run("plan").out())
+        .contains("image can't be compared")
+        .doesNotContainIgnoringCase("no differences.");
+    done(pivm.confirmed("undo", "--yes"));
+    assertThat(value("rootfs")).isEqualTo(root);
+    assertThat(value("env")).isEqualTo(env);
+    assertThat(manifest).content().contains(LocalRegistry.digest("1"), "TZ=CET");
+    done(pivm.run("drift"));
+  }
+
+  @Test
+  void aRecreatedContainerIsImportedWithItsImageAndItsOwnVariables() throws IOException {
+    registry.push(simulation.cluster(), "1", "2", "/two", "lxc.init.uid: 1000\n");
+    done(pivm.confirmed("guest", "recreate", "210", "--yes"));
+    assertThat(value("lxc.init.uid")).isEqualTo("1000");
+    Files.writeString(manifest, "[]");
+    done(pivm.run("import", "210"));
+    assertThat(manifest)
+        .content()
+        .contains(LocalRegistry.digest("2"), "\"TZ=CET\"")
+        .doesNotContain("entrypoint");
+    done(pivm.run("drift"));
+  }
+}

@@ -1,0 +1,175 @@
+package pivm.engine.kinds.guest.change;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ImageOffers;
+import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/** Compares an existing container with the image that it follows, and plans its new root disk. */
+final class ImageChange {
+  private final DesiredGuest desired;
+  private final GuestConfig config;
+  private final PlanOptions options;
+  private final ImageOffers.@Nullable Offer offer;
+  private final @Nullable ImageReference present;
+
+  ImageChange(DesiredGuest desired, GuestConfig config, PlanOptions options) {
+    this.desired = desired;
+    this.config = config;
+    this.options = options;
+    this.offer = options.images().of(desired.vmid());
+    this.present = offer == null ? null : ImageMark.imageOf(config);
+  }
+
+  @Nullable UnreadPart unknown() {
+    return offer instanceof ImageOffers.Unanswered(String reason)
+        ? new UnreadPart(desired.asSubject(), "its image can't be compared: " + reason)
+        : null;
+  }
+
+  private boolean differs() {
+    return offer instanceof ImageOffers.Previous
+        || (offer instanceof ImageOffers.Current current
+            && (present == null || !present.digest().equals(current.image().digest())));
+  }
+
+  /** True if the plan replaces the root disk, which restarts a running container. */
+  boolean replaces() {
+    return differs() && hindrance() == null;
+  }
+
+  /** Returns why the difference is only reported, so that it holds up no other change. */
+  private @Nullable String hindrance() {
+    if (config.template() || desired.power() == DesiredGuest.Power.TEMPLATE) {
+      return "a template keeps its image";
+    }
+    Setting protection = desired.settings().get("protection");
+    if (protection == null
+        ? config.isProtected()
+        : protection instanceof Setting.Value(String on) && BooleanText.isOn(on)) {
+      return "Proxmox doesn't replace the root disk of a protected container; set \"protection\": 0";
+    }
+    return null;
+  }
+
+  void pull(StepChain chain) {
+    if (replaces() && offer instanceof ImageOffers.Current current) {
+      chain.add("pull", options.images().pull(desired.vmid(), current), ChangeEffect.NONE);
+    }
+  }
+
+  /**
+   * @param running true if the container runs before this step
+   * @param runs true if it runs afterwards
+   */
+  void replace(
+      StepChain chain,
+      boolean running,
+      boolean runs,
+      List<FieldChange> fields,
+      Consumer<MarkedNote> notes) {
+    if (!differs()) {
+      return;
+    }
+    ImageOffers.Current current = offer instanceof ImageOffers.Current one ? one : null;
+    ImageReference next =
+        offer instanceof ImageOffers.Previous previous
+            ? previous.image()
+            : Objects.requireNonNull(current).image();
+    String hindrance = hindrance();
+    ChangeEffect effect =
+        hindrance != null
+            ? ChangeEffect.REPORTED
+            : running ? ChangeEffect.RESTART : ChangeEffect.NONE;
+    fields.add(
+        new FieldChange(
+            Origin.Image.FIELD,
+            name(present, next),
+            name(next, present),
+            effect,
+            Objects.requireNonNullElse(hindrance, "")));
+    if (hindrance != null) {
+      return;
+    }
+    int failures = current == null ? 0 : current.failures();
+    chain.add(
+        "replace-root",
+        new ContainerImageOperation.ReplaceRoot(
+            desired.vmid(),
+            present,
+            current == null ? null : options.images().pull(desired.vmid(), current),
+            List.copyOf(ImageMark.settings(Setting.values(desired.settings())).keySet()),
+            runs,
+            desired.health(),
+            options.shutdownTimeoutSeconds(),
+            present == null || failures > 0 ? null : permission(),
+            failures),
+        effect);
+    notes(runs, failures)
+        .forEach(note -> notes.accept(MarkedNote.of(note, MarkedNote.Mark.PROMINENT)));
+  }
+
+  /** Leaves out the name if both images share it. */
+  private static String name(@Nullable ImageReference image, @Nullable ImageReference other) {
+    if (image == null) {
+      return "unknown";
+    }
+    boolean alike =
+        other != null
+            && other.registry().equals(image.registry())
+            && other.repository().equals(image.repository());
+    return alike ? image.brief().replaceFirst(".*:", "") : image.brief();
+  }
+
+  private @Nullable String permission() {
+    if (!(desired.origin() instanceof Origin.Image image)) {
+      return null;
+    }
+    return switch (image.updates()) {
+      case NEVER -> null;
+      case ALLOWED -> ManifestPermission.IMAGE_UPDATES;
+      case WINDOW -> ManifestPermission.IMAGE_UPDATES_IN_WINDOW;
+    };
+  }
+
+  private List<String> notes(boolean runs, int failures) {
+    List<String> mounts =
+        config.nextValues().keySet().stream().filter(key -> key.matches("mp\\d+")).toList();
+    List<String> notes = new ArrayList<>();
+    notes.add(
+        "the content of its root disk is replaced"
+            + (mounts.isEmpty()
+                ? ", and it has no mount point that keeps data"
+                : "; the data on " + SpelledNumbers.list(mounts) + " stays"));
+    notes.add(
+        runs
+            ? "if it doesn't stay running, it goes back"
+            : "it stays stopped, so the image isn't checked");
+    if (present == null) {
+      notes.add(
+          "its present image is unknown, so the new one's entrypoint and variables overwrite those that the entry doesn't declare");
+    }
+    if (failures > 0) {
+      notes.add("this image has failed here before, so it is only tried again after approval");
+    }
+    return notes;
+  }
+}

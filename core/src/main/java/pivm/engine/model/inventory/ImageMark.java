@@ -1,0 +1,203 @@
+package pivm.engine.model.inventory;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * The image that a container runs, and the settings that came from it. Proxmox records neither, so
+ * PIVM keeps them in two variables of the container's environment. There they change in the same
+ * call as the root disk, and are part of every snapshot, backup and clone.
+ *
+ * @param image with its digest; null if it is unknown
+ * @param values the image's settings, named as in {@link #settings}
+ */
+public record ImageMark(@Nullable ImageReference image, SortedMap<String, String> values) {
+  public static final String ENV = "env";
+
+  /**
+   * Further keys that Proxmox takes from an image (pve-container, src/PVE/LXC/Create.pm {@code
+   * restore_oci_archive}).
+   */
+  public static final List<String> KEYS = List.of("entrypoint", "cmode", "ostype");
+
+  /** Raw LXC settings that Proxmox takes from an image. No API call can change them. */
+  public static final List<String> RAW_KEYS =
+      List.of("lxc.init.uid", "lxc.init.gid", "lxc.init.groups", "lxc.init.cwd", "lxc.signal.halt");
+
+  /** The keys for a container's next and previous root disk. Proxmox uses the low numbers first. */
+  public static final List<String> SLOTS =
+      List.of("unused255", "unused254", "unused253", "unused252", "unused251", "unused250");
+
+  private static final String VARIABLE = ENV + ".";
+  private static final String IMAGE = VARIABLE + "PIVM_IMAGE";
+  private static final String VALUES = VARIABLE + "PIVM_IMAGE_VALUES";
+  private static final String SEPARATOR = "\0";
+
+  public ImageMark {
+    values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+  }
+
+  /** Reads the mark from a container's {@code env}; null if it has none, or a damaged one. */
+  public static @Nullable ImageMark in(@Nullable String env) {
+    if (env == null) {
+      return null;
+    }
+    Map<String, String> variables = variables(env);
+    String encoded = variables.get(VALUES);
+    ImageReference image = ImageReference.parse(variables.getOrDefault(IMAGE, ""));
+    if (encoded == null || image == null || !image.pinned()) {
+      return null;
+    }
+    try {
+      return new ImageMark(
+          image,
+          pairs("", new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.UTF_8)));
+    } catch (IllegalArgumentException damaged) {
+      return null;
+    }
+  }
+
+  /** Returns the image that a container runs; null if it is unknown. */
+  public static @Nullable ImageReference imageOf(@Nullable GuestConfig config) {
+    ImageMark mark = config == null ? null : in(config.next(ENV));
+    return mark == null ? null : mark.image;
+  }
+
+  /**
+   * Lists those of a container's settings that an image can supply, with each variable as {@code
+   * env.NAME}.
+   */
+  public static SortedMap<String, String> settings(Map<String, String> config) {
+    var settings = new TreeMap<>(config);
+    settings.keySet().retainAll(KEYS);
+    settings.putAll(variables(config.getOrDefault(ENV, "")));
+    settings.remove(IMAGE);
+    settings.remove(VALUES);
+    config
+        .getOrDefault(GuestConfig.RAW, "")
+        .lines()
+        .map(line -> line.split(": ", 2))
+        .filter(pair -> pair.length == 2 && RAW_KEYS.contains(pair[0]))
+        .forEach(pair -> settings.put(pair[0], pair[1]));
+    return settings;
+  }
+
+  /** Returns the settings that the user has added or overridden. */
+  public SortedMap<String, String> own(Map<String, String> settings) {
+    var own = new TreeMap<>(settings);
+    own.entrySet().removeAll(values.entrySet());
+    return own;
+  }
+
+  /** Returns the image's settings, overridden by the user's. */
+  public SortedMap<String, String> with(Map<String, String> own) {
+    var all = new TreeMap<>(values);
+    all.putAll(own);
+    return all;
+  }
+
+  /** Returns the value of {@code env} for these settings and this mark; empty for none. */
+  public String env(Map<String, String> settings) {
+    var all = new TreeMap<>(settings);
+    if (image != null) {
+      all.put(IMAGE, image.text());
+      all.put(
+          VALUES,
+          Base64.getUrlEncoder()
+              .withoutPadding()
+              .encodeToString(joined("", values).getBytes(StandardCharsets.UTF_8)));
+    }
+    return joined(VARIABLE, all);
+  }
+
+  /** Returns the user's part of a value of {@code env}; null if nothing is left. */
+  public static @Nullable String ownEnv(@Nullable String env) {
+    ImageMark mark = in(env);
+    if (env == null || mark == null) {
+      return env;
+    }
+    String own = joined(VARIABLE, mark.own(settings(Map.of(ENV, env))));
+    return own.isEmpty() ? null : own;
+  }
+
+  /** Returns a config without what belongs to its image, as an entry would declare it. */
+  public static GuestConfig without(GuestConfig config) {
+    ImageMark mark = in(config.next(ENV));
+    if (mark == null) {
+      return config;
+    }
+    var values = new TreeMap<>(config.values());
+    values
+        .entrySet()
+        .removeIf(one ->
+            KEYS.contains(one.getKey()) && one.getValue().equals(mark.values.get(one.getKey())));
+    SLOTS.forEach(values::remove);
+    values.compute(ENV, (_, env) -> ownEnv(env));
+    values.computeIfPresent(
+        GuestConfig.RAW,
+        (_, raw) ->
+            raw.lines().allMatch(line -> RAW_KEYS.contains(line.split(":", 2)[0])) ? null : raw);
+    var pending = new TreeMap<>(config.pending());
+    pending.computeIfPresent(ENV, (_, next) -> new GuestConfig.Pending(ownEnv(next.value())));
+    return new GuestConfig(config.type(), values, pending, config.digest());
+  }
+
+  /**
+   * Returns what a declared setting means for a container from an image: variables are added to the
+   * image's, and an unset key has the image's value.
+   *
+   * @param follows true if the entry names an image. Until it is known which variables are the
+   *     image's, all stay
+   */
+  public static Setting effective(
+      String key, Setting declared, GuestConfig config, boolean follows) {
+    if (!(key.equals(ENV) || KEYS.contains(key)) || declared instanceof Setting.Secret) {
+      return declared;
+    }
+    String env = config.next(ENV);
+    ImageMark mark = in(env);
+    if (env == null || (mark == null && !follows)) {
+      return declared;
+    }
+    SortedMap<String, String> present = settings(Map.of(ENV, env));
+    ImageMark base = mark == null ? new ImageMark(null, present) : mark;
+    if (!key.equals(ENV)) {
+      String value = base.values.get(key);
+      return declared instanceof Setting.Unset && value != null ? Setting.of(value) : declared;
+    }
+    String wanted = base.env(base.with(settings(Setting.values(Map.of(ENV, declared)))));
+    return Setting.of(wanted.equals(base.env(present)) ? env : wanted);
+  }
+
+  private static SortedMap<String, String> variables(String env) {
+    return pairs(VARIABLE, env);
+  }
+
+  private static SortedMap<String, String> pairs(String prefix, String text) {
+    var pairs = new TreeMap<String, String>();
+    for (String pair : text.split(SEPARATOR, -1)) {
+      int sign = pair.indexOf('=');
+      if (sign > 0) {
+        pairs.put(prefix + pair.substring(0, sign), pair.substring(sign + 1));
+      }
+    }
+    return pairs;
+  }
+
+  private static String joined(String prefix, SortedMap<String, String> pairs) {
+    return pairs.entrySet().stream()
+        .filter(one -> one.getKey().startsWith(prefix))
+        .map(one -> one.getKey().substring(prefix.length()) + "=" + one.getValue())
+        .collect(Collectors.joining(SEPARATOR));
+  }
+}

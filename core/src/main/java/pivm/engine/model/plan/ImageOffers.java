@@ -1,0 +1,67 @@
+package pivm.engine.model.plan;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.operation.ContainerImageOperation;
+
+/**
+ * What the registries offer to the containers that follow an image.
+ *
+ * @param storage the storage for pulled images
+ * @param offers by VMID; a container is missing if no registry was asked for it
+ */
+public record ImageOffers(String storage, Map<Integer, Offer> offers) {
+  public static final ImageOffers NONE = new ImageOffers("", Map.of());
+
+  /** The image that a container should run. */
+  public sealed interface Offer {}
+
+  /**
+   * @param image with the digest for the container's architecture
+   * @param failures how often the container has failed with it
+   */
+  public record Current(ImageReference image, String architecture, int failures) implements Offer {}
+
+  /** The registry gave no usable answer. */
+  public record Unanswered(String reason) implements Offer {}
+
+  /**
+   * The container's previous root disk, to which an undo goes back.
+   *
+   * @param image null if it is unknown
+   */
+  public record Previous(@Nullable ImageReference image) implements Offer {}
+
+  public ImageOffers {
+    offers = Map.copyOf(offers);
+  }
+
+  /**
+   * Takes each requested image for a new one, for previews of manifests that may not make PIVM
+   * contact a host.
+   */
+  public static ImageOffers assumed(DesiredState desired, RequestedFields fields, String storage) {
+    Map<Integer, Offer> offers = new TreeMap<>();
+    for (DesiredGuest guest : desired.guests()) {
+      if (guest.origin() instanceof Origin.Image image
+          && fields.ofGuest(guest.vmid()).has(Origin.Image.FIELD)) {
+        offers.put(guest.vmid(), new Current(image.reference(), "", 0));
+      }
+    }
+    return new ImageOffers(storage, offers);
+  }
+
+  public @Nullable Offer of(int vmid) {
+    return offers.get(vmid);
+  }
+
+  public ContainerImageOperation.PullImage pull(int vmid, Current current) {
+    return new ContainerImageOperation.PullImage(
+        vmid, current.image(), storage, current.architecture());
+  }
+}

@@ -1,0 +1,346 @@
+package pivm.engine.workers.oci;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.operation.ContainerImageOperation.PullImage;
+import pivm.engine.model.operation.ContainerImageOperation.ReplaceRoot;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.run.work.WorkEnd;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.workers.oci.RootRecords.SpareRoot;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.json.JsonText;
+
+/**
+ * Gives a container the root disk of another image. The container itself stays, so its mount
+ * points, addresses, snapshots and everything that refers to its VMID are never touched.
+ *
+ * <p>The new disk is complete before the container stops, and one call exchanges the two disks. So
+ * an interrupted replacement has either not happened, and is cleaned up, or only lacks its check.
+ */
+final class RootReplacement {
+  /**
+   * The exchange of two root disks.
+   *
+   * @param wasRunning true if the container ran before
+   * @param checksHealth false if its health check already failed with the old disk, and so says
+   *     nothing about the new one
+   */
+  record Exchange(SpareRoot old, SpareRoot next, boolean wasRunning, boolean checksHealth) {}
+
+  /**
+   * A checkpoint in the journal. Each part is recorded before the calls that it stands for.
+   *
+   * @param fault why the container goes back, or stays as it is
+   */
+  record Progress(
+      @Nullable Unpacking unpacking, @Nullable Exchange exchange, @Nullable String fault) {}
+
+  private final ReplaceRoot work;
+  private final ImageTrial trial;
+  private final ImageContainer container;
+  private final WorkContext context;
+  private final RootRecords records;
+  private final RawSettings raw;
+  private Progress progress;
+
+  /**
+   * @param marks the checkpoints of an interrupted attempt
+   */
+  RootReplacement(ReplaceRoot work, ImageTrial trial, RootRecords records, List<String> marks) {
+    this.work = work;
+    this.trial = trial;
+    this.container = trial.container();
+    this.context = container.context();
+    this.records = records;
+    this.raw = new RawSettings(trial.nodes());
+    this.progress =
+        marks.isEmpty()
+            ? new Progress(null, null, null)
+            : RecordCodec.COMMON.read(Progress.class, JsonText.read(marks.getLast()).asObject());
+  }
+
+  /**
+   * @param spare provides an unused VMID
+   */
+  WorkEnd run(IntSupplier spare) {
+    GuestConfig config = container.config();
+    if (!Objects.equals(ImageMark.imageOf(config), work.from())
+        || (container.running() && !work.runs())) {
+      return WorkEnd.refused(
+          "it got another image or was started after the plan was made; plan again");
+    }
+    try {
+      PullImage source = work.source();
+      SpareRoot next =
+          source == null ? records.previous(work.vmid(), config) : unpack(config, source, spare);
+      if (next == null) {
+        return WorkEnd.refused("its previous root disk is gone");
+      }
+      if (!context.stopping()) {
+        exchange(next);
+      }
+    } catch (ProxmoxException error) {
+      if (!error.concernsAllCalls() && !(error instanceof ProxmoxException.NodeUnreachable)) {
+        reject(String.valueOf(error.getMessage()).strip());
+      }
+      context.log(String.valueOf(error.getMessage()));
+    }
+    try {
+      return finish();
+    } catch (ProxmoxException error) {
+      return WorkEnd.unsettled(
+          error.getMessage() + "; pivm resume finishes the update or takes it back");
+    }
+  }
+
+  private SpareRoot unpack(GuestConfig config, PullImage source, IntSupplier spare) {
+    if (config.values().getOrDefault(GuestConfig.RAW, "").contains("lxc.idmap")) {
+      throw ImageContainer.failure(
+          "Proxmox can't unpack an image for a container with its own lxc.idmap");
+    }
+    String slot =
+        ImageMark.SLOTS.stream()
+            .filter(key -> config.value(key) == null)
+            .findFirst()
+            .orElseThrow(() ->
+                ImageContainer.failure(
+                    "it has too many unused root disks; delete " + ImageMark.SLOTS.getFirst()));
+    var unpacking = new Unpacking(spare.getAsInt(), slot);
+    note(new Progress(unpacking, null, null));
+    ObservedGuest guest = context.observer().guest(work.vmid());
+    ImageMark mark =
+        unpacking.unpack(container, config, source, guest == null ? null : guest.pool());
+    unpacking.handOver(container);
+    unpacking.remove(container);
+    return new SpareRoot(
+        slot,
+        Objects.requireNonNullElse(container.config().value(slot), ""),
+        ImageContainer.rootSize(config),
+        mark);
+  }
+
+  private void exchange(SpareRoot next) {
+    GuestConfig config = container.config();
+    var old =
+        new SpareRoot(
+            next.slot(), root(config), ImageContainer.rootSize(config), mark(config, next.mark()));
+    raw.check(container, config, settings(config, old, next));
+    boolean running = container.running();
+    GuestHealth health = work.health();
+    boolean checks = health != null && (!running || trial.diagnosis(health, Duration.ZERO).works());
+    note(new Progress(progress.unpacking(), new Exchange(old, next, running, checks), null));
+    if (running) {
+      container.run(new Operation.Shutdown(GuestType.LXC, work.vmid(), work.shutdownSeconds()));
+    }
+    swap(old, next);
+  }
+
+  /** Without a mark, only variables that the next image doesn't have count as the user's. */
+  private ImageMark mark(GuestConfig config, ImageMark next) {
+    ImageMark known = ImageMark.in(config.value(ImageMark.ENV));
+    SortedMap<String, String> values = ImageMark.settings(config.values());
+    values
+        .keySet()
+        .removeIf(key ->
+            work.declared().contains(key)
+                || (key.startsWith(ImageMark.ENV + ".") && !next.values().containsKey(key)));
+    return known == null ? new ImageMark(null, values) : known;
+  }
+
+  private SortedMap<String, String> settings(GuestConfig config, SpareRoot from, SpareRoot to) {
+    SortedMap<String, String> present = ImageMark.settings(config.values());
+    SortedMap<String, String> own = from.mark().own(present);
+    present.keySet().retainAll(work.declared());
+    own.putAll(present);
+    return to.mark().with(own);
+  }
+
+  private void swap(SpareRoot from, SpareRoot to) {
+    GuestConfig config = container.config();
+    if (!to.isIn(config) || !root(config).equals(from.volume()) || container.running()) {
+      throw ImageContainer.failure("somebody started it or changed its disks in the meantime");
+    }
+    String root =
+        new DiskSetting.Attach(
+                to.volume(), to.bytes(), ImageContainer.disk(config, "rootfs").options())
+            .text();
+    container.write(
+        config,
+        to.mark(),
+        settings(config, from, to),
+        Map.of("rootfs", root, to.slot(), from.volume()));
+  }
+
+  /** Ends the replacement, from whichever point it has reached. */
+  WorkEnd finish() {
+    Exchange exchange = progress.exchange();
+    if (exchange != null && root(container.config()).equals(exchange.next().volume())) {
+      String fault = progress.fault() == null ? check(exchange) : progress.fault();
+      if (fault == null) {
+        return keep(exchange);
+      }
+      reject(fault);
+      stop();
+      swap(exchange.next(), exchange.old());
+      writeRaw(exchange.next(), exchange.old());
+    } else if (exchange != null
+        && progress.fault() != null
+        && root(container.config()).equals(exchange.old().volume())
+        && trial.nodes().reaches(container.node())) {
+      writeRaw(exchange.next(), exchange.old());
+    }
+    String still = exchange != null && exchange.wasRunning() ? trial.fault(health(exchange)) : null;
+    cleanUp(exchange);
+    if (exchange != null) {
+      context.forgetLog();
+    }
+    String state =
+        still == null
+            ? "it keeps the image that it had"
+            : "it has its previous image again, but "
+                + still
+                + "; if the new one has changed its data, roll back to its snapshot: pivm rollback "
+                + work.vmid();
+    return progress.fault() == null && still == null
+        ? WorkEnd.skipped("the update was interrupted; " + state)
+        : WorkEnd.failed(
+            "the new image was taken back: "
+                + Objects.requireNonNullElse(progress.fault(), "the update was interrupted")
+                + "; "
+                + state);
+  }
+
+  private @Nullable String check(Exchange exchange) {
+    try {
+      writeRaw(exchange.old(), exchange.next());
+    } catch (ProxmoxException.TaskFailed refused) {
+      return String.valueOf(refused.getMessage());
+    }
+    return work.runs() ? trial.fault(health(exchange)) : null;
+  }
+
+  private @Nullable GuestHealth health(Exchange exchange) {
+    return exchange.checksHealth() ? work.health() : null;
+  }
+
+  private void writeRaw(SpareRoot from, SpareRoot to) {
+    GuestConfig config = container.config();
+    raw.write(container, config, settings(config, from, to));
+  }
+
+  /**
+   * HA keeps starting a container that has ended, and only leaves its error state if it is
+   * disabled.
+   */
+  private void stop() {
+    ObservedGuest guest = context.observer().guest(work.vmid());
+    if (guest != null && guest.byHa()) {
+      container.run(
+          new Operation.SetHa(
+              GuestType.LXC,
+              work.vmid(),
+              new HighAvailability("disabled", null, null, null, List.of()),
+              true));
+      context.await(
+          Wait.upTo(Duration.ofSeconds(work.shutdownSeconds())),
+          () -> disabledByHa() ? null : "HA is stopping it");
+    }
+    if (container.running()
+        && !context
+            .run(
+                new Operation.Shutdown(GuestType.LXC, work.vmid(), work.shutdownSeconds()),
+                container.node())
+            .ok()) {
+      container.run(new Operation.Stop(GuestType.LXC, work.vmid()));
+    }
+  }
+
+  private boolean disabledByHa() {
+    return context.proxmox().call(ApiCall.get("/cluster/ha/status/current")).objects().stream()
+        .filter(one -> ("ct:" + work.vmid()).equals(one.text("sid")))
+        .allMatch(one -> "stopped".equals(one.text("crm_state")));
+  }
+
+  private WorkEnd keep(Exchange exchange) {
+    context.changing(
+        List.of(
+            new FieldChange(
+                Origin.Image.FIELD,
+                name(exchange.old()),
+                name(exchange.next()),
+                ChangeEffect.NONE,
+                "")));
+    SpareRoot older = records.previous(work.vmid(), container.config());
+    if (older != null && !older.slot().equals(exchange.old().slot())) {
+      delete(older.slot());
+    }
+    records.replaced(work.vmid(), exchange.old());
+    container.replicate();
+    return WorkEnd.done("its previous root disk stays as " + exchange.old().slot());
+  }
+
+  private void cleanUp(@Nullable Exchange exchange) {
+    Unpacking unpacking = progress.unpacking();
+    if (unpacking != null) {
+      unpacking.remove(container);
+      GuestConfig config = container.config();
+      // Another node may have updated the container since an interruption.
+      SpareRoot previous = records.previous(work.vmid(), config);
+      boolean needed = previous != null && previous.slot().equals(unpacking.slot());
+      if (!needed
+          && (exchange == null
+              ? config.value(unpacking.slot()) != null
+              : exchange.next().isIn(config))) {
+        delete(unpacking.slot());
+      }
+    }
+  }
+
+  private void delete(String slot) {
+    TaskEnd end =
+        context.run(new Operation.DeleteVolume(GuestType.LXC, work.vmid(), slot), container.node());
+    if (!end.ok()) {
+      context.remark("its unneeded root disk " + slot + " can't be deleted: " + end.exitStatus());
+    }
+  }
+
+  private void reject(String fault) {
+    records.failed(work);
+    note(new Progress(progress.unpacking(), progress.exchange(), fault));
+  }
+
+  private void note(Progress reached) {
+    context.mark(JsonText.write(RecordCodec.COMMON.write(reached)));
+    progress = reached;
+  }
+
+  private static String root(GuestConfig config) {
+    return ImageContainer.disk(config, "rootfs").volume();
+  }
+
+  private static @Nullable String name(SpareRoot root) {
+    ImageReference image = root.mark().image();
+    return image == null ? null : image.text();
+  }
+}
