@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,5 +160,64 @@ class ObjectSecretsTest extends CollectionsFixture {
     assertThat(pivm("apply", "--yes"))
         .containsIgnoringCase("use its otel-headers with server elsewhere")
         .contains("--confirm");
+  }
+
+  @Test
+  void aManifestFromGitSendsNoSecretUnasked() throws IOException {
+    share("'secret': 'env:NAS'");
+    assertThat(
+            with("PIVM_GITOPS_URL", folder.resolve("repository").toString())
+                .run("apply", "--yes")
+                .toString())
+        .containsIgnoringCase("use the secret env:NAS with server a")
+        .contains("--confirm");
+    assertThat(hasStorage("smb")).isFalse();
+  }
+
+  @Test
+  void oneOfSeveralNamedSecretsIsSentWhileTheOthersAreKept() throws IOException {
+    pivm(
+        "notification-target",
+        "add",
+        "hook",
+        "type=webhook",
+        "url=https://a.example",
+        "method=post",
+        "secret.one=env:NAS",
+        "secret.two=env:NAS");
+    applied(here().run("apply", "--yes"));
+    List<String> sent = new CopyOnWriteArrayList<>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          sent.add(String.valueOf(request.parameters().get("secret")));
+          return answer.apply(request);
+        });
+    secret("new");
+    pivm("notification-target", "set", "hook", "secret.two=file:secret");
+    applied(here().run("apply", "--yes"));
+    assertThat(sent).containsOnlyOnce("[name=one, name=two,value=bmV3]");
+
+    pivm("notification-target", "remove", "hook");
+    applied(here().confirmed("apply", "--yes"));
+    applied(here().run("undo", "--yes"));
+    declare("notification-targets", "{'id': 'hook', 'secret': {'one': {'secret': 'env:NAS'}}}");
+    assertThat(pivm("apply", "--yes")).contains("secret.two", "--confirm");
+  }
+
+  @Test
+  void afterANewKeyBothTheNewAndTheOlderManifestWork() throws IOException {
+    share("'secret': 'env:OTHER'");
+    pivm("secret", "init");
+    pivm("secret", "encrypt", "storage", "smb", "password", "--from", "env:NAS");
+    String older = manifest("storages");
+
+    assertThat(pivm("secret", "init", "--rotate"))
+        .contains("AGE-SECRET-KEY-1", "Encrypted 1 secret again");
+    assertThat(manifest("storages")).isNotEqualTo(older);
+    applied(here().run("apply", "--yes"));
+    SafeFile.write(folder.resolve("cluster/storages.json"), older);
+    applied(here().run("apply", "--yes"));
+    assertThat(password()).isEqualTo("hunter2");
   }
 }

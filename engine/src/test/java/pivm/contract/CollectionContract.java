@@ -3,6 +3,7 @@ package pivm.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -75,6 +76,8 @@ abstract class CollectionContract {
   /** What returns the cluster to its first state, last step first. */
   private final Deque<Executable> cleanups = new ArrayDeque<>();
 
+  private @Nullable Map<String, String> root;
+
   @TempDir Path folder;
 
   /** The variables that connect to the cluster. */
@@ -85,12 +88,18 @@ abstract class CollectionContract {
    */
   abstract String setting(String name);
 
+  /** The variables that connect as root on a node, for a sample with {@code "root": true}. */
+  Map<String, String> asRoot() throws IOException {
+    return abort("only root@pam may use this collection");
+  }
+
   @ParameterizedTest
   @FieldSource("ALL")
   void anObjectIsCreatedChangedImportedRemovedAndBroughtBack(ClusterCollection row)
       throws Exception {
     SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
     Json.Obj sample = sample(row);
+    root = sample.flag("root") ? asRoot() : null;
     create(row);
     Map<String, String> first = values(row);
     undo(apply(row, sample.get("changed"), ChangeAction.CHANGE));
@@ -128,6 +137,7 @@ abstract class CollectionContract {
    */
   final void varyEachField(ClusterCollection row) throws IOException, InterruptedException {
     SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
+    root = sample(row).flag("root") ? asRoot() : null;
     create(row);
     Map<String, String> first = values(row);
     Json.Obj base = sample(row).get("first").asObject().with("id", sample(row).get("id"));
@@ -279,7 +289,7 @@ abstract class CollectionContract {
   }
 
   private ClusterManager manager() {
-    var environment = new HashMap<>(connection());
+    var environment = new HashMap<>(root == null ? connection() : root);
     environment.put("SAMPLE_SECRET", "KEY=sample");
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     return ClusterManager.open(

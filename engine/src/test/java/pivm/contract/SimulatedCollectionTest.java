@@ -1,10 +1,13 @@
 package pivm.contract;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -13,10 +16,12 @@ import pivm.simulator.shape.Shape;
 
 class SimulatedCollectionTest extends CollectionContract {
   private static Simulation simulation;
+  @TempDir static Path node;
 
   @BeforeAll
   static void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), Shape.ZFS);
+    simulation.cluster().change(cluster -> cluster.ceph().install(Duration.ZERO));
   }
 
   @AfterAll
@@ -50,5 +55,16 @@ class SimulatedCollectionTest extends CollectionContract {
       case "CT_STORAGE" -> "local-zfs";
       default -> "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
     };
+  }
+
+  @Override
+  Map<String, String> asRoot() throws IOException {
+    return Map.of(
+        "PIVM_PROXMOX_VIA",
+        "cli",
+        "PATH",
+        simulation.nodeCommands(node.resolve("bin")).toString(),
+        "PIVM_PROXMOX_PMXCFS",
+        simulation.clusterFilesystem(node.resolve("pve")).toString());
   }
 }

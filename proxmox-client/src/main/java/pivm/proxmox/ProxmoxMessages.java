@@ -117,4 +117,10 @@ public enum ProxmoxMessages {
     var found = pattern.matcher(message);
     return found.find() ? message.substring(found.start()).strip() : message;
   }
+
+  /** True if a node refuses a call because it has no Ceph (pve-manager, PVE/Ceph/Tools.pm). */
+  public static boolean isWithoutCeph(String message) {
+    return message.contains("binary not installed")
+        || message.contains("pveceph configuration not initialized");
+  }
 }

@@ -259,7 +259,7 @@ final class DoctorAccess {
 
   /**
    * Detects an outdated fingerprint. On a node, PIVM keeps working with an outdated fingerprint,
-   * but any connection over HTTPS would fail.
+   * but a connection over HTTPS fails if its user can't read the node's certificate.
    */
   private void fingerprint() {
     String pinned = call.settings().text(SettingKeys.FINGERPRINT);

@@ -1,10 +1,14 @@
 package pivm.cli.secrets;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.secret.AgeKey;
 import pivm.engine.secret.ClusterKey;
@@ -15,17 +19,29 @@ public final class SecretInitCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection();
+    options
+        .flag("--rotate", "replace both keys, and encrypt the manifests' secrets again")
+        .connection();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException {
+    boolean rotate = call.parsed().has("--rotate");
+    if (rotate) {
+      Actors.needPerson(call, "do this");
+    }
     Store store;
     try (ClusterManager manager = call.manager()) {
       store = manager.context().store();
     }
     ClusterKey known = ClusterKey.read(store);
-    if (known != null) {
+    if (known == null && rotate) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          "This machine has no key to replace. Run the command where PIVM applies the manifests.");
+    }
+    List<Path> manifests = rotate ? SecretRotation.manifests(call) : List.of();
+    if (known != null && !rotate) {
       SecretRecipients.write(call, known.recipients());
       call.output()
           .line(
@@ -35,7 +51,10 @@ public final class SecretInitCommand implements Command {
       return ExitCode.DONE;
     }
     AgeKey offline = AgeKey.fresh();
-    ClusterKey clusterKey = ClusterKey.make(store, offline.recipient());
+    ClusterKey clusterKey =
+        rotate
+            ? ClusterKey.rotate(store, offline.recipient())
+            : ClusterKey.make(store, offline.recipient());
     if (!clusterKey.recipients().contains(offline.recipient())) {
       SecretRecipients.write(call, clusterKey.recipients());
       call.output().line("Another command has just created the key.");
@@ -54,6 +73,9 @@ public final class SecretInitCommand implements Command {
             "The list of recipients for secrets is in "
                 + call.shell().relative(SecretRecipients.file(call))
                 + ". Commit this file.");
+    if (rotate) {
+      return SecretRotation.reseal(call, manifests, clusterKey);
+    }
     call.printProgress("Next: pivm secret encrypt GUEST");
     return ExitCode.DONE;
   }

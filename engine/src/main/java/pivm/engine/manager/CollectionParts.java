@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
@@ -53,7 +54,10 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
     var shared = new AtomicReference<@Nullable ObjectReader>();
     Function<Inventory, ObjectReader> reading =
         inventory -> {
-          shared.compareAndSet(null, new CollectionReading(proxmox, inventory));
+          shared.compareAndSet(
+              null,
+              new CollectionReading(proxmox, inventory)
+                  .trusting(ConfiguredEndpoints.trusted(workspace)));
           return Objects.requireNonNull(shared.get());
         };
     List<KindObserver> observers = new ArrayList<>();

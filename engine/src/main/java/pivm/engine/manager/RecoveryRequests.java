@@ -23,6 +23,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
+import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -50,6 +51,7 @@ import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.history.RunChanges;
+import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.collection.CollectionsUndo;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
@@ -224,7 +226,8 @@ record RecoveryRequests(
                       changes.objects(),
                       guests,
                       inventory,
-                      parts.context().proxmox(),
+                      new CollectionReading(parts.context().proxmox(), inventory)
+                          .trusting(ConfiguredEndpoints.trusted(workspace)),
                       row -> declared.of(ResourceKinds.of(row)),
                       all);
               objects.set(collectionsUndo);

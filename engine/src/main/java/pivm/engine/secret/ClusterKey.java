@@ -1,7 +1,9 @@
 package pivm.engine.secret;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
@@ -13,8 +15,9 @@ import pivm.proxmox.json.Json;
  *
  * @param recipients public keys for which secrets are encrypted: this key, and an offline backup
  *     key
+ * @param former the keys that it has replaced; older commits and open branches still need them
  */
-public record ClusterKey(AgeKey key, List<String> recipients) {
+public record ClusterKey(AgeKey key, List<String> recipients, List<AgeKey> former) {
   private static final String DOCUMENT = "secret-key";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
@@ -24,10 +27,11 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
               json -> AgeKey.read(String.valueOf(json.asText()))));
 
   /** The document as it is read: the key is null if it is missing or invalid. */
-  private record Stored(@Nullable AgeKey key, List<String> recipients) {}
+  private record Stored(@Nullable AgeKey key, List<String> recipients, List<AgeKey> former) {}
 
   public ClusterKey {
     recipients = List.copyOf(recipients);
+    former = List.copyOf(former);
   }
 
   /** Returns null if no key has been created. */
@@ -37,7 +41,9 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
 
   private static @Nullable ClusterKey read(Json.Obj form) {
     Stored stored = CODEC.read(Stored.class, form);
-    return stored.key() == null ? null : new ClusterKey(stored.key(), stored.recipients());
+    return stored.key() == null
+        ? null
+        : new ClusterKey(stored.key(), stored.recipients(), stored.former());
   }
 
   /**
@@ -47,14 +53,51 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
    * @param offline the public key of the offline backup key
    */
   public static ClusterKey make(Store store, String offline) {
+    return write(store, offline, false);
+  }
+
+  /** Replaces the key and the offline key. */
+  public static ClusterKey rotate(Store store, String offline) {
+    return write(store, offline, true);
+  }
+
+  /**
+   * Encrypts a secret again, for the current recipients and the same purpose.
+   *
+   * @throws IllegalArgumentException if none of the keys decrypts it
+   */
+  public SecretReference reseal(SecretReference sealed) {
+    return open(sealed).seal(recipients);
+  }
+
+  SealedSecret open(SecretReference sealed) {
+    try {
+      return SealedSecret.open(sealed, key);
+    } catch (IllegalArgumentException notThisKey) {
+      if (former.isEmpty()) {
+        throw notThisKey;
+      }
+      return new ClusterKey(former.getFirst(), recipients, former.subList(1, former.size()))
+          .open(sealed);
+    }
+  }
+
+  private static ClusterKey write(Store store, String offline, boolean replace) {
     store.change(
         DOCUMENT,
         before -> {
-          if (read(before.asObject()) != null) {
+          ClusterKey old = read(before.asObject());
+          if (old != null && !replace) {
             return before;
           }
           AgeKey key = AgeKey.fresh();
-          return CODEC.write(new ClusterKey(key, List.of(key.recipient(), offline)));
+          List<AgeKey> former =
+              old == null
+                  ? List.of()
+                  : Stream.concat(Stream.of(old.key), old.former.stream()).toList();
+          Json.Obj form =
+              CODEC.write(new ClusterKey(key, List.of(key.recipient(), offline), former));
+          return old == null ? form.without("former") : form;
         });
     ClusterKey created = read(store);
     if (created == null) {

@@ -122,7 +122,7 @@ public final class SecretSource implements SecretReader {
     }
     SealedSecret opened;
     try {
-      opened = SealedSecret.open(reference, key(reference));
+      opened = key(reference).open(reference);
     } catch (IllegalArgumentException unreadable) {
       throw new SecretUnavailable(
           reference,
@@ -138,7 +138,7 @@ public final class SecretSource implements SecretReader {
     return opened.value();
   }
 
-  private AgeKey key(SecretReference reference) {
+  private ClusterKey key(SecretReference reference) {
     ClusterKey known = key.get();
     if (known == null) {
       throw new SecretUnavailable(
@@ -146,7 +146,7 @@ public final class SecretSource implements SecretReader {
           "this machine has no key for decrypting secrets",
           "create one: pivm secret init");
     }
-    return known.key();
+    return known;
   }
 
   private String variable(SecretReference reference) {

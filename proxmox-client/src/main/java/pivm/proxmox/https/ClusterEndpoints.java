@@ -16,7 +16,7 @@ import pivm.proxmox.json.Json;
  */
 public final class ClusterEndpoints {
   /** If a custom certificate exists, pveproxy uses it (pve-manager, pveproxy.pm). */
-  private static final List<String> CERTIFICATES = List.of("pveproxy-ssl.pem", "pve-ssl.pem");
+  static final List<String> CERTIFICATES = List.of("pveproxy-ssl.pem", "pve-ssl.pem");
 
   /**
    * Returns the nodes that are online, along with their certificates. Any authenticated user may

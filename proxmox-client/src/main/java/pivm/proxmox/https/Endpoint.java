@@ -1,7 +1,9 @@
 package pivm.proxmox.https;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The API address of a node.
@@ -9,8 +11,10 @@ import java.util.Set;
  * @param address {@code https://HOST:8006}
  * @param trusted fingerprints of the accepted certificates; empty to use this machine's trusted
  *     authorities
+ * @param ownNode the folder with the node's certificates, if the node is this machine. They count
+ *     as pinned too, so that a renewal doesn't break the connection
  */
-public record Endpoint(URI address, Set<CertificateFingerprint> trusted) {
+public record Endpoint(URI address, Set<CertificateFingerprint> trusted, @Nullable Path ownNode) {
   private static final int PORT = 8006;
 
   public Endpoint {
@@ -19,6 +23,10 @@ public record Endpoint(URI address, Set<CertificateFingerprint> trusted) {
           "'" + address + "' is not an endpoint: expected https://HOST:8006");
     }
     trusted = Set.copyOf(trusted);
+  }
+
+  public Endpoint(URI address, Set<CertificateFingerprint> trusted) {
+    this(address, trusted, null);
   }
 
   int port() {

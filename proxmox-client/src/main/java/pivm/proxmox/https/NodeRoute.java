@@ -24,7 +24,10 @@ final class NodeRoute implements AutoCloseable {
   }
 
   private void add(Endpoint endpoint) {
-    TlsConnector tls = trust.computeIfAbsent(endpoint.trusted(), TlsConnector::new);
+    TlsConnector tls =
+        endpoint.ownNode() == null
+            ? trust.computeIfAbsent(endpoint.trusted(), pins -> new TlsConnector(pins, null))
+            : new TlsConnector(endpoint.trusted(), endpoint.ownNode());
     nodes.add(new ConnectionPool(endpoint, tls, settings));
   }
 

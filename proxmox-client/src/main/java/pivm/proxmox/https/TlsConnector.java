@@ -1,10 +1,14 @@
 package pivm.proxmox.https;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +57,7 @@ public final class TlsConnector {
       new ConcurrentHashMap<>();
 
   private final Set<CertificateFingerprint> pinned;
+  private final @Nullable Path ownNode;
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable SSLSocketFactory cachedFactory;
 
@@ -60,7 +65,8 @@ public final class TlsConnector {
    * The constructor is cheap: Java's TLS classes aren't loaded until the first connection is
    * opened.
    */
-  TlsConnector(Set<CertificateFingerprint> pinned) {
+  TlsConnector(Set<CertificateFingerprint> pinned, @Nullable Path ownNode) {
+    this.ownNode = ownNode;
     this.pinned = pinned;
   }
 
@@ -117,8 +123,8 @@ public final class TlsConnector {
       SSLSocketFactory factory = cachedFactory;
       if (factory == null) {
         factory =
-            pinned.isEmpty()
-                ? context(pinned).getSocketFactory()
+            pinned.isEmpty() || ownNode != null
+                ? context(pinned, ownNode).getSocketFactory()
                 : PINNED.computeIfAbsent(pinned, pins -> context(pins).getSocketFactory());
         cachedFactory = factory;
       }
@@ -135,9 +141,14 @@ public final class TlsConnector {
    *     trusted authorities
    */
   public static SSLContext context(Set<CertificateFingerprint> pinned) {
+    return context(pinned, null);
+  }
+
+  private static SSLContext context(Set<CertificateFingerprint> pinned, @Nullable Path ownNode) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      TrustManager trust = pinned.isEmpty() ? new Trusted(systemTrust()) : new Pinned(pinned);
+      TrustManager trust =
+          pinned.isEmpty() ? new Trusted(systemTrust()) : new Pinned(pinned, ownNode);
       context.init(null, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException broken) {
@@ -187,13 +198,28 @@ public final class TlsConnector {
   private static final class Pinned extends ServerTrust {
     private final Set<CertificateFingerprint> expected;
 
-    Pinned(Set<CertificateFingerprint> expected) {
+    private final @Nullable Path ownNode;
+
+    Pinned(Set<CertificateFingerprint> expected, @Nullable Path ownNode) {
       this.expected = expected;
+      this.ownNode = ownNode;
+    }
+
+    private boolean isOwn(X509Certificate shown, String name) {
+      if (ownNode == null) {
+        return false;
+      }
+      try (InputStream file = Files.newInputStream(ownNode.resolve(name))) {
+        return shown.equals(CertificateFactory.getInstance("X.509").generateCertificate(file));
+      } catch (IOException | CertificateException none) {
+        return false;
+      }
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
       CertificateFingerprint actual = CertificateFingerprint.of(chain[0]);
-      if (!expected.contains(actual)) {
+      if (!expected.contains(actual)
+          && ClusterEndpoints.CERTIFICATES.stream().noneMatch(name -> isOwn(chain[0], name))) {
         List<String> trusted =
             expected.stream().map(CertificateFingerprint::text).sorted().toList();
         throw new NotTrusted(

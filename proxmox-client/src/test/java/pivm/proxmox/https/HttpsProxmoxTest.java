@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
@@ -67,6 +73,25 @@ class HttpsProxmoxTest {
           .hasMessageContaining(server.fingerprint.text())
           .hasMessageContaining("pvenode cert info");
       assertThat(server.requests).isEmpty();
+    }
+  }
+
+  @Test
+  void aNodeAcceptsItsOwnRenewedCertificate(@TempDir Path node) throws IOException {
+    var old = Set.of(CertificateFingerprint.parse("ab".repeat(32)));
+    try (var server = new ScriptedServer(request -> ScriptedServer.data("1"));
+        var proxmox =
+            new HttpsProxmox(
+                server
+                    .settings()
+                    .withEndpoints(List.of(new Endpoint(server.endpoint(), old, node))))) {
+      assertThatThrownBy(() -> proxmox.call(READ)).isInstanceOf(ProxmoxException.Untrusted.class);
+      Files.writeString(
+          node.resolve("pveproxy-ssl.pem"),
+          "-----BEGIN CERTIFICATE-----\n"
+              + Base64.getMimeEncoder().encodeToString(server.certificate)
+              + "\n-----END CERTIFICATE-----\n");
+      assertThat(proxmox.call(READ).asText()).isEqualTo("1");
     }
   }
 

@@ -49,6 +49,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile @Nullable Stream stream;
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final CertificateFingerprint fingerprint;
+  final byte[] certificate;
   private final AtomicInteger connections = new AtomicInteger();
 
   ScriptedServer(Function<Request, String> script) {
@@ -77,6 +78,7 @@ final class ScriptedServer implements AutoCloseable {
     try {
       KeyStore keys = KeyStore.getInstance(KeyFile.PATH.toFile(), PASSWORD);
       fingerprint = CertificateFingerprint.of((X509Certificate) keys.getCertificate("server"));
+      certificate = keys.getCertificate("server").getEncoded();
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       factory.init(keys, PASSWORD);

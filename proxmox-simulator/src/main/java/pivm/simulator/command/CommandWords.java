@@ -11,14 +11,17 @@ import java.util.Set;
  *
  * @param plain positional arguments, in order
  * @param options values by name; 1 for a flag without a value, empty for a password without a value
+ * @param lists all values of each option, in order
  */
-record CommandWords(List<String> plain, Map<String, String> options) {
+record CommandWords(
+    List<String> plain, Map<String, String> options, Map<String, List<String>> lists) {
 
   static final Set<String> PASSWORDS = Set.of("password", "cipassword");
 
   static CommandWords of(List<String> words) {
     List<String> plain = new ArrayList<>();
     Map<String, String> options = new LinkedHashMap<>();
+    Map<String, List<String>> lists = new LinkedHashMap<>();
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
       if (!word.startsWith("-") || word.length() < 2 || word.matches("-\\d.*")) {
@@ -34,8 +37,10 @@ record CommandWords(List<String> plain, Map<String, String> options) {
       } else {
         options.put(name, PASSWORDS.contains(name) ? "" : "1");
       }
+      String key = equals > 0 ? name.substring(0, equals) : name;
+      lists.computeIfAbsent(key, _ -> new ArrayList<>()).add(options.getOrDefault(key, ""));
     }
-    return new CommandWords(plain, options);
+    return new CommandWords(plain, options, lists);
   }
 
   private static boolean isOption(String word) {

@@ -53,7 +53,15 @@ final class Pvesh {
       }
       parameters = NodeShell.booleans(call, parameters);
     }
-    var answer = caller.ask(method, path, parameters);
+    Map<String, Object> sent = new LinkedHashMap<>(parameters);
+    given
+        .lists()
+        .forEach((name, values) -> {
+          if (values.size() > 1) {
+            sent.replace(name, values);
+          }
+        });
+    var answer = caller.ask(method, path, sent);
     if (answer.status() == 501) {
       terminal.err("No '" + verb + "' handler defined for '" + path + "'\n");
       return 1;

@@ -122,6 +122,7 @@ final class Layouts {
       site.node(name, "Australia/Sydney", Cpu.EPYC, 32, 128);
     }
     site.cluster().ceph().install(Duration.ofMinutes(2));
+    site.cluster().ceph().addPool("vms").options().put("application", "rbd");
     site.local();
     site.storage("ceph", "rbd", 6000, "pool", "vms", "krbd", "0", "content", DISKS);
     var pbs =

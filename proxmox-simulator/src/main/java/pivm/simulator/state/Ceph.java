@@ -2,7 +2,9 @@ package pivm.simulator.state;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,6 +25,7 @@ public final class Ceph {
   private final SortedSet<String> flags = new TreeSet<>();
   private @Nullable Duration recovery;
   private int minSize = 2;
+  private final Map<String, CephPool> pools = new LinkedHashMap<>();
   private final Set<String> absentFrom = new TreeSet<>();
 
   /**
@@ -32,6 +35,16 @@ public final class Ceph {
    */
   public void install(Duration toRecover) {
     recovery = toRecover;
+    addPool(".mgr").options().putAll(Map.of("application", "mgr", "pg_num", "1"));
+  }
+
+  public Map<String, CephPool> pools() {
+    return pools;
+  }
+
+  /** Returns a pool, and creates it with Ceph's defaults if it is missing. */
+  public CephPool addPool(String name) {
+    return pools.computeIfAbsent(name, _ -> new CephPool());
   }
 
   /** Leaves a node without Ceph's packages, and so without a monitor. */

@@ -59,16 +59,27 @@ public final class Certificate {
   }
 
   public static Certificate selfSigned(String host) throws GeneralSecurityException {
+    return signed(
+        host, sequence(domain("localhost"), domain(host), tagged(0x87, new byte[] {127, 0, 0, 1})));
+  }
+
+  /** Returns a certificate for exactly these names, as an ACME authority issues it. */
+  public static Certificate issued(List<String> names) throws GeneralSecurityException {
+    return signed(
+        names.getFirst(), sequence(names.stream().map(Certificate::domain).toArray(byte[][]::new)));
+  }
+
+  private static byte[] domain(String name) {
+    return tagged(0x82, name.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static Certificate signed(String host, byte[] alternatives)
+      throws GeneralSecurityException {
     KeyPair keys = key();
     byte[] name = sequence(set(sequence(COMMON_NAME, text(host))));
     Instant now = Instant.now();
     byte[] validity =
         sequence(time(now.minus(Duration.ofDays(1))), time(now.plus(Duration.ofDays(3650))));
-    byte[] alternatives =
-        sequence(
-            tagged(0x82, "localhost".getBytes(StandardCharsets.US_ASCII)),
-            tagged(0x82, host.getBytes(StandardCharsets.US_ASCII)),
-            tagged(0x87, new byte[] {127, 0, 0, 1}));
     byte[] extensions =
         tagged(0xa3, sequence(sequence(ALTERNATIVE_NAMES, tagged(0x04, alternatives))));
     byte[] body =

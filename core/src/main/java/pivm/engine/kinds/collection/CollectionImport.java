@@ -170,6 +170,9 @@ public final class CollectionImport {
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
       for (var setting : object.settings().entrySet()) {
+        if (row.rules().accepts(setting.getKey(), setting.getValue(), values)) {
+          continue;
+        }
         if (!ObjectDifference.isMet(row.field(setting.getKey()), setting.getValue(), values)
             || isOutdated(setting.getValue(), entry.get(setting.getKey()))) {
           String value = values.get(setting.getKey());

@@ -12,6 +12,7 @@ import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -57,6 +58,16 @@ public interface CollectionRules {
     return Map.of();
   }
 
+  /**
+   * True if an existing object is as declared although it shows another value, or none, because the
+   * field only matters at its creation.
+   *
+   * @param values the field's present value, and the other fields as they are declared
+   */
+  default boolean accepts(String field, Setting declared, Map<String, String> values) {
+    return false;
+  }
+
   /** Returns the other objects whose ids Proxmox changes when it makes this change. */
   default List<String> renamed(ObjectDifference change, ObjectFacts facts) {
     return List.of();
@@ -87,7 +98,9 @@ public interface CollectionRules {
     return declared;
   }
 
-  /** Returns the fields that exclude each other, so that setting one of them changes the others. */
+  /**
+   * Returns the fields that depend on each other, so that setting one of them changes the others.
+   */
   default Set<String> alternatives() {
     return Set.of();
   }

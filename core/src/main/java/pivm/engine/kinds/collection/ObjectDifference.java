@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,6 +54,7 @@ public record ObjectDifference(
         .entrySet()
         .removeIf(one ->
             !due.contains(one.getKey()) && isMet(row.field(one.getKey()), one.getValue(), seen));
+    written.keySet().removeIf(name -> isAccepted(row, name, wanted.settings(), seen));
     // Proxmox can't unset every flag, but setting the default value has the same effect.
     written.replaceAll((name, setting) ->
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
@@ -69,6 +71,18 @@ public record ObjectDifference(
     return written.isEmpty()
         ? null
         : new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written);
+  }
+
+  /** See {@link CollectionRules#accepts}. */
+  static boolean isAccepted(
+      ClusterCollection row,
+      String field,
+      Map<String, Setting> declared,
+      Map<String, String> seen) {
+    SortedMap<String, String> values = Setting.values(declared);
+    values.remove(field);
+    seen.forEach(values::putIfAbsent);
+    return row.rules().accepts(field, Objects.requireNonNull(declared.get(field)), values);
   }
 
   /** Secrets count as met, because they can't be compared without reading them. */
@@ -97,7 +111,9 @@ public record ObjectDifference(
   /** True if the object already has all the values to be written, apart from secrets. */
   public boolean isApplied(ClusterCollection row) {
     return written.entrySet().stream()
-        .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));
+        .allMatch(one ->
+            isMet(row.field(one.getKey()), one.getValue(), before)
+                || isAccepted(row, one.getKey(), written, before));
   }
 
   public boolean removes() {

@@ -29,6 +29,14 @@ public interface ObjectReader {
 
   Inventory inventory();
 
+  /**
+   * What PIVM's own connection expects of a certificate: one of its pinned fingerprints, or else
+   * its host names.
+   */
+  default Set<String> trusted() {
+    return Set.of();
+  }
+
   /** All collections that there are. */
   List<ClusterCollection> rows();
 

@@ -65,7 +65,10 @@ public final class ObjectUndo {
       return;
     }
     if (now != null
-        && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.to()))) {
+        && !done.values().stream()
+            .allMatch(one ->
+                has(row.values(now), one.path(), one.to())
+                    || row.rules().accepts(one.path(), setting(one.to()), row.values(now)))) {
       remain(
           "it is not removed, because it has been changed since the run",
           "declare it with \"state\": \"absent\"");
@@ -168,6 +171,10 @@ public final class ObjectUndo {
         displaced.add(name + "=" + one.from());
       }
     }
+    // Reverting a field must not turn on a flag that goes with it.
+    row.rules().alternatives().stream()
+        .filter(name -> "0".equals(now.get(name)))
+        .forEach(name -> settings.putIfAbsent(name, Setting.of("0")));
     if (!edits.isEmpty()) {
       edits.addAll(displaced);
     }

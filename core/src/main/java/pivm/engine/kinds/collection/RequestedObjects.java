@@ -241,7 +241,9 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
         .forEach((name, setting) -> {
           CollectionField field = row.field(name);
           boolean unset = planned != null && planned.written().get(name) instanceof Setting.Unset;
-          if (!unset && !ObjectDifference.isMet(field, setting, after)) {
+          if (!unset
+              && !ObjectDifference.isMet(field, setting, after)
+              && !row.rules().accepts(name, setting, after)) {
             kept.add(
                 ManualChanges.kept(
                     name,

@@ -5,7 +5,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.datacenter.acme.AcmeRows;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.ceph.CephRows;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.mapping.MappingRows;
 import pivm.engine.kinds.datacenter.metrics.MetricRows;
@@ -24,6 +26,7 @@ public final class ClusterCollections {
 
   public static final List<Family> FAMILIES =
       List.of(
+          CephRows.FAMILY,
           StorageRows.FAMILY,
           PoolRows.FAMILY,
           BackupRows.FAMILY,
@@ -32,6 +35,7 @@ public final class ClusterCollections {
           HaRows.FAMILY,
           OptionRows.FAMILY,
           NodeRows.FAMILY,
+          AcmeRows.FAMILY,
           NotificationRows.FAMILY,
           SdnRows.FAMILY);
 

@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;
@@ -31,6 +33,7 @@ import pivm.proxmox.https.HttpsSettings;
  * are unreachable.
  */
 public final class ConfiguredEndpoints {
+  private static final Path OWN_NODE = Path.of("/etc/pve/local");
   private static final Duration FRESH = Duration.ofDays(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -59,7 +62,25 @@ public final class ConfiguredEndpoints {
         words(settings.text(SettingKeys.FINGERPRINT))
             .map(CertificateFingerprint::parse)
             .collect(Collectors.toSet());
-    return addresses(settings).stream().map(address -> new Endpoint(address, trusted)).toList();
+    return addresses(settings).stream()
+        .map(address -> new Endpoint(address, trusted, isThisMachine(address) ? OWN_NODE : null))
+        .toList();
+  }
+
+  private static boolean isThisMachine(URI address) {
+    return Set.of("127.0.0.1:8006", "localhost:8006", "[::1]:8006")
+        .contains(address.getAuthority());
+  }
+
+  /** Returns the fingerprints and host names without which the settings' connection would fail. */
+  public static Set<String> trusted(Workspace workspace) {
+    return named(workspace.settings()).stream()
+        .filter(endpoint -> endpoint.ownNode() == null || !Files.isDirectory(OWN_NODE))
+        .flatMap(endpoint ->
+            endpoint.trusted().isEmpty()
+                ? Stream.of(endpoint.address().getHost().toLowerCase(Locale.ROOT))
+                : endpoint.trusted().stream().map(CertificateFingerprint::text))
+        .collect(Collectors.toSet());
   }
 
   private static Stream<String> words(@Nullable String text) {

@@ -66,7 +66,10 @@ public record ObjectAdoption(
       }
       RequiredPrivileges toSee = row.toSee();
       if (!toSee.holds(rights)) {
-        unread.add(row.hidden());
+        // No read-only token can list what takes a privilege to write.
+        boolean expected =
+            !updated.contains(row) && toSee.privileges().equals(row.toChange().privileges());
+        (expected ? leftOut : unread).add(row.hidden());
       }
       SortedMap<String, Json.Obj> seen = new TreeMap<>();
       try {

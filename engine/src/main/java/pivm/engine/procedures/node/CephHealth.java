@@ -11,6 +11,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.json.Json;
 
 /**
@@ -39,12 +40,6 @@ public final class CephHealth {
       Pattern.compile(
           "OSD_DOWN|OSD_[A-Z]+_DOWN|OSD_FULL|MON_DOWN|MON_DISK_CRIT|OBJECT_UNFOUND|PG_AVAILABILITY"
               + "|PG_DEGRADED|PG_DAMAGED|PG_RECOVERY_FULL|PG_BACKFILL_FULL");
-
-  /**
-   * Error messages for a node without Ceph, from pve-manager, PVE/Ceph/Tools.pm, check_ceph_inited.
-   */
-  private static final Pattern ABSENT =
-      Pattern.compile("binary not installed|pveceph configuration not initialized");
 
   private CephHealth() {}
 
@@ -107,7 +102,7 @@ public final class CephHealth {
 
   /** True if a call has failed because Ceph isn't installed. */
   public static boolean isAbsent(ProxmoxException refused) {
-    return ABSENT.matcher(String.valueOf(refused.getMessage())).find();
+    return ProxmoxMessages.isWithoutCeph(String.valueOf(refused.getMessage()));
   }
 
   /** Checks Proxmox's response. */

@@ -2,6 +2,7 @@ package pivm.engine.workers.collection;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ public final class CollectionReading implements ObjectReader {
   private final Supplier<Inventory> observation;
   private final Map<ApiCall, Answer> answers = new ConcurrentHashMap<>();
   private @Nullable Inventory inventory;
+  private volatile Set<String> trusted = Set.of();
 
   public CollectionReading(Proxmox proxmox, Inventory inventory) {
     this.proxmox = proxmox;
@@ -77,5 +79,15 @@ public final class CollectionReading implements ObjectReader {
   @Override
   public List<ClusterCollection> rows() {
     return ClusterCollections.ALL;
+  }
+
+  public CollectionReading trusting(Set<String> expected) {
+    trusted = expected;
+    return this;
+  }
+
+  @Override
+  public Set<String> trusted() {
+    return trusted;
   }
 }

@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -29,7 +30,6 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.Proxmox;
 
 /**
  * The plan that reverts a run's changes to the objects of collections.
@@ -51,13 +51,13 @@ public record CollectionsUndo(
       List<ObjectRunChanges> done,
       Function<Inventory, Plan> guests,
       Inventory inventory,
-      Proxmox proxmox,
+      ObjectReader reading,
       Function<ClusterCollection, DesiredObjects> declared,
       DesiredState entries) {
     List<UndoRemainder> remains = new ArrayList<>();
     List<ManifestChange.SetObject> edits = new ArrayList<>();
     List<CollectionPlanner> planners = new ArrayList<>();
-    var reading = new CollectionReading(proxmox, inventory);
+
     for (ClusterCollection row : ClusterCollections.ALL) {
       List<ObjectRunChanges> own = done.stream().filter(one -> one.row().equals(row)).toList();
       if (own.isEmpty()) {

@@ -24,6 +24,7 @@ final class CephApi {
         NODE + "cmd-safety", call -> ceph(call).mayStop(call.cluster(), call.need("service")));
     router.get(FLAG, call -> ceph(call).has(call.need("flag")) ? 1 : 0);
     router.put(FLAG, CephApi::setFlag);
+    CephPoolApi.register(router);
   }
 
   private static Ceph ceph(Call call) {

@@ -19,7 +19,7 @@ import pivm.simulator.state.Task;
 /**
  * {@code /nodes/{node}/certificates}: the default or custom certificate of a node's web interface
  * (pve-manager, PVE/API2/Certificates.pm and ACME.pm). The simulated ACME authority accepts every
- * domain.
+ * domain outside {@code .invalid}.
  */
 final class CertificateApi {
   private static final String CERTIFICATES = "/nodes/{node}/certificates";
@@ -152,6 +152,10 @@ final class CertificateApi {
               throw ApiError.die("plugin '" + plugin + "' for domain '" + domain + "' not found!");
             }
             task.log("Triggering validation");
+            if (domain.endsWith(".invalid")) {
+              throw ApiError.die(
+                  "validating challenge 'https://acme.example/authz/1' failed - status: invalid");
+            }
           });
           task.after(VALIDATION, later -> receive(call, later, domains, again));
         });
@@ -162,7 +166,7 @@ final class CertificateApi {
     task.log("All domains validated!");
     task.log("Downloading certificate");
     try {
-      node(call).certificate(Certificate.selfSigned(domains.keySet().iterator().next()));
+      node(call).certificate(Certificate.issued(List.copyOf(domains.keySet())));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java can sign", e);
     }

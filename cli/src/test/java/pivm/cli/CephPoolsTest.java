@@ -1,0 +1,99 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Ceph's pools, on a cluster whose first node has no Ceph. */
+class CephPoolsTest extends CollectionsFixture {
+  private void install() {
+    simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.ceph().install(Duration.ZERO);
+          cluster.ceph().leaveOut("pve-1");
+        });
+  }
+
+  private Map<String, String> pool(String name) {
+    return simulation.cluster().with(cluster -> cluster.ceph().addPool(name).options());
+  }
+
+  private Set<String> names() {
+    return simulation.cluster().with(cluster -> Set.copyOf(cluster.ceph().pools().keySet()));
+  }
+
+  @Test
+  void withoutCephThereAreNoPools() throws IOException {
+    applied(here().run("import", "ceph-pools"));
+    declare("ceph-pools", "{'id': 'vms'}");
+    assertThat(pivm("plan")).contains("No node has Ceph");
+  }
+
+  @Test
+  void onePlanCreatesAnErasureCodedPoolAndItsStorageAndOneUndoRemovesThem() throws IOException {
+    install();
+    declare(
+        "ceph-pools",
+        "{'id': 'bulk', 'erasure-coding': 'm=2,k=4,device-class=hdd', 'pg_num_min': 64}");
+    declare(
+        "storages",
+        "{'id': 'big', 'type': 'rbd', 'pool': 'bulk-metadata', 'data-pool': 'bulk-data'}");
+    applied(here().run("apply", "--yes"));
+    assertThat(names()).containsOnly(".mgr", "bulk-data", "bulk-metadata");
+    assertThat(hasStorage("bulk")).isFalse();
+
+    declare("ceph-pools", "{'id': 'bulk', 'erasure-coding': 'k=3,m=3'}");
+    assertThat(pivm("plan")).contains("is k=4,m=2 and can't be changed");
+    declare("ceph-pools", "{'id': 'bulk', 'state': 'absent'}");
+    assertThat(pivm("plan")).contains("storage big uses it");
+
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(names()).containsOnly(".mgr");
+  }
+
+  @Test
+  void aNewSizeKeepsMinSizeAndTheAutoscalersNumberIsNoDifference() throws IOException {
+    install();
+    pool("vms").putAll(Map.of("size", "4", "min_size", "3"));
+    declare("ceph-pools", "{'id': 'vms', 'size': 5, 'pg_num': 128}");
+    applied(here().run("apply", "--yes"));
+    assertThat(pool("vms"))
+        .containsAllEntriesOf(Map.of("size", "5", "min_size", "3", "pg_num", "32"));
+
+    declare("ceph-pools", "{'id': 'vms', 'pg_autoscale_mode': 'off', 'pg_num': 128}");
+    applied(here().run("apply", "--yes"));
+    assertThat(pool("vms")).containsEntry("pg_num", "128");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          stored | 1048576 | 'state': 'absent'        | holds 3 MiB
+          fs     | files   | 'state': 'absent'        | the CephFS files uses it
+          size   | 4       | 'size': 3                | only 3 copies
+          size   | 3       | 'min_size': 1            | writes with only one copy
+          size   | 3       | 'min_size': 4            | must not be greater than size
+          size   | 3       | 'size': 1, 'min_size': 1 | refuses a size of 1
+          size   | 3       | 'crush_rule': 'ssd'      | There is no CRUSH rule ssd
+          """)
+  void whatEndangersDataIsNotDoneUnasked(String option, String value, String fields, String says)
+      throws IOException {
+    install();
+    pool("vms").put(option, value);
+    Map<String, String> before = Map.copyOf(pool("vms"));
+    declare("ceph-pools", "{'id': 'vms', " + fields + "}");
+
+    assertThat(pivm("apply", "--yes")).contains(says);
+    assertThat(pool("vms")).isEqualTo(before);
+  }
+}

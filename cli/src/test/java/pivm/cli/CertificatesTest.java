@@ -1,0 +1,107 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.json.Doc;
+
+/** ACME accounts and plugins, and the certificates that nodes order with them. */
+class CertificatesTest extends CollectionsFixture {
+  private static final String ACCOUNT =
+      "'accounts': [{'id': 'default', 'contact': 'a@example.org', 'tos_url': 'https://example.org'}], ";
+
+  private void domains(String top, String domains) throws IOException {
+    declare("certificates", top, "{'id': 'pve-2', 'domains': " + domains + "}");
+  }
+
+  private void registered(String name) {
+    simulation
+        .cluster()
+        .change(cluster -> cluster.settings().table("/cluster/acme/account").put(name, new Doc()));
+  }
+
+  private List<String> names() {
+    return simulation
+        .cluster()
+        .with(cluster -> {
+          var custom = cluster.node("pve-2").certificate();
+          return custom == null ? List.<String>of() : custom.names();
+        });
+  }
+
+  @Test
+  void rootRegistersAndOrdersInOnePlanAndWhatIsInUseStays() throws IOException {
+    SafeFile.write(folder.resolve("dns"), "CF_Token=hunter2\r\nCF_Zone_ID=7\r\n");
+    domains(
+        ACCOUNT
+            + "'plugins': [{'id': 'cf', 'type': 'dns', 'api': 'cf', 'data': {'secret': 'file:dns'}}], ",
+        "['B.example.org', 'plugin=cf,domain=a.example.org']");
+    assertThat(pivm("plan")).contains("Only root@pam");
+
+    InProcess root = here().with(InProcess.onNode(simulation, folder));
+    InProcess.Result applied = root.confirmed("apply", "--yes");
+    assertThat(applied.exit()).as(applied.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(names()).containsOnly("a.example.org", "b.example.org");
+    assertThat(root.run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+
+    declare(
+        "acme-accounts",
+        "'plugins': [{'id': 'cf', 'state': 'absent'}], ",
+        "{'id': 'default', 'state': 'absent'}");
+    assertThat(root.run("plan").out().replaceAll("\\s+", " "))
+        .contains("default", "cf", "pve-2 renews its certificate with it")
+        .doesNotContain("for good");
+  }
+
+  @Test
+  void aTokenOrdersWhenTheCertificateIsMissingOrItsNamesDiffer() throws IOException {
+    domains("", "'a.example.org'");
+    assertThat(pivm("plan")).contains("There is no ACME account default");
+    registered("default");
+    assertThat(pivm("apply", "--yes")).contains("--confirm");
+    applied(here().confirmed("apply", "--yes"));
+
+    simulation.cluster().change(cluster -> cluster.node("pve-2").certificate(null));
+    applied(here().confirmed("apply", "--yes"));
+    domains("", "'b.example.org;a.example.org'");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(names()).containsOnly("a.example.org", "b.example.org");
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(names()).containsOnly("a.example.org");
+
+    domains("", "null");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void failingOrdersStopBeforeTheRateLimit() throws IOException {
+    registered("default");
+    domains("", "'a.invalid'");
+    for (int i = 0; i < 3; i++) {
+      assertThat(here().confirmed("apply", "--yes").toString()).contains("validating challenge");
+    }
+    assertThat(pivm("plan")).contains("3 orders have failed");
+  }
+
+  @Test
+  void theCertificateThatPivmPinsIsNotReplaced() throws IOException {
+    registered("default");
+    domains("", "'a.example.org'");
+    String pinned = simulation.cluster().with(cluster -> cluster.node("pve-2").fingerprint());
+    assertThat(pivm("plan", "--fingerprint", simulation.fingerprint() + "," + pinned))
+        .contains("would lock itself out");
+  }
+
+  @Test
+  void namesThatProxmoxRefusesDoNotValidate() throws IOException {
+    domains("", "'*.example.org'");
+    assertThat(pivm("validate")).contains("no wildcard");
+    domains("", "['a.example.org', 'A.example.org,plugin=cf']");
+    assertThat(pivm("validate")).contains("the same name twice");
+  }
+}

@@ -1,0 +1,49 @@
+package pivm.engine.kinds.datacenter.acme;
+
+import java.util.Map;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
+
+/** An account lives at its certificate authority, which keeps only some of what it was sent. */
+final class AccountRules implements CollectionRules {
+  static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
+
+  /** Let's Encrypt stores no contacts, and terms and binding only matter for registering. */
+  @Override
+  public boolean accepts(String field, Setting declared, Map<String, String> values) {
+    return field.equals("contact") ? !values.containsKey(field) : !field.equals("directory");
+  }
+
+  @Override
+  public boolean isNeededBy(String id, Operation operation) {
+    return operation instanceof ObjectOperation write
+        && write.kind().equals(AcmeRows.CERTIFICATES.kind())
+        && (!(write.values().get("account") instanceof Setting.Value(String named))
+            || named.equals(id));
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (!facts.inventory().rights().everything()) {
+      review.block(
+          "only root@pam may change ACME accounts, and no API token; run as root on a node: pivm apply acme --via cli");
+    }
+    String directory = change.after().getOrDefault("directory", LETS_ENCRYPT);
+    if (change.removes()) {
+      CertificateRules.blockUsers(
+          fields -> CertificateShape.account(fields).equals(change.id()), facts, review);
+      review.risk("deactivate {} at its certificate authority for good", "the account");
+    } else if (change.action() == ChangeAction.CREATE
+        && directory.contains(".api.letsencrypt.org/")
+        && !change.after().containsKey("tos_url")) {
+      review.block(
+          "Let's Encrypt requires you to accept its terms of service; read them, and set tos_url to their URL, which this shows on a node: pvesh get /cluster/acme/meta");
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package pivm.engine.kinds.datacenter.acme;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/** Keeps orders within the authority's limits, and PIVM's own connection working. */
+final class CertificateRules implements CollectionRules {
+  private static final String ORDERED = "ordered";
+
+  /** Let's Encrypt refuses a name after five failed validations in an hour. */
+  private static final int MOST_FAILURES = 3;
+
+  private static final int HOUR = 3600;
+
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    List<AcmeDomain> domains = AcmeDomain.of(values);
+    if (AcmeDomain.names(values).size() < domains.size()) {
+      return Map.of("domains", "has the same name twice; remove one");
+    }
+    return domains.stream().filter(one -> !one.isPlain()).count() > AcmeDomain.KEYS
+        ? Map.of(
+            "domains",
+            "has more than "
+                + AcmeDomain.KEYS
+                + " names with a plugin or an alias, which is Proxmox's limit")
+        : Map.of();
+  }
+
+  @Override
+  public Set<String> alternatives() {
+    return Set.of("domains", ORDERED);
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    values.remove(ORDERED, "1");
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    var entries = new TreeMap<>(declared);
+    entries.replaceAll(
+        (id, entry) -> withOrder(entry, facts.objects().getOrDefault(id, new TreeMap<>())));
+    return entries;
+  }
+
+  /** Declared names ask for a certificate, and {@code "ordered": false} never takes one away. */
+  private static DesiredObject withOrder(DesiredObject entry, Map<String, String> seen) {
+    boolean named = entry.settings().containsKey("domains");
+    Set<String> names = AcmeDomain.names(named ? Setting.values(entry.settings()) : seen);
+    boolean asked =
+        entry.settings().containsKey(ORDERED) ? "1".equals(entry.value(ORDERED)) : named;
+    boolean kept = "1".equals(seen.get(ORDERED)) && names.equals(AcmeDomain.names(seen));
+    return entry.with(ORDERED, Setting.of(!names.isEmpty() && (asked || kept) ? "1" : "0"));
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return List.of(
+        RequiredPrivileges.on("/nodes/" + change.id(), "order certificates", "Sys.Modify"));
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.action() != ChangeAction.CHANGE) {
+      return;
+    }
+    String path = AcmeRows.CERTIFICATES.path(change.id());
+    NodeCertificate present = NodeCertificate.read(path, facts.reader());
+    for (String plugin : AcmeDomain.plugins(change.after())) {
+      if (AcmeRows.PLUGINS.toSee().holds(facts.inventory().rights())) {
+        require(AcmeRows.PLUGINS, plugin, facts, review);
+      }
+    }
+    String old =
+        present.custom()
+            ? "the certificate for " + String.join(", ", present.names())
+            : "the node's certificate";
+    if (CertificateShape.orders(change, present)) {
+      require(AcmeRows.ACCOUNTS, CertificateShape.account(change.after()), facts, review);
+      earlierOrders(path, facts.reader(), review);
+      review.risk(
+          "replace {} with one for "
+              + String.join(", ", AcmeDomain.names(change.after()))
+              + " (clients that pin the old one can't connect)",
+          old);
+    } else if (CertificateShape.deletes(change)) {
+      review.risk("delete {} and return to one that browsers don't trust", old);
+    } else {
+      return;
+    }
+    ownConnection(present, AcmeDomain.names(change.after()), facts.reader().trusted(), review);
+  }
+
+  /** Only lists the names, since a token can't read an account. */
+  private static void require(
+      ClusterCollection row, String id, ObjectFacts facts, ObjectReview review) {
+    var planned = facts.inventory().objects().of(row.word());
+    if (!(planned == null
+        ? row.shape().list(row.path(""), facts.reader()).containsKey(id)
+        : facts.objects(row).containsKey(id))) {
+      review.block("there is no " + row.subject(id) + "; declare it in " + row.manifest());
+    }
+  }
+
+  private static void ownConnection(
+      NodeCertificate present, Set<String> names, Set<String> trusted, ObjectReview review) {
+    String advice = "; apply this on the node itself, or through another node";
+    if (trusted.contains(present.fingerprint())) {
+      review.block("PIVM pins this certificate's fingerprint, and would lock itself out" + advice);
+    }
+    for (String host : trusted) {
+      if (covers(present.names(), host) && !names.contains(host)) {
+        review.block(
+            "PIVM connects to " + host + ", which the certificate would no longer name" + advice);
+      }
+    }
+  }
+
+  private static boolean covers(Set<String> names, String host) {
+    return names.contains(host) || names.contains(host.replaceFirst("^[^.]+", "*"));
+  }
+
+  private static void earlierOrders(String path, ObjectReader reader, ObjectReview review) {
+    List<Json.Obj> orders =
+        reader
+            .call(
+                ApiCall.get(path + "/tasks")
+                    .with("source", "all")
+                    .with("typefilter", "acmenewcert"))
+            .objects();
+    if (orders.stream().anyMatch(task -> !task.has("endtime"))) {
+      review.block("the node is ordering a certificate; plan again when that task has ended");
+    }
+    List<Json.Obj> failed =
+        orders.stream()
+            .filter(task ->
+                !task.text("status", "").matches("OK|WARNINGS.*")
+                    && task.integer("endtime", 0) > NodeCertificate.now(path, reader) - HOUR)
+            .toList();
+    if (failed.size() >= MOST_FAILURES) {
+      review.block(
+          failed.size()
+              + " orders have failed within an hour, and more could reach the authority's rate limit; read their task logs, then wait, or run on the node: pvenode acme cert order");
+    }
+  }
+
+  /** Blocks the removal of something that a node needs to renew its certificate. */
+  static void blockUsers(
+      Predicate<Map<String, String>> uses, ObjectFacts facts, ObjectReview review) {
+    ClusterCollection row = AcmeRows.CERTIFICATES;
+    Predicate<Map<String, String>> needs = uses.and(fields -> fields.containsKey("domains"));
+    FoundObjects found = facts.reader().objects(row);
+    found.unread().values().forEach(part -> review.unread("the " + part.subject(), part.reason()));
+    found
+        .values(row)
+        .forEach((node, fields) -> {
+          if (needs.test(fields)) {
+            review.blockUnless(
+                facts.steps(one ->
+                    one instanceof ObjectOperation write
+                        && write.kind().equals(row.kind())
+                        && write.id().equals(node)
+                        && !needs.test(write.fields(fields))),
+                node + " renews its certificate with it");
+          }
+        });
+  }
+}

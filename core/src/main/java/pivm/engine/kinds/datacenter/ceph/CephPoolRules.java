@@ -1,0 +1,191 @@
+package pivm.engine.kinds.datacenter.ceph;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.SizeText;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/** Protects the data in Ceph's pools. Proxmox only looks for the disks of its own storages. */
+final class CephPoolRules implements CollectionRules {
+
+  /** The bytes of RBD's own records in each copy, which stay after the last image is gone. */
+  private static final long RECORDS = 8192;
+
+  @Override
+  public boolean isBuiltIn(String id, Json.Obj seen) {
+    return id.startsWith(".") || id.equals("device_health_metrics");
+  }
+
+  static long number(Map<String, String> values, String name, long otherwise) {
+    String text = values.get(name);
+    return text == null ? otherwise : Long.parseLong(text);
+  }
+
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    var problems = new TreeMap<String, String>();
+    Map.of("min_size", "size", "pg_num_min", "pg_num")
+        .forEach((least, name) -> {
+          if (number(values, least, 0) > number(values, name, Long.MAX_VALUE)) {
+            problems.put(
+                least, "must not be greater than " + name + ", which is " + values.get(name));
+          }
+        });
+    return problems;
+  }
+
+  @Override
+  public boolean accepts(String field, Setting declared, Map<String, String> values) {
+    if (field.equals(CephPools.CODING) && declared instanceof Setting.Value(String text)) {
+      return values.get(field) instanceof String seen
+          && CollectionField.words(text).containsAll(CollectionField.words(seen));
+    }
+    return field.equals("pg_num") && "on".equals(values.get("pg_autoscale_mode"));
+  }
+
+  @Override
+  public boolean isNeededBy(String id, Operation operation) {
+    return operation instanceof ObjectOperation write
+        && write.isOfStorage()
+        && write.action() != ChangeAction.DESTROY
+        && Stream.of(true, false)
+            .anyMatch(
+                coded -> uses(write.fields(Map.of("type", "rbd")), CephPools.created(id, coded)));
+  }
+
+  private static boolean uses(Map<String, String> storage, List<String> pools) {
+    return "rbd".equals(storage.get("type"))
+        && !storage.containsKey("monhost")
+        && (pools.contains(storage.getOrDefault("pool", "rbd"))
+            || pools.contains(storage.getOrDefault("data-pool", "")));
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    CephPools pools = CephPools.read(facts.reader());
+    if (pools.path() == null) {
+      review.block("no node has Ceph; set it up with pveceph, or under Ceph in Proxmox");
+    } else if (change.removes()) {
+      users(pools, pools.names(change.id()), facts, review);
+      pools.names(change.id()).forEach(name -> data(pools.pool(name), review));
+    } else {
+      refusals(change, pools, facts, review);
+      risks(change, review);
+    }
+  }
+
+  /** Proxmox sets the values one by one, so a refused one would leave the pool half changed. */
+  private void refusals(
+      ObjectDifference change, CephPools pools, ObjectFacts facts, ObjectReview review) {
+    SortedMap<String, String> after = change.after();
+    if (change.action() == ChangeAction.CREATE) {
+      Map.of("size", "3", "min_size", "2", "pg_num", "128").forEach(after::putIfAbsent);
+      CephPools.created(change.id(), after.containsKey(CephPools.CODING)).stream()
+          .filter(pools.listed()::containsKey)
+          .forEach(name ->
+              review.block(
+                  "the pool "
+                      + name
+                      + " exists already; an erasure-coded pool is declared once, without -data or -metadata"));
+    }
+    problems(change.id(), after).forEach((name, problem) -> review.block(name + " " + problem));
+    if (Setting.of("1").equals(change.written().get("size"))) {
+      review.block("Ceph refuses a size of 1 through Proxmox; use at least 2");
+    }
+    if (pools.isCoded(change.id()) && (change.changes("size") || change.changes("crush_rule"))) {
+      review.block("Proxmox can't change size or crush_rule of an erasure-coded pool");
+    }
+    if (change.written().get("crush_rule") instanceof Setting.Value(String rule)) {
+      List<String> rules =
+          facts.reader().call(ApiCall.get(pools.path() + "/rules")).objects().stream()
+              .map(one -> one.text("name", ""))
+              .toList();
+      if (!rules.contains(rule)) {
+        review.block("there is no CRUSH rule " + rule + "; Ceph has " + String.join(", ", rules));
+      }
+    }
+  }
+
+  private static void risks(ObjectDifference change, ObjectReview review) {
+    long size = number(change.after(), "size", 3);
+    long fewest = number(change.after(), "min_size", 2);
+    if (size < number(change.before(), "size", 0)) {
+      review.risk("keep only {} of its data", size + " copies");
+    }
+    if (fewest < number(change.before(), "min_size", 2)) {
+      review.risk("accept writes with only {}", fewest == 1 ? "one copy" : fewest + " copies");
+    }
+    if (fewest == size && (change.changes("size") || change.changes("min_size"))) {
+      review.risk("stop reading and writing whenever {} is offline", "one copy");
+    }
+    if (change.changes("crush_rule")) {
+      review.risk(
+          "move all its data to the OSDs of {}", "the rule " + change.after().get("crush_rule"));
+    }
+  }
+
+  private static void users(
+      CephPools pools, List<String> names, ObjectFacts facts, ObjectReview review) {
+    ClusterCollection storages = StorageRows.STORAGES;
+    if (!storages.toSee().holds(facts.inventory().rights())) {
+      review.unread("the storages", storages.hidden().reason());
+    }
+    SortedMap<String, SortedMap<String, String>> then = facts.objects(storages);
+    then.forEach((id, storage) -> {
+      if (uses(storage, names)) {
+        review.block(storages.subject(id) + " uses it");
+      }
+    });
+    facts
+        .reader()
+        .objects(storages)
+        .values(storages)
+        .forEach((id, storage) -> {
+          if (uses(storage, names)) {
+            review.blockUnless(
+                facts.steps(one ->
+                    one instanceof ObjectOperation write
+                        && write.isOfStorage()
+                        && write.id().equals(id)),
+                storages.subject(id) + " uses it");
+          }
+        });
+    for (Json.Obj fs : facts.reader().call(ApiCall.get(pools.path() + "/fs")).objects()) {
+      if (Stream.concat(
+              Stream.of(fs.get("metadata_pool"), fs.get("data_pool")),
+              fs.list("data_pools").stream())
+          .anyMatch(pool -> names.contains(Objects.toString(pool.asText(), "")))) {
+        review.block("the CephFS " + fs.text("name") + " uses it");
+      }
+    }
+  }
+
+  private static void data(Json.Obj pool, ObjectReview review) {
+    Long used = pool.integer("bytes_used");
+    if (used == null) {
+      review.unread("its usage", "Ceph's manager doesn't report it");
+    } else if (used
+        > (pool.get("application_metadata").asObject().has("rbd")
+            ? RECORDS * pool.integer("size", 0)
+            : 0)) {
+      review.block(
+          pool.text("pool_name") + " holds " + SizeText.of(used) + " of data, counting all copies");
+    }
+  }
+}
