@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.SafeFile;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 
 /** ACME accounts and plugins, and the certificates that nodes order with them. */
@@ -103,5 +105,25 @@ class CertificatesTest extends CollectionsFixture {
     assertThat(pivm("validate")).contains("no wildcard");
     domains("", "['a.example.org', 'A.example.org,plugin=cf']");
     assertThat(pivm("validate")).contains("the same name twice");
+  }
+
+  @Test
+  void anUndoThatLosesItsNodeIsNotCalledVerified() throws IOException {
+    registered("default");
+    domains("", "'a.example.org'");
+    applied(here().confirmed("apply", "--yes"));
+    var away = new AtomicBoolean();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          away.compareAndSet(false, request.path().endsWith("/certificates/custom"));
+          return away.get() && request.path().startsWith("/nodes/pve-2/c")
+              ? SimResponse.empty(500, "certificate verify failed")
+              : answer.apply(request);
+        });
+
+    assertThat(here().confirmed("undo", "--yes").out())
+        .contains("failed")
+        .doesNotContain("Verified");
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.workers.collection;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,8 +22,10 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
@@ -74,6 +77,10 @@ public record CollectionsUndo(
                   row.subject(one.id()),
                   "it can't be read: " + unread.reason(),
                   "repeat the undo later"));
+          // The plan then lists it as not compared, instead of being in sync.
+          wanted.put(
+              one.id(),
+              new DesiredObject(new Place(row.manifest(), 1, 1), one.id(), false, new TreeMap<>()));
           continue;
         }
         var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), entries);
@@ -125,6 +132,9 @@ public record CollectionsUndo(
       unknown.addAll(own.unknown());
     }
     return Planner.assemble(
-        changes, steps, obstacles, unknown, guests.basis(), List.of(guests.id()));
+            changes, steps, obstacles, unknown, guests.basis(), List.of(guests.id()))
+        .covering(
+            new Coverage(
+                false, Map.of(), unknown.subList(guests.unknown().size(), unknown.size())));
   }
 }

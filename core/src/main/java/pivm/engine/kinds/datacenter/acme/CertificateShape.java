@@ -69,14 +69,14 @@ final class CertificateShape extends SingleShape {
     String path = row.path(change.id());
     NodeCertificate present = NodeCertificate.read(path, facts.reader());
     List<ApiCall> calls = new ArrayList<>();
+    // While the names are still set, the next plan finds what a broken run has left to do.
+    if (deletes(change)) {
+      calls.add(ApiCall.delete(path + "/certificates/custom").with("restart", true));
+    }
     calls.add(config(call(ApiCall.Method.PUT, path, ""), change.after()));
     if (orders(change, present)) {
       calls.add(
           ApiCall.post(path + "/certificates/acme/certificate").with("force", present.custom()));
-    }
-    // This comes last, because other nodes can't reach the node until pveproxy has restarted.
-    if (deletes(change)) {
-      calls.add(ApiCall.delete(path + "/certificates/custom").with("restart", true));
     }
     return calls;
   }
