@@ -1,9 +1,11 @@
 package pivm.simulator.settings;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Settings;
@@ -27,8 +29,32 @@ public final class Pending {
 
   /** Resets the configuration to the active state. */
   public static void revert(Settings settings) {
-    settings.drop(SDN);
-    settings.copy(RUNNING + SDN, SDN);
+    for (String table : lockedTables(settings)) {
+      settings.replace(table, Map.of());
+      settings
+          .rows(RUNNING + table)
+          .forEach((id, row) -> settings.table(table).put(id, new Doc().putAll(row)));
+    }
+    settings.drop(SDN + "/fabrics");
+    settings.copy(RUNNING + SDN + "/fabrics", SDN + "/fabrics");
+  }
+
+  /** True if changes are pending. Proxmox overlooks those of fabrics. */
+  public static boolean preventsLock(Settings settings) {
+    return lockedTables(settings).stream()
+        .flatMap(table ->
+            together(settings.rows(RUNNING + table), settings.rows(table)).values().stream())
+        .anyMatch(row -> row.has(SET));
+  }
+
+  private static List<String> lockedTables(Settings settings) {
+    return Stream.concat(
+            Stream.of("zones", "vnets", "controllers"),
+            Stream.of(running(settings, "vnets"), settings.rows(SDN + "/vnets"))
+                .flatMap(vnets -> vnets.keySet().stream())
+                .map(vnet -> "vnets/" + vnet + "/subnets"))
+        .map(section -> SDN + "/" + section)
+        .toList();
   }
 
   /** Returns the active rows of a table such as {@code zones}. */

@@ -128,7 +128,10 @@ class TablesTest {
 
   @Test
   void aNodeOfAFabricTellsWhoseItIs() {
-    well("POST", "/cluster/sdn/fabrics/fabric", Map.of("id", "f1", "protocol", "ospf"));
+    well(
+        "POST",
+        "/cluster/sdn/fabrics/fabric",
+        Map.of("id", "f1", "protocol", "ospf", "area", "0", "ip_prefix", "10.0.0.0/8"));
     well(
         "POST",
         "/cluster/sdn/fabrics/node/f1",

@@ -72,7 +72,6 @@ public final class SettingsApi {
           verb,
           path,
           c -> {
-            SdnApi.checkLock(c, verb, path);
             c.cluster().checkQuorum();
             writing.accept(asked(c, verb, path));
             c.cluster().changed();

@@ -3,6 +3,7 @@ package pivm.simulator.api.guest;
 import java.time.Duration;
 import java.util.Map;
 import pivm.simulator.api.call.Pace;
+import pivm.simulator.api.sdn.NodeVnets;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.Kind;
 import pivm.simulator.schema.ApiTable;
@@ -149,11 +150,8 @@ public final class Power {
    */
   static long bridgeMtu(Cluster cluster, Node node, String bridge) {
     var found = node.interfaces().get(bridge);
-    var vnet = pivm.simulator.settings.Pending.running(cluster.settings(), "vnets").get(bridge);
-    if (found == null && vnet != null) {
-      found =
-          pivm.simulator.settings.Pending.running(cluster.settings(), "zones")
-              .get(vnet.text("zone"));
+    if (found == null) {
+      found = NodeVnets.zone(cluster, node.name(), bridge);
     }
     if (found == null && !node.temporaryBridges().contains(bridge)) {
       throw ApiError.die("bridge '" + bridge + "' does not exist");

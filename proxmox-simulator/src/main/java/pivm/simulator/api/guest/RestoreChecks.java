@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import pivm.simulator.api.call.Call;
+import pivm.simulator.api.sdn.NodeVnets;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
@@ -51,7 +52,11 @@ public final class RestoreChecks {
     if (call.isRoot() || !parts.containsKey("bridge")) {
       return;
     }
-    String path = "/sdn/zones/localnetwork/" + parts.get("bridge");
+    String path =
+        "/sdn/zones/"
+            + NodeVnets.zoneName(call.cluster(), String.valueOf(parts.get("bridge")))
+            + "/"
+            + parts.get("bridge");
     var tags = Call.list(parts.getOrDefault("tag", "") + ";" + parts.getOrDefault("trunks", ""));
     tags.removeIf(String::isEmpty);
     if (tags.isEmpty()) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
+import pivm.simulator.api.sdn.NodeVnets;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.InterfacesText;
@@ -57,6 +58,9 @@ final class NetworkApi {
       if (type == null || matches(type, String.valueOf(iface.get("type")))) {
         found.add(iface);
       }
+    }
+    if (type != null && Set.of("any_bridge", "include_sdn", "vnet").contains(type)) {
+      found.addAll(NodeVnets.interfaces(call));
     }
     return found;
   }
@@ -205,6 +209,7 @@ final class NetworkApi {
         "networking",
         task -> {
           node.network().commit();
+          NodeVnets.generated(call.cluster(), node);
           task.after(Duration.ofSeconds(2), _ -> node.reloadNetwork());
         });
   }

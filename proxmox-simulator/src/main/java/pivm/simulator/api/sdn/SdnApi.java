@@ -1,0 +1,91 @@
+package pivm.simulator.api.sdn;
+
+import org.jspecify.annotations.Nullable;
+import pivm.simulator.api.call.Call;
+import pivm.simulator.api.call.Pace;
+import pivm.simulator.api.call.Router;
+import pivm.simulator.json.Doc;
+import pivm.simulator.settings.Pending;
+import pivm.simulator.state.ApiError;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Node;
+
+/** {@code /cluster/sdn}: the lock, and applying or discarding the pending changes. */
+public final class SdnApi {
+  static final String SDN = "/cluster/sdn";
+  private static final String LOCK = "lock of the network";
+
+  private SdnApi() {}
+
+  public static void register(Router router) {
+    router.put(SDN, SdnApi::apply);
+    router.post(SDN + "/rollback", SdnApi::revert);
+    router.post(SDN + "/lock", SdnApi::lock);
+    router.delete(SDN + "/lock", SdnApi::unlock);
+    SdnObjects.register(router);
+    SdnAddresses.register(router);
+    NodeVnets.register(router);
+  }
+
+  /** Any token is accepted while nobody holds the lock. */
+  static void checkLock(Call call, String failure) {
+    call.cluster().checkQuorum();
+    var held = call.cluster().settings().rows(LOCK).get("");
+    if (held != null && !call.get("lock-token", "").equals(held.text("token"))) {
+      throw ApiError.die(failure + ": invalid lock token provided!");
+    }
+  }
+
+  private static String lock(Call call) {
+    String failure = "could not acquire lock for SDN config";
+    checkLock(call, failure);
+    if (!call.flag("allow-pending") && Pending.preventsLock(call.cluster().settings())) {
+      throw ApiError.die(failure + ": configuration has pending changes");
+    }
+    String token = call.cluster().random().uuid();
+    call.cluster().settings().table(LOCK).put("", Doc.of("token", token));
+    return token;
+  }
+
+  private static @Nullable Void unlock(Call call) {
+    if (!call.flag("force")) {
+      checkLock(call, "could not release lock");
+    }
+    call.cluster().settings().drop(LOCK);
+    return null;
+  }
+
+  /** The schema's default for {@code release-lock} has no effect. */
+  private static void release(Call call) {
+    if (call.has("lock-token") && call.flag("release-lock")) {
+      call.cluster().settings().drop(LOCK);
+    }
+  }
+
+  /** The configuration counts as running at once, and the task succeeds whatever the nodes do. */
+  private static String apply(Call call) {
+    checkLock(call, "could not commit SDN config");
+    Cluster cluster = call.cluster();
+    Pending.apply(cluster.settings());
+    release(call);
+    cluster.changed();
+    return call.task(
+        call.entryNode(),
+        "reloadnetworkall",
+        "",
+        task -> {
+          for (Node node : cluster.nodes()) {
+            task.log(node.name() + ": reloading network config");
+            NodeVnets.reload(cluster, node);
+          }
+          task.after(Pace.LINK, _ -> {});
+        });
+  }
+
+  private static @Nullable Void revert(Call call) {
+    checkLock(call, "could not rollback SDN configuration");
+    Pending.revert(call.cluster().settings());
+    release(call);
+    return null;
+  }
+}
