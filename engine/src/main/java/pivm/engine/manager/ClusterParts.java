@@ -12,6 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
@@ -69,6 +70,7 @@ import pivm.engine.workers.network.NetworkWorker;
 import pivm.engine.workers.oci.ContainerImages;
 import pivm.engine.workers.reattach.ReattachWorker;
 import pivm.engine.workers.replication.ReplicationWorker;
+import pivm.engine.workers.sdn.SdnWorker;
 import pivm.engine.workspace.SetupScripts;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
@@ -180,6 +182,9 @@ final class ClusterParts {
                     node.node(),
                     UpdateParts.continuation(workspace, List.of("node", "reboot", node.node())))));
     workers.putAll(collections.workers());
+    workers.put(
+        SdnCommit.KIND,
+        new SdnWorker(networks.networks(), connection.hasRoot(), declared::guests, shell));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.context =
         new PipelineContext(

@@ -26,6 +26,7 @@ import pivm.engine.observe.KindObserver;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.workers.collection.CollectionKind;
 import pivm.engine.workers.collection.CollectionReading;
+import pivm.engine.workers.collection.CommittedObjectWorker;
 import pivm.engine.workers.collection.ObjectWorker;
 import pivm.engine.workers.collection.SecretComparison;
 import pivm.engine.workers.collection.SecretSender;
@@ -45,7 +46,11 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
     var workers = new HashMap<ObjectKind, OperationWorker>();
     var versions = new SecretVersions();
     ClusterCollections.ALL.forEach(row ->
-        workers.put(row.kind(), new ObjectWorker(row, new SecretSender(row, secrets, versions))));
+        workers.put(
+            row.kind(),
+            row.family().commit().covers(row)
+                ? new CommittedObjectWorker()
+                : new ObjectWorker(row, new SecretSender(row, secrets, versions))));
     return workers;
   }
 

@@ -13,7 +13,6 @@ import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.HealthWatch;
 import pivm.engine.manager.request.Request;
-import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -21,7 +20,6 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
@@ -35,7 +33,6 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.workers.health.GuestHealthChecks;
-import pivm.engine.workers.health.HealthCheck;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.engine.workspace.Workspace;
 
@@ -117,25 +114,8 @@ final class HealthRollback {
   }
 
   private GuestHealthChecks patients(Inventory seen) {
-    return new GuestHealthChecks(
-        new HealthCheck(context.proxmox(), shell(seen.rights()), context.time(), context.shell()),
-        context.observer(),
-        context.time());
-  }
-
-  /**
-   * The health check's command runs as root in the guest, so the user who wrote the entry must have
-   * permission to run commands in that guest.
-   */
-  private ContainerShell shell(AccessRights rights) {
-    ContainerShell shell = ContainerShell.over(context.shell());
-    return (node, vmid, script) -> {
-      if (!rights.has("/vms/" + vmid, "VM.Console")) {
-        throw new ContainerShell.Unavailable(
-            "running a command in the guest requires VM.Console on /vms/" + vmid);
-      }
-      return shell.run(node, vmid, script);
-    };
+    return GuestHealthChecks.allowedBy(
+        seen.rights(), context.proxmox(), context.observer(), context.shell(), context.time());
   }
 
   /**

@@ -42,6 +42,8 @@ public final class CollectionPlanner implements KindPlanner {
   private final RequestedFields fields;
   private final DueSecrets secrets;
   private final FoundObjects found;
+  private final FamilyCommit commit;
+  private final SortedMap<String, String> ineffective;
   private final SortedMap<String, SortedMap<String, String>> seen;
 
   /**
@@ -64,6 +66,8 @@ public final class CollectionPlanner implements KindPlanner {
     this.reader = reader;
     this.fields =
         new RequestedObjects(row, fields).onNodes(declared, reader.inventory().nodes().keySet());
+    this.commit = row.family().commit();
+    this.ineffective = commit.covers(row) ? commit.ineffective(row, reader) : new TreeMap<>();
     this.found = reader.objects(row);
     this.seen = found.values(row);
   }
@@ -187,7 +191,13 @@ public final class CollectionPlanner implements KindPlanner {
                     new ObjectDifference(write.id(), write.action(), before, write.values()), then);
       }
     }
-    return then.withObjects(then.objects().with(row.word(), objects));
+    then = then.withObjects(then.objects().with(row.word(), objects));
+    return commit.covers(row) && !objects.equals(seen) ? commit.provide(then, reader) : then;
+  }
+
+  @Override
+  public List<Step> arrange(List<Step> all) {
+    return commit.arrange(row.family(), all, reader);
   }
 
   @Override
@@ -245,9 +255,13 @@ public final class CollectionPlanner implements KindPlanner {
     List<Step> steps = new ArrayList<>();
     List<Obstacle> obstacles = new ArrayList<>();
     ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
-    for (ObjectDifference difference : differences(now)) {
+    List<ObjectDifference> differences = differences(now);
+    List<String> uncommittable =
+        differences.isEmpty() || !commit.covers(row) ? List.of() : commit.obstacles(reader);
+    for (ObjectDifference difference : differences) {
       ObjectReview review = ObjectReview.of(row, difference, then);
       keepIds(difference, then, review);
+      uncommittable.forEach(review::block);
       if (!review.obstacles().isEmpty()) {
         obstacles.add(
             new Obstacle(row.asSubject(difference.id()), describeObstacle(difference, review)));
@@ -319,6 +333,11 @@ public final class CollectionPlanner implements KindPlanner {
   private List<UnreadPart> unknown(ObjectFacts facts) {
     List<UnreadPart> unknown = new ArrayList<>();
     Set<String> ids = wanted(facts).keySet();
+    ineffective.forEach((id, reason) -> {
+      if (ids.contains(id) || declared.others() != DesiredGuest.Others.IGNORE) {
+        unknown.add(new UnreadPart(row.asSubject(id), reason));
+      }
+    });
     found
         .unread()
         .forEach((owner, part) -> {

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
+import pivm.engine.model.plan.ObjectKind;
 
 /** Collections that share a manifest, such as the zones, vnets and subnets of SDN. */
 public final class Family {
@@ -8,6 +9,7 @@ public final class Family {
   private final String title;
   private final String docs;
   private final List<ClusterCollection> rows;
+  private FamilyCommit commit = FamilyCommit.IMMEDIATE;
 
   private Family(String word, String title, String docs, List<ClusterCollection> rows) {
     this.word = word;
@@ -26,6 +28,20 @@ public final class Family {
     var family = new Family(word, title, docs, List.of(rows));
     family.rows.forEach(row -> row.join(family));
     return family;
+  }
+
+  /** Only called where the family is defined. */
+  public Family committedBy(FamilyCommit own) {
+    commit = own;
+    return this;
+  }
+
+  public FamilyCommit commit() {
+    return commit;
+  }
+
+  public ClusterCollection row(ObjectKind kind) {
+    return rows.stream().filter(row -> row.kind().equals(kind)).findFirst().orElseThrow();
   }
 
   public String word() {

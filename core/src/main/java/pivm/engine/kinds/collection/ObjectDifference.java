@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 
 /**
@@ -128,5 +130,11 @@ public record ObjectDifference(
   /** Returns the fingerprint of the object before the change; empty if it doesn't exist. */
   public String basis() {
     return action == ChangeAction.CREATE ? "" : TextDigest.of(before.toString(), 6);
+  }
+
+  public static ObjectDifference madeBy(CommitOperation.Write write) {
+    ObjectOperation operation = write.operation();
+    return new ObjectDifference(
+        operation.id(), operation.action(), write.before(), operation.values());
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
@@ -23,6 +24,11 @@ import pivm.proxmox.json.Json;
 public interface ObjectReader {
   /** Returns the answer to a call that only reads. */
   Json call(ApiCall call);
+
+  /**
+   * Returns the answer with the members beside its data, which a command on a node doesn't show.
+   */
+  Proxmox.Response response(ApiCall call);
 
   /** Reads several things, perhaps at the same time. */
   <T, R> List<R> each(List<T> items, Function<T, R> read);

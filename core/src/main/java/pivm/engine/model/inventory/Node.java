@@ -1,6 +1,8 @@
 package pivm.engine.model.inventory;
 
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,19 @@ public record Node(
         read,
         shortage,
         processor);
+  }
+
+  /** Adds and removes bridges, given the nodes that have each of them. */
+  public Node withBridgesOn(Map<String, List<String>> nodes) {
+    if (bridges == null) {
+      return this;
+    }
+    var then = new TreeSet<>(bridges);
+    then.removeAll(nodes.keySet());
+    nodes.entrySet().stream()
+        .filter(one -> one.getValue().contains(name))
+        .forEach(one -> then.add(one.getKey()));
+    return withBridges(then);
   }
 
   public Node withMemory(@Nullable Long total, @Nullable Long used) {

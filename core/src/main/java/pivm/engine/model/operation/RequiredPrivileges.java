@@ -39,9 +39,14 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     }
     String rest = path.substring(local.length());
     String bridge = rest.contains("/") ? rest.substring(0, rest.indexOf('/')) : rest;
-    return rights.byPath().entrySet().stream()
-        .anyMatch(entry ->
-            entry.getKey().matches("/sdn/zones/[^/]+/\\Q" + bridge + "\\E(?:/.*)?")
-                && entry.getValue().contains(privilege));
+    return (!bridge.startsWith("vmbr")
+            && rights.byPath().keySet().stream()
+                .anyMatch(zone ->
+                    zone.matches("/sdn/zones/(?!localnetwork$)[^/]+")
+                        && rights.has(zone + "/" + bridge, privilege)))
+        || rights.byPath().entrySet().stream()
+            .anyMatch(entry ->
+                entry.getKey().matches("/sdn/zones/[^/]+/\\Q" + bridge + "\\E(?:/.*)?")
+                    && entry.getValue().contains(privilege));
   }
 }

@@ -14,7 +14,8 @@ import pivm.proxmox.GuestType;
  * network with an automatic rollback, or upgrading packages. A worker executes the operation.
  */
 public sealed interface Work extends Operation
-    permits ContainerImageOperation,
+    permits CommitOperation,
+        ContainerImageOperation,
         DrainOperation,
         FileSystemGrowth,
         HealthOperation,
@@ -92,6 +93,7 @@ public sealed interface Work extends Operation
   /** Returns the operation types of all kinds, keyed by the names that journals use for them. */
   static Map<String, Class<? extends Record>> journalWords() {
     var words = new HashMap<String, Class<? extends Record>>();
+    words.putAll(CommitOperation.JOURNAL_WORDS);
     words.putAll(ContainerImageOperation.JOURNAL_WORDS);
     words.putAll(DrainOperation.JOURNAL_WORDS);
     words.putAll(FileSystemGrowth.JOURNAL_WORDS);

@@ -52,6 +52,11 @@ public interface KindPlanner {
     return draft;
   }
 
+  /** Adds the steps that several kinds share, once all steps and their order are known. */
+  default List<Step> arrange(List<Step> all) {
+    return all;
+  }
+
   /** True if a step of another kind has to wait for one of this kind's steps. */
   default boolean precedes(Step own, Step other) {
     return false;

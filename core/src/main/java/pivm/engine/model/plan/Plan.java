@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 
@@ -109,6 +110,7 @@ public record Plan(
             obstacles.stream()
                 .filter(one -> one.vmid() == null || !guests.contains(one.vmid()))
                 .toList());
+    keepTransactionsWhole(gone, remainingObstacles);
     boolean more = !gone.isEmpty() || !guests.isEmpty();
     while (more) {
       more = false;
@@ -134,6 +136,30 @@ public record Plan(
         unknown,
         coverage,
         basis);
+  }
+
+  /** A commit writes all objects of its transaction, so it stays exactly if they all do. */
+  private void keepTransactionsWhole(Set<String> gone, List<Obstacle> reasons) {
+    for (Step step : steps) {
+      if (step.operation() instanceof CommitOperation commit) {
+        List<String> members =
+            steps.stream()
+                .filter(one -> one.unit().equals(step.unit()))
+                .map(Step::id)
+                .filter(one -> !one.equals(step.id()))
+                .toList();
+        if (members.stream().noneMatch(gone::contains)) {
+          gone.remove(step.id());
+          continue;
+        }
+        gone.add(step.id());
+        if (!gone.containsAll(members)) {
+          reasons.add(
+              new Obstacle(
+                  commit.asSubject(), "its changes are only applied together; select all of them"));
+        }
+      }
+    }
   }
 
   /** Returns a copy that only tells of some objects. Steps that depend on others are left out. */

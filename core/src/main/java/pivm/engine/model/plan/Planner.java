@@ -111,7 +111,7 @@ public final class Planner {
     return fragments.get(kind).withSteps(steps);
   }
 
-  private static Plan plan(
+  private Plan plan(
       List<KindPlanner.Fragment> fragments,
       SortedMap<ObjectKind, Integer> declares,
       Inventory inventory) {
@@ -133,7 +133,7 @@ public final class Planner {
     }
     List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
     unknown.addAll(unseen);
-    List<Step> ordered = ordered(steps);
+    List<Step> ordered = ordered(arranged(kinds, steps));
     return new Plan(
         id(declared, ordered, basis),
         changes,
@@ -143,6 +143,15 @@ public final class Planner {
         unknown,
         new Coverage(true, declares, unseen),
         basis);
+  }
+
+  /** Lets each kind {@link KindPlanner#arrange} the steps. */
+  public static List<Step> arranged(List<? extends KindPlanner> kinds, List<Step> steps) {
+    List<Step> arranged = steps;
+    for (KindPlanner kind : kinds) {
+      arranged = kind.arrange(arranged);
+    }
+    return arranged;
   }
 
   /** Creates a plan from steps that don't come from a manifest. */

@@ -2,9 +2,11 @@ package pivm.engine.model.plan;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -34,6 +36,8 @@ public record Step(
     SortedSet<String> lanes,
     int stage,
     Set<String> despite) {
+  private static final String TRANSACTION = "transaction/";
+
   public Step {
     despite = Set.copyOf(despite);
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
@@ -100,18 +104,32 @@ public record Step(
     return new Step(id, others, operation, node, effect, memory, lanes, stage, despite);
   }
 
+  /** Returns a copy that is blocked and approved together with the other steps of a transaction. */
+  public Step inTransaction(String name) {
+    var more = new TreeSet<>(lanes);
+    more.add(TRANSACTION + name);
+    return new Step(id, after, operation, node, effect, memory, more, stage, despite);
+  }
+
+  /** Returns null if the step is in no transaction. */
+  public @Nullable String transaction() {
+    return lanes.stream().filter(lane -> lane.startsWith(TRANSACTION)).findFirst().orElse(null);
+  }
+
   public Step withEffect(ChangeEffect other) {
     return new Step(id, after, operation, node, other, memory, lanes, stage, despite);
   }
 
   /**
-   * Names what is changed completely or not at all: a guest, a node's network, a node's update, or
-   * the object of this step alone.
+   * Names what is changed completely or not at all: a guest, a node's network, a node's update, a
+   * transaction, or the object of this step alone.
    */
   public String unit() {
     if (onGuest()) {
       return "guest/" + vmid();
     }
-    return operation instanceof Work work && work.kind().ofNode() ? work.kind() + "/" + node : id;
+    return operation instanceof Work work && work.kind().ofNode()
+        ? work.kind() + "/" + node
+        : Objects.requireNonNullElse(transaction(), id);
   }
 }

@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
@@ -161,6 +162,11 @@ public final class PredictedState {
   private Set<Integer> work(Work work) {
     return switch (work) {
       case ObjectOperation write -> written(write);
+      case CommitOperation commit -> {
+        nodes = new TreeMap<>(nodes);
+        nodes.replaceAll((_, node) -> node.withBridgesOn(commit.bridges()));
+        yield Set.of();
+      }
       case NetworkOperation network -> networkChanged(network);
       case MaintenanceOperation.Empty empty -> {
         var changed = new HashSet<Integer>();

@@ -3,6 +3,7 @@ package pivm.engine.manager.query;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.VolumeName;
@@ -81,9 +82,10 @@ public record Visibility(AccessRights rights) {
         : rights.listsStorage(volume.substring(0, colon));
   }
 
-  /** A backup job lists its guests. */
+  /** A backup job lists its guests, and so do the plans for SDN. */
   private boolean sees(ClusterCollection row, String id) {
     return (id.isEmpty() ? row.toSee() : row.toSee(id)).holds(rights)
-        && (!row.equals(BackupRows.BACKUP_JOBS) || seesAllGuests());
+        && (!(row.equals(BackupRows.BACKUP_JOBS) || row.family().equals(SdnRows.FAMILY))
+            || seesAllGuests());
   }
 }

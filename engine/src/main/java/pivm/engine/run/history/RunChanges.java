@@ -9,9 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -87,6 +89,17 @@ public record RunChanges(
                     ClusterCollections.get(write.kind().word()),
                     write.id(),
                     Objects.requireNonNull(fields.get(step.step()))));
+        case CommitOperation commit ->
+            commit
+                .writes()
+                .forEach(one ->
+                    objects.putIfAbsent(
+                        one.operation().subject(),
+                        new ObjectRunChanges(
+                            ClusterCollections.get(one.operation().kind().word()),
+                            one.operation().id(),
+                            ObjectRunChanges.fields(ObjectDifference.madeBy(one)))));
+        case ObjectOperation write when objects.containsKey(write.subject()) -> {}
         case ContainerImageOperation work -> {
           List<FieldChange> changed = fields.get(step.step());
           if (changed != null) {

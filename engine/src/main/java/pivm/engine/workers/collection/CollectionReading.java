@@ -40,15 +40,15 @@ public final class CollectionReading implements ObjectReader {
   }
 
   private final class Answer {
-    private @Nullable Json data;
+    private Proxmox.@Nullable Response data;
     private @Nullable ProxmoxException failure;
 
-    synchronized Json to(ApiCall call) {
+    synchronized Proxmox.Response to(ApiCall call) {
       if (failure != null) {
         throw failure;
       }
       try {
-        data = data == null ? proxmox.call(call) : data;
+        data = data == null ? proxmox.answer(call) : data;
         return data;
       } catch (ProxmoxException failed) {
         failure = failed;
@@ -59,6 +59,11 @@ public final class CollectionReading implements ObjectReader {
 
   @Override
   public Json call(ApiCall call) {
+    return response(call).data();
+  }
+
+  @Override
+  public Proxmox.Response response(ApiCall call) {
     if (!call.isRead()) {
       throw new IllegalArgumentException("not a read: " + call.path());
     }

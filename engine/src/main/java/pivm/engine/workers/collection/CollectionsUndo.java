@@ -132,7 +132,12 @@ public record CollectionsUndo(
       unknown.addAll(own.unknown());
     }
     return Planner.assemble(
-            changes, steps, obstacles, unknown, guests.basis(), List.of(guests.id()))
+            changes,
+            Planner.arranged(planners, steps),
+            obstacles,
+            unknown,
+            guests.basis(),
+            List.of(guests.id()))
         .covering(
             new Coverage(
                 false, Map.of(), unknown.subList(guests.unknown().size(), unknown.size())));

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -18,8 +19,11 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 
 /** Runs the health checks declared for guests. */
 public final class GuestHealthChecks {
@@ -138,5 +142,26 @@ public final class GuestHealthChecks {
     } catch (ProxmoxException away) {
       return HealthCheck.of(away);
     }
+  }
+
+  public static GuestHealthChecks allowedBy(
+      AccessRights rights, Proxmox proxmox, Observer observer, NodeShell nodes, TimeSource time) {
+    return new GuestHealthChecks(
+        new HealthCheck(proxmox, shell(rights, nodes), time, nodes), observer, time);
+  }
+
+  /**
+   * The health check's command runs as root in the guest, so the user who wrote the entry must have
+   * permission to run commands in that guest.
+   */
+  private static ContainerShell shell(AccessRights rights, NodeShell nodes) {
+    ContainerShell shell = ContainerShell.over(nodes);
+    return (node, vmid, script) -> {
+      if (!rights.has("/vms/" + vmid, "VM.Console")) {
+        throw new ContainerShell.Unavailable(
+            "running a command in the guest requires VM.Console on /vms/" + vmid);
+      }
+      return shell.run(node, vmid, script);
+    };
   }
 }

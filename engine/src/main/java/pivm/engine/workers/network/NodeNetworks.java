@@ -46,7 +46,7 @@ public final class NodeNetworks {
    *
    * @throws ProxmoxException if it can't be read
    */
-  NodeNetwork read(String node) throws InterruptedException {
+  public NodeNetwork read(String node) throws InterruptedException {
     Proxmox.Response response = proxmox.answer(ApiCall.get(path(node)));
     return byShell ? NodeNetwork.of(response.data(), diff(node)) : NodeNetwork.of(response);
   }

@@ -19,11 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
+import pivm.engine.kinds.datacenter.sdn.SdnCommit;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
@@ -196,6 +199,25 @@ class OperationFormTest {
             List.of(RequiredPrivileges.on("/pool", "change pools", "Pool.Allocate")),
             List.of(new ObjectOperation.Risk("harm {}", "it")),
             List.of()),
+        new CommitOperation(
+            SdnCommit.KIND,
+            List.of(
+                new CommitOperation.Write(
+                    new ObjectOperation(
+                        SdnRows.VNETS.kind(),
+                        "shop",
+                        ChangeAction.CHANGE,
+                        ApiCall.put("/cluster/sdn/vnets/shop"),
+                        settings,
+                        "ab",
+                        List.of(),
+                        List.of(),
+                        List.of()),
+                    new TreeMap<>(Map.of("zone", "lab")))),
+            ApiCall.put("/cluster/sdn"),
+            List.of(),
+            new TreeMap<>(Map.of("shop", List.of("pve-1"))),
+            List.of(101)),
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))),
         new RehearsalOperation.Rehearse(

@@ -1,31 +1,244 @@
 package pivm.engine.kinds.datacenter.sdn;
 
+import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.proxmox.schema.ValueKind;
 
-/** Software-defined networks (pve-network, {@code src/PVE/API2/Network/SDN}). */
+/**
+ * Software-defined networks (pve-network, {@code src/PVE/API2/Network/SDN} and each plugin's {@code
+ * options}).
+ */
 public final class SdnRows {
+  private static final String AUDIT = "SDN.Audit";
+  private static final String ALLOCATE = "SDN.Allocate";
+  private static final String NAME = "[A-Za-z][A-Za-z0-9]+";
+  private static final String NAME_IN_WORDS = "a letter followed by letters or digits";
+  private static final String SHORT_NAME = "[A-Za-z][A-Za-z0-9]{1,7}";
+  private static final String SHORT_NAME_IN_WORDS = "a letter followed by 1 to 7 letters or digits";
+  private static final String ANY_ZONE = "nodes mtu dns reversedns dnszone ipam ";
+
+  public static final ClusterCollection IPAMS =
+      new ClusterCollection("SDN IPAM", "/cluster/sdn/ipams", new KeyedShape("ipam"))
+          .listedAs("ipams")
+          .example("netbox type=netbox url=https://netbox.example.org/api")
+          .keys(NAME, NAME_IN_WORDS)
+          .seenWith("/sdn/ipams/{id}", AUDIT, ALLOCATE)
+          .changedWith("/sdn/ipams", ALLOCATE)
+          .field("type", "Software that manages the addresses")
+          .field("url", "Address of its API")
+          .field("section", "Number of the section in phpIPAM")
+          .field("fingerprint", "SHA-256 fingerprint of its certificate")
+          .secret("token", "Token for its API", seen -> seen.has("url"), "url")
+          .format("url", SdnValues.URL)
+          .types(
+              List.of(
+                  ObjectType.of("pve", "type"),
+                  ObjectType.of("netbox", "url* token* fingerprint"),
+                  ObjectType.of("phpipam", "url* token* section* fingerprint")))
+          .rules(new IpamRules());
+
+  public static final ClusterCollection DNS =
+      new ClusterCollection("SDN DNS server", "/cluster/sdn/dns", new KeyedShape("dns"))
+          .listedAs("dns")
+          .example("pdns type=powerdns url=https://dns.example.org/api/v1/servers/localhost")
+          .keys(NAME, NAME_IN_WORDS)
+          .seenWith("/sdn/dns/{id}", AUDIT, ALLOCATE)
+          .changedWith("/sdn/dns", ALLOCATE)
+          .field("type", "Software that registers the guests' names")
+          .field("url", "Address of its API")
+          .field("ttl", "Lifetime of the records, in seconds")
+          .field("reversemaskv6", "Prefix length of the reverse zones for IPv6")
+          .field("fingerprint", "SHA-256 fingerprint of its certificate")
+          .secret("key", "Key for its API", _ -> true, "url")
+          .format("url", SdnValues.URL)
+          .without("reversev6mask");
+
+  public static final ClusterCollection FABRICS =
+      new ClusterCollection("SDN fabric", "/cluster/sdn/fabrics/fabric", new KeyedShape("id"))
+          .listedAs("fabrics")
+          .example("mesh protocol=openfabric ip_prefix=10.9.0.0/24")
+          .keys(
+              "[A-Za-z0-9]([A-Za-z0-9-]{0,6}[A-Za-z0-9])",
+              "2 to 8 letters or digits, with dashes inside")
+          .seenWith("/sdn/fabrics/{id}", AUDIT, ALLOCATE)
+          .changedWith("/sdn/fabrics", ALLOCATE)
+          .field("protocol", "Routing protocol between the nodes")
+          .field("ip_prefix", "Network of the nodes' IPv4 addresses")
+          .field("ip6_prefix", "Network of the nodes' IPv6 addresses (openfabric)")
+          .field("area", "Area, as a number or an IPv4 address (ospf)")
+          .field("hello_interval", "Seconds between hello packets (openfabric)")
+          .field("csnp_interval", "Seconds between sequence number packets (openfabric)")
+          .format("ip_prefix", SdnValues.prefix(false))
+          .format("ip6_prefix", SdnValues.prefix(true))
+          .format("area", SdnValues.AREA)
+          .form("hello_interval", CollectionField.Form.WHOLE)
+          .form("csnp_interval", CollectionField.Form.WHOLE)
+          .fixed("protocol")
+          .rules(new FabricRules());
+
+  public static final ClusterCollection FABRIC_NODES =
+      new ClusterCollection(
+              "SDN fabric node", "/cluster/sdn/fabrics/node/{fabric_id}", new FabricNodeShape())
+          .under(FABRICS)
+          .listedAs("fabric_nodes")
+          .example("mesh/pve-1 ip=10.9.0.1 interfaces=name=eno2")
+          .keys(SchemaFields.NODE_NAME, "the name of a node")
+          .seenWith("/sdn/fabrics/{owner}", AUDIT)
+          .changedWith("/sdn/fabrics/{owner}", ALLOCATE)
+          .field("ip", "The node's IPv4 address in the fabric")
+          .field("ip6", "The node's IPv6 address in the fabric")
+          .field(
+              "interfaces",
+              "Links to the other nodes, each as name=eno2 or name=eno2,ip=10.9.1.0/31")
+          .format("ip6", SdnValues.SPELLED)
+          .format("interfaces", SdnValues.SPELLED.unordered())
+          .parts("interfaces", "name")
+          .computed("protocol", "fabric_id")
+          .rules(new FabricNodeRules());
+
+  public static final ClusterCollection CONTROLLERS =
+      new ClusterCollection(
+              "SDN controller", "/cluster/sdn/controllers", new KeyedShape("controller"))
+          .listedAs("controllers")
+          .example("evpn type=evpn asn=65000 peers=10.0.0.1,10.0.0.2")
+          .newIds("[A-Za-z][A-Za-z0-9_-]{0,62}[A-Za-z0-9]")
+          .seenWith("/sdn/controllers/{id}", AUDIT, ALLOCATE)
+          .changedWith("/sdn/controllers", ALLOCATE)
+          .field("type", "Routing protocol")
+          .field("asn", "Number of the autonomous system (evpn, bgp)")
+          .field("peers", "Addresses of the peers (evpn, bgp)")
+          .field("fabric", "Fabric whose nodes are the peers (evpn)")
+          .field("node", "Node that it runs on (bgp, isis)")
+          .field("ebgp", "true: the peers are in another autonomous system (bgp)")
+          .field("ebgp-multihop", "Most hops to such a peer (bgp)")
+          .field("loopback", "Interface with the source address (bgp, isis)")
+          .field("isis-domain", "Name of the domain (isis)")
+          .field("isis-net", "Network entity title (isis)")
+          .field("isis-ifaces", "Interfaces that take part (isis)")
+          .format("peers", SdnValues.PEERS)
+          .refers("fabric", FABRICS)
+          .types(
+              List.of(
+                  ObjectType.of("evpn", "asn* peers fabric"),
+                  ObjectType.of(
+                      "bgp",
+                      "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback"),
+                  ObjectType.of("isis", "node* isis-domain* isis-net* isis-ifaces* loopback")))
+          .rules(new ControllerRules());
 
   public static final ClusterCollection ZONES =
       new ClusterCollection("SDN zone", "/cluster/sdn/zones", new KeyedShape("zone"))
           .listedAs("zones")
           .example("lab type=simple mtu=1400")
-          .seenWith("/sdn/zones/{id}", "SDN.Audit", "SDN.Allocate")
-          .changedWith("/sdn/zones", "SDN.Allocate")
-          .field("type", "Kind of zone");
+          .keys(SHORT_NAME, SHORT_NAME_IN_WORDS)
+          .seenWith("/sdn/zones/{id}", AUDIT, ALLOCATE)
+          .changedWith("/sdn/zones", ALLOCATE)
+          .field("type", "Kind of zone")
+          .field("nodes", "Nodes that have its vnets; default: all")
+          .field("bridge", "Bridge that carries the VLANs (vlan, qinq)")
+          .field("tag", "Outer VLAN (qinq)")
+          .field("vlan-protocol", "Protocol of the outer VLAN (qinq)")
+          .field("peers", "Addresses of all nodes (vxlan)")
+          .field("fabric", "Fabric whose nodes are the peers (vxlan)")
+          .field("vxlan-port", "UDP port of the tunnels (vxlan, evpn)")
+          .field("controller", "Its controller (evpn)")
+          .field("vrf-vxlan", "VXLAN id for routing between its vnets (evpn)")
+          .field("exitnodes", "Nodes that route to the outside (evpn)")
+          .field("exitnodes-primary", "The preferred one of these (evpn)")
+          .field("advertise-subnets", "true: whole subnets are announced (evpn)")
+          .field("rt-import", "Route targets to import, such as 65000:100 (evpn)")
+          .field("mac", "MAC address of the gateways; default: random (evpn)")
+          .field("mtu", "MTU of its vnets")
+          .field("ipam", "IPAM that records its addresses; pve is built in")
+          .field("dhcp", "DHCP server for its subnets (simple)")
+          .field("dns", "DNS server that registers the guests' names")
+          .field("reversedns", "DNS server that registers their addresses")
+          .field("dnszone", "Domain of these names")
+          .format("peers", SdnValues.PEERS)
+          .format("mac", SdnValues.MAC)
+          .format("mtu", SdnValues.MTU)
+          .format("dnszone", SdnValues.DOMAIN)
+          .format("rt-import", SdnValues.ROUTE_TARGETS)
+          // Proxmox only accepts dnszone in a call that also has dns.
+          .alwaysSent("dns")
+          .refers("ipam", IPAMS)
+          .refers("dns", DNS)
+          .refers("reversedns", DNS)
+          .refers("fabric", FABRICS)
+          .refers("controller", CONTROLLERS)
+          .types(
+              List.of(
+                  ObjectType.of("simple", ANY_ZONE + "dhcp"),
+                  ObjectType.of("vlan", ANY_ZONE + "bridge* bridge-disable-mac-learning"),
+                  ObjectType.of(
+                      "qinq", ANY_ZONE + "bridge* tag* vlan-protocol bridge-disable-mac-learning"),
+                  ObjectType.of("vxlan", ANY_ZONE + "peers fabric vxlan-port"),
+                  ObjectType.of(
+                      "evpn",
+                      ANY_ZONE
+                          + "controller* vrf-vxlan* mac+ exitnodes exitnodes-local-routing"
+                          + " exitnodes-primary advertise-subnets disable-arp-nd-suppression"
+                          + " bridge-disable-mac-learning rt-import vxlan-port")))
+          .rules(new ZoneRules());
 
   public static final ClusterCollection VNETS =
       new ClusterCollection("SDN vnet", "/cluster/sdn/vnets", new KeyedShape("vnet"))
           .listedAs("vnets")
           .example("shop zone=lab alias=Webshop")
-          .seenWith("/sdn/zones", "SDN.Audit", "SDN.Allocate")
-          .changedWith("/sdn/zones", "SDN.Allocate")
+          .keys(SHORT_NAME, SHORT_NAME_IN_WORDS)
+          .seenWith("/sdn/zones", AUDIT, ALLOCATE)
+          .changedWith("/sdn/zones", ALLOCATE)
           .field("zone", "Its zone")
+          .field("tag", "Its VLAN or VXLAN id; a simple zone has none")
+          .field("vlanaware", "true: guests may use their own VLAN tags")
+          .field("isolate-ports", "true: guests on the same node can't reach each other")
+          .ownField("alias", ValueKind.TEXT, "Description")
+          .format("alias", SdnValues.ALIAS)
           .computed("type")
-          .refers("zone", ZONES);
+          .refers("zone", ZONES)
+          .rules(new VnetRules());
 
-  public static final Family FAMILY = Family.of("sdn", "SDN", "docs/datacenter.md", ZONES, VNETS);
+  public static final ClusterCollection SUBNETS =
+      new ClusterCollection("SDN subnet", "/cluster/sdn/vnets/{vnet}/subnets", new SubnetShape())
+          .under(VNETS)
+          .listedAs("subnets")
+          .example("shop/10.0.0.0/24 gateway=10.0.0.1")
+          .keys("[0-9A-Fa-f:][0-9A-Fa-f:.]+/[0-9]{1,3}", "a network such as 10.0.0.0/24")
+          .seenWith("/sdn/zones", AUDIT, ALLOCATE)
+          .changedWith("/sdn/zones", ALLOCATE)
+          .field("gateway", "Address of the router; in a simple or evpn zone, the nodes take it")
+          .field("snat", "true: traffic to the outside gets the node's address")
+          .field(
+              "dhcp-range",
+              "Ranges for DHCP, each as start-address=10.0.0.100,end-address=10.0.0.200")
+          .field("dhcp-dns-server", "Name server that DHCP announces")
+          .field("dnszoneprefix", "Label between a guest's name and the zone's domain")
+          .format("gateway", SdnValues.ADDRESS)
+          .format("dhcp-dns-server", SdnValues.ADDRESS)
+          .format("dhcp-range", SdnValues.RANGES)
+          .format("dnszoneprefix", SdnValues.DOMAIN)
+          .computed("type", "id", "subnet", "vnet", "zone", "cidr", "network", "mask")
+          .rules(new SubnetRules());
+
+  public static final Family FAMILY =
+      Family.of(
+              "sdn",
+              "SDN",
+              "docs/sdn.md",
+              IPAMS,
+              DNS,
+              FABRICS,
+              FABRIC_NODES,
+              CONTROLLERS,
+              ZONES,
+              VNETS,
+              SUBNETS)
+          .committedBy(new SdnCommit());
 
   private SdnRows() {}
 }

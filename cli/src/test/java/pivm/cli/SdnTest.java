@@ -1,0 +1,144 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
+import pivm.simulator.json.Doc;
+import pivm.simulator.settings.Pending;
+
+class SdnTest extends CollectionsFixture {
+  private static final String LAN = "{'id': 'lan', 'type': 'vlan', 'bridge': 'vmbr0'}";
+  private static final String SHOP = "{'id': 'shop', 'zone': 'lan', 'tag': 20}";
+
+  private void sdn(String zones, String vnets, String subnets) throws IOException {
+    declare("sdn-zones", "'vnets': [" + vnets + "], 'subnets': [" + subnets + "], ", zones);
+  }
+
+  private Set<String> vnets() {
+    return simulation
+        .cluster()
+        .with(cluster -> Set.copyOf(Pending.running(cluster.settings(), "vnets").keySet()));
+  }
+
+  private void connect(String vnet) throws IOException {
+    guests(existing(101, "'net0': 'name=eth0,bridge=" + vnet + "'"));
+  }
+
+  @Test
+  void onePlanCreatesAVnetWithItsGuestsAndAnotherReplacesIt() throws IOException {
+    sdn(
+        LAN,
+        SHOP,
+        "{'id': 'shop/FD00:0::/64', 'gateway': 'FD00:0::01', 'dhcp-range': 'fd00::10-fd00::20'}");
+    guests("{" + NEW_GUEST + ", 'net0': 'name=eth0,bridge=shop'}");
+    applied(here().run("apply", "--yes"));
+
+    sdn(
+        LAN,
+        "{'id': 'shop', 'state': 'absent'}, {'id': 'next', 'zone': 'lan', 'tag': 21}",
+        "{'id': 'shop/FD00:0::/64', 'state': 'absent'}");
+    guests("{" + NEW_GUEST + ", 'net0': 'name=eth0,bridge=next'}");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(vnets()).containsExactly("next");
+
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(vnets()).containsExactly("shop");
+  }
+
+  @Test
+  void undeclaredGuestsKeepTheirNetwork() throws IOException {
+    sdn(LAN, SHOP, "");
+    connect("shop");
+    applied(here().run("apply", "--yes"));
+    guests("");
+
+    sdn(LAN, "{'id': 'shop', 'state': 'absent'}", "");
+    assertThat(pivm("plan")).contains("it is used by lxc 101");
+    sdn("{'id': 'lan', 'nodes': 'pve-2'}", SHOP, "");
+    assertThat(pivm("plan")).contains("pve-1 would lose the network of lxc 101");
+    sdn(LAN, "{'id': 'shop', 'tag': 30}, {'id': 'next', 'zone': 'lan', 'tag': 21}", "");
+    assertThat(pivm("apply", "--yes")).contains("db-101 to another network");
+    assertThat(vnets()).containsExactly("shop");
+  }
+
+  @Test
+  void guestsStayOnTheNodesOfTheirZone() throws IOException {
+    sdn(
+        "{'id': 'lan', 'type': 'simple', 'nodes': 'pve-1'}, {'id': 'far', 'type': 'simple', 'nodes': 'pve-2'}",
+        "{'id': 'shop', 'zone': 'lan'}, {'id': 'away', 'zone': 'far'}",
+        "");
+    connect("away");
+    assertThat(pivm("plan")).contains("pve-1 has no bridge away");
+    guests(
+        "{"
+            + NEW_GUEST
+            + ", 'net0': 'name=eth0,bridge=away'}, "
+            + existing(101, "'net0': 'name=eth0,bridge=shop'"));
+    applied(here().run("apply", "--yes"));
+    assertThat(pivm("guest", "show", "300")).contains("pve-2");
+    assertThat(pivm("guest", "migrate", "101", "pve-2", "--yes"))
+        .contains("pve-2 has no bridge shop");
+  }
+
+  @Test
+  void aVnetThatFailsOnANodeIsRevertedAndGetsNoGuests() throws IOException {
+    sdn(LAN.replace("vmbr0", "vmbr9"), SHOP, "");
+    connect("shop");
+    assertThat(pivm("apply", "--yes")).contains("missing vmbr9", "SDN was reverted");
+    assertThat(vnets()).isEmpty();
+    sdn(LAN, SHOP, "");
+    assertThat(pivm("plan")).contains("bridge=shop");
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void anEditThatNobodyAppliedIsNeitherInSyncNorApplied() throws IOException {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .settings()
+                .table("/cluster/sdn/zones")
+                .put("lan", Doc.of("type", "vlan").put("bridge", "vmbr0")));
+    sdn(LAN, "", "");
+    assertThat(pivm("plan")).contains("but not applied");
+    assertThat(here().run("plan", "--detailed-exitcode").exit()).isNotEqualTo(ExitCode.DONE);
+    sdn(LAN, SHOP, "");
+    assertThat(pivm("apply", "--yes")).contains("somebody has edited SDN zone lan");
+    assertThat(vnets()).isEmpty();
+  }
+
+  @Test
+  void theNodesOwnNetworksAreProtected() throws IOException {
+    String address = simulation.cluster().with(cluster -> cluster.node("pve-1").address());
+    sdn(
+        "{'id': 'lan', 'type': 'simple'}",
+        "{'id': 'shop', 'zone': 'lan'}, {'id': 'vmbr0', 'zone': 'lan'}",
+        "{'id': 'shop/%s/24', 'gateway': '%s'}"
+            .formatted(address.replaceFirst("\\d+$", "0"), address));
+    assertThat(pivm("plan"))
+        .contains("the cluster's own traffic", "has an interface with this name");
+    simulation.cluster().change(cluster -> cluster.node("pve-2").network().pending("auto lo\n"));
+    assertThat(pivm("plan")).contains("pve-2 has pending network changes");
+  }
+
+  @Test
+  void valuesThatProxmoxRefusesOrDropsAreInvalid() throws IOException {
+    sdn(
+        "{'id': 'much-too-long'}, {'id': 'lan', 'type': 'simple', 'bridge': 'vmbr0'}",
+        "{'id': 'shop', 'alias': 'Büro'}",
+        "{'id': 'shop/10.0.0.0/33'}, {'id': 'shop/10.0.0.0/24', 'gateway': '10.0.1.1',"
+            + " 'dhcp-range': ['10.0.0.5-10.0.0.9', '10.0.0.9-10.0.0.20']}");
+    assertThat(pivm("validate"))
+        .contains(
+            "1 to 7 letters",
+            "not a field of the type simple",
+            "ASCII",
+            "/33 is not a network",
+            "gateway must be an address in",
+            "ranges that overlap");
+  }
+}

@@ -1,0 +1,41 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Step;
+
+/** How the changes to a family's objects take effect. Free of side effects. */
+public interface FamilyCommit {
+  /** Each call takes effect at once. */
+  FamilyCommit IMMEDIATE = new FamilyCommit() {};
+
+  /** True if a row's objects are written by a shared step instead of their own. */
+  default boolean covers(ClusterCollection row) {
+    return false;
+  }
+
+  /** Returns the reasons why no covered object can be changed now. */
+  default List<String> obstacles(ObjectReader reader) {
+    return List.of();
+  }
+
+  /**
+   * Returns the objects of a covered row that aren't in effect as they are listed, each with the
+   * reason.
+   */
+  default SortedMap<String, String> ineffective(ClusterCollection row, ObjectReader reader) {
+    return new TreeMap<>();
+  }
+
+  /** Returns the inventory with what guests can use once the objects in it are in effect. */
+  default Inventory provide(Inventory planned, ObjectReader reader) {
+    return planned;
+  }
+
+  /** Adds the shared steps to all steps of a plan, unless they are there already. */
+  default List<Step> arrange(Family family, List<Step> steps, ObjectReader reader) {
+    return steps;
+  }
+}

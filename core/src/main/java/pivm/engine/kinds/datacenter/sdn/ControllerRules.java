@@ -1,0 +1,59 @@
+package pivm.engine.kinds.datacenter.sdn;
+
+import java.util.Map;
+import java.util.Set;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.plan.ChangeAction;
+
+/** From the plugins in pve-network, {@code src/PVE/Network/SDN/Controllers}. */
+final class ControllerRules implements CollectionRules {
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    return twoKindsOfPeers(values);
+  }
+
+  static Map<String, String> twoKindsOfPeers(Map<String, String> values) {
+    return values.containsKey("peers") && values.containsKey("fabric")
+        ? Map.of(
+            "peers",
+            "excludes fabric; set one of them to null",
+            "fabric",
+            "excludes peers; set one of them to null")
+        : Map.of();
+  }
+
+  static void needPeers(ObjectDifference change, ObjectReview review) {
+    if (!change.after().containsKey("peers") && !change.after().containsKey("fabric")) {
+      review.block("it needs either peers or a fabric");
+    }
+  }
+
+  @Override
+  public Set<String> alternatives() {
+    return Set.of("peers", "fabric");
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    var sdn = new SdnFacts(facts);
+    if ("evpn".equals(change.after().get("type"))) {
+      needPeers(change, review);
+    }
+    if (change.written().containsKey("node")) {
+      sdn.sharing(SdnRows.CONTROLLERS, change, "node")
+          .filter(other ->
+              sdn.field(SdnRows.CONTROLLERS, other, "type").equals(change.after().get("type")))
+          .forEach(other ->
+              review.block(
+                  "that node already has the controller "
+                      + other
+                      + " of this type, and would only use one"));
+    }
+    if (change.action() != ChangeAction.CREATE) {
+      review.risk("interrupt {}", "the traffic that it routes");
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package pivm.engine.kinds.datacenter.sdn;
+
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.proxmox.config.Subnet;
+
+/** The formats of SDN's fields. */
+final class SdnValues {
+  /** Gives the IPv6 addresses in any text their shortest spelling. */
+  static final FieldFormat SPELLED = FieldFormat.ANY.normalized(SdnValues::spelled);
+
+  static final FieldFormat ADDRESS = FieldFormat.named("ip").normalized(SdnValues::spelled);
+  static final FieldFormat PEERS =
+      FieldFormat.named("ip-list")
+          .normalized(text -> CollectionField.set(CollectionField.words(spelled(text))));
+  static final FieldFormat MAC =
+      FieldFormat.matching(".[02468ACE].*", "a unicast address")
+          .normalized(text -> text.toUpperCase(Locale.ROOT));
+  static final FieldFormat MTU =
+      FieldFormat.of(
+          text -> Long.parseLong(text) >= 68 && Long.parseLong(text) <= 65535,
+          "a number from 68 to 65535");
+  static final FieldFormat URL =
+      FieldFormat.matching("https?://\\S+", "an address that begins with https:// or http://");
+  static final FieldFormat DOMAIN =
+      FieldFormat.matching(
+          "(?!.*(\\.\\.|\\.-|-\\.))\\p{Alnum}([\\p{Alnum}.-]*\\p{Alnum})?",
+          "a domain name without a final dot");
+  static final FieldFormat AREA =
+      FieldFormat.of(
+          text -> isUnsigned(text) || (!text.contains(":") && Subnet.address(text) != null),
+          "a number or an IPv4 address");
+  static final FieldFormat ROUTE_TARGETS =
+      FieldFormat.of(
+              text ->
+                  text.contains(":")
+                      && Stream.of(text.split(":", 2)).allMatch(SdnValues::isUnsigned),
+              "a route target such as 65000:100")
+          .each();
+
+  /** Proxmox accepts other letters, but then drops the alias. */
+  static final FieldFormat ALIAS =
+      FieldFormat.matching(
+          "[(-_a-z \t]{1,256}", "up to 256 ASCII letters, digits, spaces or ()*+,-./:;<=>?@[]^_");
+
+  static final FieldFormat RANGES =
+      new FieldFormat("\"start-address=10.0.0.100,end-address=10.0.0.200\"", _ -> null)
+          .normalized(text ->
+              spelled(
+                  text.replaceAll(
+                      "(?m)^=([^\\s,-]+) *- *([^\\s,-]+)$", "end-address=$2,start-address=$1")))
+          .unordered();
+
+  private SdnValues() {}
+
+  static FieldFormat prefix(boolean v6) {
+    return FieldFormat.of(
+            text ->
+                Subnet.parse(text) instanceof Subnet network
+                    && network.isV6() == v6
+                    && !hasHostBits(network),
+            "a network without host bits, such as " + (v6 ? "fd00:9::/64" : "10.9.0.0/24"))
+        .normalized(SdnValues::spelled);
+  }
+
+  private static boolean isUnsigned(String text) {
+    return text.matches("0|[1-9]\\d{0,9}") && Long.parseLong(text) < 1L << 32;
+  }
+
+  static BigInteger number(String address) {
+    return new BigInteger(1, InetAddress.ofLiteral(address).getAddress());
+  }
+
+  static boolean hasHostBits(Subnet network) {
+    int lowest = number(network.address()).getLowestSetBit();
+    return lowest >= 0 && lowest < (network.isV6() ? 128 : 32) - network.prefix();
+  }
+
+  static boolean holds(@Nullable String network, String address) {
+    return network != null
+        && Subnet.parse(network) instanceof Subnet parsed
+        && parsed.holds(address);
+  }
+
+  static String spelled(String text) {
+    return text.indexOf(':') < 0
+        ? text
+        : Stream.of(text.splitWithDelimiters("[,=/\n]", -1))
+            .map(SdnValues::shortest)
+            .collect(Collectors.joining());
+  }
+
+  private static String shortest(String word) {
+    String full = Subnet.address(word);
+    if (full == null || full.indexOf(':') < 0) {
+      return word;
+    }
+    for (int zeros = 8; zeros > 1; zeros--) {
+      String shorter = full.replaceFirst("(^|:)0" + ":0".repeat(zeros - 1) + "(:|$)", "::");
+      if (!shorter.equals(full)) {
+        return shorter;
+      }
+    }
+    return full;
+  }
+}

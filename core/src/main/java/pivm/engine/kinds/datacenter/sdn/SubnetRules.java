@@ -1,0 +1,128 @@
+package pivm.engine.kinds.datacenter.sdn;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.Subnet;
+import pivm.proxmox.json.Json;
+
+/** From pve-network, {@code src/PVE/Network/SDN/SubnetPlugin.pm}. */
+final class SubnetRules implements CollectionRules {
+  private static String network(String id) {
+    return SdnRows.SUBNETS.key(id);
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    return FieldFormat.named("CIDR").check().apply(network(entry.id())) == null
+        ? List.of()
+        : List.of(network(entry.id()) + " is not a network such as 10.0.0.0/24");
+  }
+
+  @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    var problems = new TreeMap<String, String>();
+    String network = network(id);
+    String gateway = values.get("gateway");
+    if (gateway != null && !SdnValues.holds(network, gateway) && !network.matches("[^:]*/32")) {
+      problems.put("gateway", "must be an address in " + network);
+    }
+    var taken = new TreeMap<BigInteger, BigInteger>();
+    for (Map<String, String> range :
+        values.getOrDefault("dhcp-range", "").lines().map(CollectionField::parts).toList()) {
+      String start = range.getOrDefault("start-address", "");
+      String end = range.getOrDefault("end-address", "");
+      if (!SdnValues.holds(network, start) || !SdnValues.holds(network, end)) {
+        problems.put("dhcp-range", "must start and end in " + network);
+        continue;
+      }
+      var below = taken.floorEntry(SdnValues.number(end));
+      if (SdnValues.number(start).compareTo(SdnValues.number(end)) > 0) {
+        problems.put("dhcp-range", "ends before its start " + start + "; swap the addresses");
+      } else if (below != null && below.getValue().compareTo(SdnValues.number(start)) >= 0) {
+        problems.put("dhcp-range", "has ranges that overlap; merge them");
+      }
+      taken.put(SdnValues.number(start), SdnValues.number(end));
+    }
+    return problems;
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    var sdn = new SdnFacts(facts);
+    var users = new VnetUsers(facts, review);
+    String vnet = SdnRows.SUBNETS.owner(change.id());
+    // The nodes take such a gateway's address, and route its network into the vnet.
+    if (change.written().containsKey("gateway")
+        && Set.of("simple", "evpn").contains(sdn.ofZone(vnet, "type"))) {
+      new NodeTraffic(facts, review).keepRoute(network(change.id()));
+    }
+    if (change.action() == ChangeAction.CREATE) {
+      created(change.id(), sdn, review);
+    } else if (change.removes()) {
+      removed(change.id(), facts, users, review);
+    } else if (Stream.of("gateway", "snat", "dhcp-range")
+        .anyMatch(
+            name -> change.changes(name) && !change.before().getOrDefault(name, "0").equals("0"))) {
+      users.risk("change the routes or addresses of {}", users.of(List.of(vnet)));
+    }
+  }
+
+  private static void created(String id, SdnFacts sdn, ObjectReview review) {
+    String vnet = SdnRows.SUBNETS.owner(id);
+    if (Subnet.parse(network(id)) instanceof Subnet parsed && SdnValues.hasHostBits(parsed)) {
+      review.block(
+          "its id has a host's address; write the network's first address, and the router's as gateway");
+    }
+    if (sdn.field(SdnRows.VNETS, vnet, "vlanaware").equals("1")) {
+      review.block("a vlanaware vnet can't have subnets");
+    }
+    String prefix = id.substring(id.lastIndexOf('/'));
+    String own = SdnValues.spelled(network(id));
+    sdn.facts().objects().keySet().stream()
+        .filter(other -> other.endsWith(prefix) && SdnValues.spelled(network(other)).equals(own))
+        .filter(other ->
+            sdn.field(SdnRows.VNETS, SdnRows.SUBNETS.owner(other), "zone")
+                .equals(sdn.field(SdnRows.VNETS, vnet, "zone")))
+        .forEach(other ->
+            review.block(
+                "its zone already has this network as "
+                    + other
+                    + "; use that id, or remove it in an earlier run"));
+  }
+
+  private static void removed(String id, ObjectFacts facts, VnetUsers users, ObjectReview review) {
+    String vnet = SdnRows.SUBNETS.owner(id);
+    List<VnetUsers.Use> staying = users.staying(vnet);
+    users.block(
+        "it has the address of {}",
+        staying.stream()
+            .filter(use ->
+                use.card().networks().stream()
+                    .anyMatch(one -> SdnValues.holds(network(id), one.address())))
+            .toList());
+    users.risk("take a subnet from {}", staying);
+    for (Json.Obj address :
+        facts.reader().call(ApiCall.get("/cluster/sdn/ipams/pve/status")).objects()) {
+      long vmid = address.integer("vmid", -1);
+      if (!address.has("gateway")
+          && id.equals(address.text("vnet") + "/" + address.text("subnet"))
+          && facts.steps(one -> one.vmid() == vmid).stream().noneMatch(review.after()::contains)) {
+        review.block(
+            "the IPAM still has addresses in it; release them first (Datacenter > SDN > IPAM)");
+      }
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package pivm.engine.workers.sdn;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.kinds.datacenter.sdn.SdnState;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.Wait;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.collection.CollectionReading;
+import pivm.engine.workers.health.GuestHealthChecks;
+import pivm.engine.workers.health.HealthDiagnosis;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+
+/**
+ * Finds out what applying SDN did to the nodes and guests. Proxmox's own task succeeds even if
+ * every node fails.
+ */
+record SdnResults(WorkContext context, NodeShell shell) {
+  private static final Wait RELOAD = Wait.upTo(Duration.ofMinutes(3)).every(Duration.ofMillis(500));
+
+  /**
+   * The state before SDN is applied.
+   *
+   * @param reloads the latest task that reloaded the network, by node; empty if there is none
+   * @param healthy the guests on vnets that pass their health checks
+   */
+  record Baseline(
+      SortedMap<String, String> reloads, List<SdnState.Fault> faults, List<Healthy> healthy) {}
+
+  record Healthy(int vmid, String subject, GuestHealth health) {}
+
+  ObjectReader reader() {
+    return new CollectionReading(context.proxmox(), context.observer());
+  }
+
+  /**
+   * @param ignored the guests that aren't checked
+   */
+  Baseline before(DesiredState declared, List<Integer> ignored) throws InterruptedException {
+    ObjectReader reader = reader();
+    Set<String> vnets = reader.objects(SdnRows.VNETS).objects().keySet();
+    var vmids = new TreeSet<Integer>();
+    declared.guests().stream()
+        .filter(one -> one.health() != null && !ignored.contains(one.vmid()))
+        .forEach(one -> vmids.add(one.vmid()));
+    List<Healthy> healthy = new ArrayList<>();
+    if (!vmids.isEmpty()) {
+      Inventory seen = context.observer().observe(ObservationRequest.of(vmids));
+      vmids.removeIf(vmid ->
+          !(seen.guest(vmid) instanceof ObservedGuest guest)
+              || NetworkCard.of(guest.config()).stream()
+                  .noneMatch(card -> card.bridge() != null && vnets.contains(card.bridge())));
+      checks(seen)
+          .now(vmids, declared, seen)
+          .forEach((vmid, found) -> {
+            if (found.works()
+                && declared.guest(vmid) instanceof DesiredGuest entry
+                && entry.health() instanceof GuestHealth health) {
+              healthy.add(new Healthy(vmid, seen.subject(vmid, entry).text(), health));
+            }
+          });
+    }
+    return new Baseline(reloads(reader.inventory()), new SdnState(reader).faults(), healthy);
+  }
+
+  SortedMap<String, String> reloads(Inventory inventory) {
+    var reloads = new TreeMap<String, String>();
+    for (String node : inventory.nodes().keySet()) {
+      reloads.put(node, inventory.online(node) ? lastReload(node) : "");
+    }
+    return reloads;
+  }
+
+  private String lastReload(String node) {
+    return context
+        .proxmox()
+        .call(
+            ApiCall.get("/nodes/" + node + "/tasks")
+                .with("typefilter", "srvreload")
+                .with("source", "all"))
+        .objects()
+        .stream()
+        .filter(task -> "networking".equals(task.text("id")))
+        .max(
+            Comparator.comparingLong((Json.Obj task) -> task.integer("starttime", 0))
+                .thenComparingLong(task -> task.integer("pstart", 0)))
+        .map(task -> task.text("upid", ""))
+        .orElse("");
+  }
+
+  /** Waits for the nodes, and returns what is worse than before. */
+  List<String> problems(Baseline before) throws InterruptedException {
+    List<String> problems = new ArrayList<>();
+    before
+        .reloads()
+        .forEach(
+            (node, last) -> Stream.ofNullable(reloadProblem(node, last)).forEach(problems::add));
+    if (!problems.isEmpty()) {
+      return problems;
+    }
+    ObjectReader reader = reader();
+    for (SdnState.Fault fault : new SdnState(reader).faults()) {
+      if (before.faults().contains(fault)) {
+        context.remark(fault.sentence() + ", as before");
+      } else {
+        problems.add(fault.sentence());
+      }
+    }
+    Instant since = context.now();
+    for (Healthy guest : problems.isEmpty() ? before.healthy() : List.<Healthy>of()) {
+      context.waiting("checking " + guest.subject());
+      for (HealthDiagnosis found :
+          checks(reader.inventory())
+              .after(new TreeMap<>(Map.of(guest.vmid(), guest.health())), since)
+              .values()) {
+        if (found.fails()) {
+          problems.add(guest.subject() + " is no longer healthy: " + found.reason());
+        } else if (!found.works()) {
+          context.remark(guest.subject() + " couldn't be checked: " + found.reason());
+        }
+      }
+    }
+    return problems;
+  }
+
+  private @Nullable String reloadProblem(String node, String last) {
+    String missing =
+        context.await(
+            RELOAD,
+            () -> {
+              try {
+                return lastReload(node).equals(last) ? node + " hasn't reloaded its network" : null;
+              } catch (ProxmoxException refused) {
+                return node + " doesn't answer: " + ObjectReader.reason(refused);
+              }
+            });
+    Upid task = missing == null ? Upid.parse(lastReload(node)) : null;
+    if (task == null) {
+      return missing;
+    }
+    TaskEnd end = context.follow(task, line -> context.log(node + ": " + line));
+    return end.ok() ? null : node + " failed to reload its network: " + end.exitStatus();
+  }
+
+  private GuestHealthChecks checks(Inventory seen) {
+    return GuestHealthChecks.allowedBy(
+        seen.rights(), context.proxmox(), context.observer(), shell, context.time());
+  }
+}
