@@ -3,7 +3,10 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.simulator.json.Doc;
@@ -41,10 +44,10 @@ class SdnTest extends CollectionsFixture {
         "{'id': 'shop', 'state': 'absent'}, {'id': 'next', 'zone': 'lan', 'tag': 21}",
         "{'id': 'shop/FD00:0::/64', 'state': 'absent'}");
     guests("{" + NEW_GUEST + ", 'net0': 'name=eth0,bridge=next'}");
-    applied(here().confirmed("apply", "--yes"));
+    applied(approving("apply"));
     assertThat(vnets()).containsExactly("next");
 
-    applied(here().confirmed("undo", "--yes"));
+    applied(approving("undo"));
     assertThat(vnets()).containsExactly("shop");
   }
 
@@ -107,7 +110,7 @@ class SdnTest extends CollectionsFixture {
     assertThat(pivm("plan")).contains("but not applied");
     assertThat(here().run("plan", "--detailed-exitcode").exit()).isNotEqualTo(ExitCode.DONE);
     sdn(LAN, SHOP, "");
-    assertThat(pivm("apply", "--yes")).contains("somebody has edited SDN zone lan");
+    assertThat(pivm("apply", "--yes")).contains("Somebody has edited SDN zone lan");
     assertThat(vnets()).isEmpty();
   }
 
@@ -119,8 +122,7 @@ class SdnTest extends CollectionsFixture {
         "{'id': 'shop', 'zone': 'lan'}, {'id': 'vmbr0', 'zone': 'lan'}",
         "{'id': 'shop/%s/24', 'gateway': '%s'}"
             .formatted(address.replaceFirst("\\d+$", "0"), address));
-    assertThat(pivm("plan"))
-        .contains("the cluster's own traffic", "has an interface with this name");
+    assertThat(pivm("plan")).contains("cluster's own traffic", "has an interface with this name");
     simulation.cluster().change(cluster -> cluster.node("pve-2").network().pending("auto lo\n"));
     assertThat(pivm("plan")).contains("pve-2 has pending network changes");
   }
@@ -140,5 +142,15 @@ class SdnTest extends CollectionsFixture {
             "/33 is not a network",
             "gateway must be an address in",
             "ranges that overlap");
+  }
+
+  /** Answers all questions before anything runs. */
+  private InProcess.Result approving(String command) {
+    var words = new ArrayList<>(List.of(command, "--yes"));
+    Pattern.compile("--confirm (\\w+)")
+        .matcher(pivm(command))
+        .results()
+        .forEach(found -> words.addAll(List.of("--confirm", found.group(1))));
+    return here().run(words.toArray(String[]::new));
   }
 }

@@ -121,7 +121,13 @@ final class ApiTableDerivation {
     columns.add(kind);
     columns.add(name);
     columns.add(text(parameter, "type", "string"));
-    columns.add("1".equals(parameter.text("optional")) || parameter.has("alias") ? "o" : "");
+    columns.add(
+        "1".equals(parameter.text("optional"))
+                || docs(parameter.get("oneOf")).stream()
+                    .anyMatch(one -> "1".equals(one.text("optional")))
+                || parameter.has("alias")
+            ? "o"
+            : "");
     for (String limit : List.of("minimum", "maximum", "minLength", "maxLength")) {
       columns.add(text(parameter, limit, ""));
     }

@@ -135,7 +135,7 @@ class TablesTest {
     well(
         "POST",
         "/cluster/sdn/fabrics/node/f1",
-        Map.of("node_id", "pve-1", "protocol", "ospf", "interfaces", "name=eth1"));
+        Map.of("node_id", "pve-1", "protocol", "ospf", "ip", "10.0.0.1"));
     var node = lab.read("/cluster/sdn/fabrics/node/f1/pve-1");
     assertThat(node.text("fabric_id")).isEqualTo("f1");
     assertThat(node.text("node_id")).isEqualTo("pve-1");

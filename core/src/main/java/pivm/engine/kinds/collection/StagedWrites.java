@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,8 @@ public record StagedWrites(Family family, List<CommitOperation.Write> writes) {
                 operation.id(),
                 operation.action() == ChangeAction.CREATE,
                 former),
-            seen == null ? null : row.values(seen));
+            seen == null ? null : row.values(seen),
+            Set.of());
     return back == null ? List.of() : row.shape().calls(row, back, ObjectFacts.now(row, reader));
   }
 }

@@ -199,25 +199,6 @@ class OperationFormTest {
             List.of(RequiredPrivileges.on("/pool", "change pools", "Pool.Allocate")),
             List.of(new ObjectOperation.Risk("harm {}", "it")),
             List.of()),
-        new CommitOperation(
-            SdnCommit.KIND,
-            List.of(
-                new CommitOperation.Write(
-                    new ObjectOperation(
-                        SdnRows.VNETS.kind(),
-                        "shop",
-                        ChangeAction.CHANGE,
-                        ApiCall.put("/cluster/sdn/vnets/shop"),
-                        settings,
-                        "ab",
-                        List.of(),
-                        List.of(),
-                        List.of()),
-                    new TreeMap<>(Map.of("zone", "lab")))),
-            ApiCall.put("/cluster/sdn"),
-            List.of(),
-            new TreeMap<>(Map.of("shop", List.of("pve-1"))),
-            List.of(101)),
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))),
         new RehearsalOperation.Rehearse(
@@ -239,7 +220,26 @@ class OperationFormTest {
         new MaintenanceOperation.PrepareReboot("pve-1", 60),
         new MaintenanceOperation.Reboot("pve-1", List.of("true"), 60),
         new VolumeDeletion(
-            "zfs:vm-1-disk-0", "unused0", VM, 1024, 7, false, true, VolumeDeletion.Rank.OTHER));
+            "zfs:vm-1-disk-0", "unused0", VM, 1024, 7, false, true, VolumeDeletion.Rank.OTHER),
+        new CommitOperation(
+            SdnCommit.KIND,
+            List.of(
+                new CommitOperation.Write(
+                    new ObjectOperation(
+                        SdnRows.VNETS.kind(),
+                        "shop",
+                        ChangeAction.CHANGE,
+                        ApiCall.put("/cluster/sdn/vnets/shop"),
+                        settings,
+                        "ab",
+                        List.of(),
+                        List.of(),
+                        List.of()),
+                    new TreeMap<>(Map.of("zone", "lab")))),
+            ApiCall.put("/cluster/sdn"),
+            List.of(),
+            new TreeMap<>(Map.of("shop", List.of("pve-1"))),
+            List.of(101)));
   }
 
   @ParameterizedTest

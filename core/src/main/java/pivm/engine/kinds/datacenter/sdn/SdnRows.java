@@ -6,6 +6,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.proxmox.schema.ValueKind;
 
@@ -33,7 +34,8 @@ public final class SdnRows {
           .field("url", "Address of its API")
           .field("section", "Number of the section in phpIPAM")
           .field("fingerprint", "SHA-256 fingerprint of its certificate")
-          .secret("token", "Token for its API", seen -> seen.has("url"), "url")
+          .secret("token", "Token for its API", SecretForm.CLEAR)
+          .secretsGoTo("url", "fingerprint")
           .format("url", SdnValues.URL)
           .types(
               List.of(
@@ -54,7 +56,8 @@ public final class SdnRows {
           .field("ttl", "Lifetime of the records, in seconds")
           .field("reversemaskv6", "Prefix length of the reverse zones for IPv6")
           .field("fingerprint", "SHA-256 fingerprint of its certificate")
-          .secret("key", "Key for its API", _ -> true, "url")
+          .secret("key", "Key for its API", SecretForm.CLEAR)
+          .secretsGoTo("url", "fingerprint")
           .format("url", SdnValues.URL)
           .without("reversev6mask");
 
