@@ -150,7 +150,9 @@ class SdnTest extends CollectionsFixture {
     Pattern.compile("--confirm (\\w+)")
         .matcher(pivm(command))
         .results()
-        .forEach(found -> words.addAll(List.of("--confirm", found.group(1))));
+        .map(found -> found.group(1))
+        .distinct()
+        .forEach(id -> words.addAll(List.of("--confirm", id)));
     return here().run(words.toArray(String[]::new));
   }
 }
