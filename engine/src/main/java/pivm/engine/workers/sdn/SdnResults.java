@@ -161,7 +161,10 @@ record SdnResults(WorkContext context, NodeShell shell) {
     if (task == null) {
       return missing;
     }
-    TaskEnd end = context.follow(task, line -> context.log(node + ": " + line));
+    TaskEnd end = context.follow(task, _ -> {});
+    if (!end.ok()) {
+      end.log().forEach(line -> context.log(node + ": " + line));
+    }
     return end.ok() ? null : node + " failed to reload its network: " + end.exitStatus();
   }
 
