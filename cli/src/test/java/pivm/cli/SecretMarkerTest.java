@@ -70,6 +70,8 @@ class SecretMarkerTest extends CollectionsFixture {
       notification-target mail type=smtp server=a from-address=a@b.org mailto=a@b.org username=c password=env:TEXT
       notification-target push type=gotify server=https://a.example token=env:TEXT
       notification-target hook type=webhook url=https://a.example method=post secret.one=env:TEXT secret.two=env:LINES
+      sdn-ipam ipam type=phpipam url=https://a.example section=1 token=env:TEXT
+      sdn-dns-server names type=powerdns url=https://a.example key=env:TEXT
       acme-account ca contact=a@b.org directory=https://a.example eab-kid=k eab-hmac-key=env:TEXT
       acme-plugin dns type=dns api=cf data=env:LINES
       """
