@@ -1,5 +1,6 @@
 package pivm.assistant;
 
+import pivm.engine.manager.order.FreeAddresses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -55,7 +56,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         edits.add(resolveTargets(edit));
       }
     }
-    return asked.with(edits);
+    return asked.with(FreeAddresses.inEdits(context.manager(), edits));
   }
 
   /**

@@ -1,5 +1,6 @@
 package pivm.cli.guests;
 
+import pivm.engine.manager.order.FreeAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ import pivm.proxmox.config.GuestConfig;
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =
       "fields as in the manifest or in plans: memory=2G storage=local-lvm:12 onboot=1;"
-          + " memory=+256 adds to the declared value; FIELD= removes a field";
+          + " memory=+256 adds to the declared value; --ip next takes a free address; FIELD= removes a field";
 
   private final boolean add;
   private final FollowedCluster followed;
@@ -187,8 +188,12 @@ public final class GuestAddCommand implements Command {
     return fields;
   }
 
-  /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
-  private List<ManifestChange> changes(
+  private List<ManifestChange> changes(CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) throws IOException {
+ List<ManifestChange> changes = withCurrentValues(call, workspace, fields, vmids);
+ return FreeAddresses.areAskedFor(fields) ? NewGuest.withAddresses(call, workspace, changes, followed.repository(call) != null) : changes; }
+
+ /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
+ private List<ManifestChange> withCurrentValues(
       CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) {
     List<ManifestChange> changes = new ArrayList<>(List.of(change(fields, vmids)));
     if (add || fields.stream().noneMatch(CurrentValues::isPartial)) {

@@ -1,5 +1,11 @@
 package pivm.cli.guests;
 
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.manager.order.FreeAddresses;
+import pivm.engine.workers.collection.CollectionReading;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,12 +70,6 @@ import pivm.proxmox.json.Json;
 final class NewGuest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
-
-  /**
-   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same
-   * VMID.
-   */
-  private static final Duration MERGING = Duration.ofDays(14);
 
   private final CommandCall call;
   private final @Nullable GitProposals git;
@@ -170,10 +170,7 @@ final class NewGuest {
     if (git != null) {
       return propose(git, vmid, found);
     }
-    List<ManifestChange> changes = changes(workspace, vmid, found);
-    if (again) {
-      changes.addFirst(new ManifestChange.RemoveGuests(vmid));
-    }
+    List<ManifestChange> changes = changes(workspace, vmid, found, again);
     FileEdits written = ManifestTexts.write(workspace, changes);
     ExitCode exit = ExitCode.FAILED;
     try {
@@ -253,15 +250,13 @@ final class NewGuest {
         .send(
             repository,
             repository.draft(
-                changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
+                changes(repository.newest(), vmid, found, false), "Add " + name, Actors.of(call.shell())));
   }
 
   /**
    * If no storage has the image yet, the image is declared too, so that the same run downloads it.
    */
-  private List<ManifestChange> changes(Workspace workspace, int vmid, FoundImage image)
-      throws IOException {
-    List<ManifestChange> changes = new ArrayList<>();
+  private List<ManifestChange> changes(Workspace workspace, int vmid, FoundImage image, boolean again) throws IOException { List<ManifestChange> changes = new ArrayList<>(); if (again) { changes.add(new ManifestChange.RemoveGuests(vmid)); }
     if (image.declaration() != null) {
       changes.add(ManifestChange.AddImage.of(image.declaration()));
     }
@@ -289,8 +284,7 @@ final class NewGuest {
     if (byAssistant) {
       changes.add(new ManifestChange.SetFields(vmid, List.of("options.tags=+" + AutoName.TAG)));
     }
-    return changes;
-  }
+    return FreeAddresses.areAskedFor(fields) ? withAddresses(call, workspace, changes, git != null) : changes; }
 
   private void takeBack(FileEdits written, int vmid) throws IOException {
     if (!written.undo().isEmpty() && GuestManifests.of(call.workspace()).declaring(vmid) != null) {
@@ -321,7 +315,7 @@ final class NewGuest {
       return chosen;
     }
     int floor = call.settings().integer(SettingKeys.FIRST_VMID);
-    Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : MERGING;
+    Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : ReservedVmids.MERGING;
     return new ReservedVmids(manager.context().store())
         .take(floor, taken, Instant.now(), reservationTime);
   }
@@ -366,8 +360,8 @@ final class NewGuest {
     if (image.declaration() != null) {
       resources.add(ResourceKinds.IMAGES);
     }
-    var request =
-        new Request.Reconcile(
+    if (isOnNewVnet(vmid)) { SdnRows.FAMILY.rows().forEach(row -> resources.add(ResourceKinds.of(row))); }
+ var request = new Request.Reconcile(
             resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
     try (ClusterManager manager = call.manager()) {
       DesiredGuest guest = manager.declared().guests().guest(vmid);
@@ -440,4 +434,23 @@ final class NewGuest {
       return true;
     }
   }
+
+
+ /** Chooses the addresses for {@code --ip next}. */
+ static List<ManifestChange> withAddresses(CommandCall call, Workspace workspace, List<ManifestChange> changes, boolean proposed) throws IOException {
+   try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
+     return new FreeAddresses(manager, changes, proposed ? ReservedVmids.MERGING : ReservedVmids.USUAL_TIME).in(changes);
+   }
+ }
+
+
+ /** True if the guest's network is declared, but doesn't exist yet. */
+ private boolean isOnNewVnet(int vmid) {
+   try (ClusterManager manager = call.manager()) {
+     DesiredGuest guest = manager.declared().guests().guest(vmid);
+     var reader = new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
+     return guest != null && NetworkCard.of(type, Setting.values(guest.settings())).stream().flatMap(card -> Stream.ofNullable(card.bridge()))
+        .anyMatch(bridge -> manager.declared().of(ResourceKinds.of(SdnRows.VNETS)).objects().containsKey(bridge) && reader.object(SdnRows.VNETS, bridge) == null);
+   }
+ }
 }

@@ -224,7 +224,7 @@ final class SetupParts {
       }
     }
     var privileges = new ArrayList<>(PivmRole.PRIVILEGES);
-    privileges.addAll(more);
+    privileges.addAll(PivmRole.FOR_READING); privileges.addAll(more);
     return privileges;
   }
 

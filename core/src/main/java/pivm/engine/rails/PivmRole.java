@@ -45,7 +45,10 @@ public final class PivmRole {
           "VM.Snapshot",
           "VM.Snapshot.Rollback");
 
-  /** The optional privileges, each listed with the feature that needs it. */
+  /** The role also has these, which are only needed to compare and import the datacenter's objects. */
+ public static final List<String> FOR_READING = List.of("Mapping.Audit", "SDN.Audit");
+
+ /** The optional privileges, each listed with the feature that needs it. */
   public static final SequencedMap<String, String> OPTIONAL = optional();
 
   private static SequencedMap<String, String> optional() {
@@ -55,7 +58,7 @@ public final class PivmRole {
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "listing other users' leftover volumes, deleting images");
-    uses.put("VM.Replicate", "renewing a replica after a rollback or restore");
+    uses.put("VM.Replicate", "replication jobs, renewing a replica after a rollback or restore"); uses.put("SDN.Allocate", "changing SDN"); uses.put("Mapping.Modify", "changing mappings and notifications");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put(

@@ -31,6 +31,7 @@ public final class NodeStore implements Store {
           "declared",
           "gitops",
           "given-ids",
+          "given-addresses",
           "images/failed",
           "images/previous-roots",
           "images/unconfirmed",

@@ -337,7 +337,10 @@ public final class ManifestTexts {
     return entries.declaring(new TreeSet<>(List.of(vmid))).get(vmid);
   }
 
-  /** Returns the updated entries by VMID. */
+  /** Returns the guests' entries with the edits so far. */
+ public DesiredState guests() throws IOException { return entries.desired(); }
+
+ /** Returns the updated entries by VMID. */
   public SortedMap<Integer, EntryUpdate.Result> updates() {
     return updates;
   }
